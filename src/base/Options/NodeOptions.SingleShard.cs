@@ -88,9 +88,6 @@ public sealed partial class NodeOptions
     /// <summary>Whether keys are divided into hash slots, so that clients have to know the cluster.</summary>
     public bool IsSharded => ClusterEnabled && !ClusterSingleShard;
 
-    /// <summary>Whether other nodes cannot count on reaching this one at its address and its <c>primary-port</c>.</summary>
-    public bool HasPrimaryPortApart => PrimaryPortShared || PrimaryPortPlain != 0 || !string.IsNullOrEmpty(PrimaryPortBind);
-
     private string? SingleShardContradiction =>
         ClusterSingleShard && !ClusterEnabled ? "cluster-single-shard needs cluster-enabled yes"
         : !ClusterEnabled && PrimaryPort != 0 ? "primary-port needs cluster-enabled yes"

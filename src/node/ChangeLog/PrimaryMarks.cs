@@ -160,7 +160,8 @@ internal sealed class PrimaryMarks(
         ReferenceEquals(_aligned.Record, record) && _aligned.MapVersion == _slots.Version;
 
     // A takeover may lose writes, the files of another shard have another history, and a single shard counts its changes in another way.
-    private string LineageOf(ShardRecord record) => $"{record.Shard}.{record.Term.TakeoverTime}.{(node.Options.IsSharded ? 's' : '1')}";
+    private string LineageOf(ShardRecord record) =>
+        $"{record.Shard}.{record.Term.TakeoverTime}{(node.Options.IsSharded ? ".s" : LogState.SingleShardSuffix)}";
 
     private void Align(ShardLog log, ShardRecord record)
     {

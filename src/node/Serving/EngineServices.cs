@@ -122,12 +122,19 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     /// <inheritdoc/>
     public override bool YieldsAtEachChance => node.Host.InterruptsAtEachChance;
 
+    /// <summary>Whether the running call is a write of a single shard, of which this node is a converted standby.</summary>
+    public bool RepeatsSingleShard { get; set; }
+
     /// <inheritdoc/>
-    public override bool LogsChanges => serving.ChangeLog is not null;
+    /// <remarks>A write that this node only repeats may be one of a single shard, whose log takes all.</remarks>
+    public override bool LogsChanges => serving.ChangeLog is not null && !RepeatsWrite;
 
     /// <inheritdoc/>
     public override bool RunsOnAllShards => serving.Dispatcher.Outermost is { } session
-        && (session.IsForwarded ? serving.Dispatcher.Depth == 1 : (session.Flags & SessionFlags.Primary) != 0 || node.IsLoading);
+        && (session.IsForwarded ? serving.Dispatcher.Depth == 1 : RepeatsWrite);
+
+    private bool RepeatsWrite =>
+        RepeatsSingleShard || node.IsLoading || (serving.Dispatcher.Outermost?.Flags & SessionFlags.Primary) == SessionFlags.Primary;
 
     /// <inheritdoc/>
     public override bool ShowsOneServer =>

@@ -74,7 +74,10 @@ public sealed class ConvertedMember : IModule, IRelayEnd
 
     private void Announce()
     {
-        if (IsConverting && _cluster.Machine.Myself.Services is null) Offer(NewServices());
+        if (!IsConverting) return;
+        ShardServices? before = _cluster.Machine.Myself.Services;
+        int sentinelPort = SentinelModule.AnnouncedPort(_node.Options);
+        if (before?.SentinelPort != sentinelPort) Offer((before ?? NewServices()) with { SentinelPort = sentinelPort });
     }
 
     private void Offer(ShardServices services) => _cluster.Machine.Operate(_node.Now, op => op.Offer(services));

@@ -7,6 +7,7 @@
 // The cluster elects as always. The keyspace has no slots, and a primary that serves has no condition set, so a call costs what it costs
 // on a standalone node.
 using System;
+using System.Linq;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Commands;
@@ -20,7 +21,6 @@ namespace Hexad.SingleShard;
 /// <summary>The node's part in a single shard; there is one with <c>cluster-single-shard yes</c> only.</summary>
 public sealed class SingleShardModule : IModule, IRelayEnd
 {
-    private const string KeepsShape = "A single shard with primary-port-shared, as of hexad init, keeps its shape";
     private const string NotPrimary = "Only the primary of the shard accepts this command";
 
     // Client libraries look for the text before it.
@@ -118,17 +118,23 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     internal string[] Warnings() => [.. ConversionCheck.Warnings(_node, _serving, _cluster)];
 
     internal string? WhyNoConversion(bool isForced) => !IsServing ? NotPrimary
-        : _node.Options.PrimaryPortShared ? KeepsShape
-        : _node.IsStandby ? "The standby of a single shard must be a single shard. Promote it first"
+        : _node.IsStandby && WhyTooOld() is { } reason ? reason
         : !isForced && Warnings() is [_, ..] warnings ? $"{string.Join(". ", warnings)}. To convert all the same, add FORCE" : null;
+
+    internal string? WhyNoCancel() => !IsServing ? NotPrimary
+        : _cluster.Machine.Layout!.HasEnded ? "END cannot be called off: restart the nodes as a sharded cluster"
+        : WhyTooOld();
 
     /// <summary>Why the shard cannot become an ordinary cluster now, or null.</summary>
     internal string? WhyNoEnd()
     {
         if (!IsServing) return NotPrimary;
-        if (_node.Options.PrimaryPortShared) return KeepsShape;
+        if (_node.Options.PrimaryPortShared) return "A single shard with primary-port-shared, as of hexad init, needs CONVERT";
         return OtherDatabaseWithKeys() is { } index ? $"Database {index} has keys. END keeps only database 0, and CONVERT all" : null;
     }
+
+    private string? WhyTooOld() => _cluster.Machine.Nodes.All.FirstOrDefault(static it => it.Services is { HasVersion07Features: false })
+        is { } old ? $"{old.Address}:{old.Port} is older than version 0.7.0" : null;
 
     // It knows no slots. As a primary, it would take writes for the keys of every shard.
     private void Stop()
@@ -177,9 +183,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
 
     private void Announce()
     {
-        int sentinelPort = _node.Options.SentinelPort > 0 && _node.Options.SentinelAnnouncePort > 0
-            ? _node.Options.SentinelAnnouncePort
-            : _node.Options.SentinelPort;
+        int sentinelPort = SentinelModule.AnnouncedPort(_node.Options);
         if (_cluster.Machine.Myself.Services is { } before && before.Uses == ConversionCheck.UsesOf(_node)
             && (before.Successor, before.IsForced) == (_failover.Successor, _failover.IsForced)
             && (before.Priority, before.IsAnnounced) == (_node.Options.ReplicaPriority, _node.Options.ReplicaAnnounced)

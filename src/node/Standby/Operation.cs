@@ -77,6 +77,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             var order = new Order(kind, new StandbySource(address.Address, address.Port, it.Identity, new(it.Era), it.MaxAgeMs, it.MaxBytes)
             {
                 Reader = reader ?? 1 + node.SeededRandom.Below(uint.MaxValue),
+                IsUndivided = !it.IsSharded && node.Options.IsSharded,
             }, stamp);
             if (kind == OrderKind.Discard) Check(order, checkedView => Dismiss(checkedView, () => SealAndDiscard(order)));
             else CheckAndSend(order, _ => Ok());
@@ -280,7 +281,8 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     private string? WhyUnlike(SourceDescription it) =>
         it is { Era: 0, IsStandby: true } ? "NOSOURCE That cluster is a standby itself"
         : it.Era == 0 ? "NOSOURCE The log of changes is off there. Switch it on with hexad cli --cluster changes"
-        : it.IsSharded != node.Options.IsSharded ? "MISMATCH A source and its standby must both be sharded, or both be single shards"
+        : (it.IsSharded ? !node.Options.IsSharded : calls.Nodes.Count(static peer => peer.ServesSlots) > 1)
+            ? "MISMATCH A source and its standby must both be sharded, or both be single shards"
         : it.Databases > node.Databases.VisibleCount
             ? $"MISMATCH The source has {it.Databases} databases, and this node {node.Databases.VisibleCount}"
         : null;

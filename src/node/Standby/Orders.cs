@@ -86,6 +86,8 @@ internal sealed class Orders(
     private string? WhyNoFollow(Order order, StandbyShard rules)
     {
         StandbySource source = order.Source!;
+        if (store.IsConverting && node.Options.IsSharded && !source.IsUndivided)
+            return "MISMATCH The source is sharded, and some members of this shard have yet to be converted";
         if (State.Role.IsStandby())
         {
             return order.Kind is OrderKind.Replace or OrderKind.Discard || source.HasLogOf(State.Source) ? null

@@ -46,6 +46,9 @@ internal sealed class ShardStore(NodeState node, ServingModule serving, ClusterM
     /// <summary>Whether the stream may grow now. In a pause, it must stand still.</summary>
     public bool MayWrite => calls.IsServing && serving.MayWriteDespite(WriteObstacles.Standby);
 
+    /// <summary>Whether this single shard is on its way to a sharded cluster.</summary>
+    public bool IsConverting => cluster.Machine.Layout?.Stage >= ShardStage.Converting;
+
     public bool IsPaused => serving.Pause.Scope != PauseScope.None;
 
     public bool HasDiskFailed => (node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0;

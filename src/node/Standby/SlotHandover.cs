@@ -18,6 +18,7 @@ internal sealed class SlotHandover(StorageModule storage, ChangesModule changes,
     public string? WhyNoMove => store.State.Role switch
     {
         StandbyRole.Copying => "the standby has yet to finish its first copy",
+        StandbyRole.Following when store.State.Source!.IsUndivided => "the source of this standby is a single shard",
         StandbyRole.Stopped => "the standby has been stopped for a promotion",
         StandbyRole.Sealing or StandbyRole.Sealed => "this cluster is handing its role to its standby",
         StandbyRole.Importing => "this cluster imports from a server, until the cut-over",
@@ -26,7 +27,7 @@ internal sealed class SlotHandover(StorageModule storage, ChangesModule changes,
 
     public string? WhyStays(SlotSet set)
     {
-        if (store.State.Role != StandbyRole.Following) return WhyNoMove;
+        if (store.State.Role != StandbyRole.Following || WhyNoMove is not null) return WhyNoMove;
         if (storage.ArrivingValues.IsOpenIn(set.Has)) return "a large value is arriving in them";
         SlotRanges slots = RangesOf(set);
         store.Hold(slots);

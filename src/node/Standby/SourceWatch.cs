@@ -61,6 +61,7 @@ internal sealed class SourceWatch(NodeState node, ServingModule serving, ShardSt
         _askedAt ??= node.Now.Monotonic;
         if (_unstored is { } heard && heard.Pin == _link!.Pin)
             rules.Follow(source with { MaxAgeMs = heard.MaxAgeMs, MaxBytes = heard.MaxBytes });
+        NoteShape(rules);
         _unstored = null;
         bool isDue = Room == Room.Unknown || node.Now.Monotonic - _askedAt >= (isOverLimit ? OverLimitMs : UsualMs);
         if (!isDue || _link is { IsBusy: true }) return;
@@ -80,5 +81,15 @@ internal sealed class SourceWatch(NodeState node, ServingModule serving, ShardSt
     {
         _link?.Dispose();
         (_link, _heard, _unstored, _askedAt) = (null, null, null, null);
+    }
+
+    // A converted successor must know the source's shape even if it never reaches the source.
+    private void NoteShape(StandbyShard rules)
+    {
+        StandbySource source = store.State.Source!;
+        bool isUndivided = !node.Options.IsSharded ? store.IsConverting
+            : _unstored is { } heard && heard.Pin == _link!.Pin ? !heard.IsSharded
+            : source.IsUndivided;
+        if (isUndivided != source.IsUndivided) rules.Follow(source with { IsUndivided = isUndivided });
     }
 }

@@ -41,6 +41,8 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
 
     string? ILongCall.StopReason => serving.Atomic.StopReason;
 
+    private bool HasSlotsOfSource => node.Options.IsSharded && store.State.Source is not { IsUndivided: true };
+
     /// <summary>A unit that can take as long as a script has taken at the source. Like that, it serves the bus and the probes.</summary>
     public void InLongUnit(Action action) => store.InUnit(() =>
     {
@@ -90,7 +92,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     public ApplyOutcome Apply(in Arguments call, int database, int slot)
     {
         if (WhyUnfit(call, database, out CommandRow row) is { } reason) return ApplyOutcome.Of(reason);
-        if (!node.Options.IsSharded || !row.Has(Flushes)) return ApplyOutcome.Of(Run(row, call, database, slot));
+        if (!HasSlotsOfSource || !row.Has(Flushes)) return ApplyOutcome.Of(Run(row, call, database, slot));
         Flush(new SlotIndex((ushort)slot), node.Databases[database], row);
         return ApplyOutcome.Applied;
     }
@@ -135,7 +137,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
 
     private int SlotOf(StoredChange change, CommandRow row, in Arguments call)
     {
-        if (!node.Options.IsSharded || row.Has(Flushes)) return change.Slot;
+        if (!HasSlotsOfSource || row.Has(Flushes)) return change.Slot;
         var keys = new CallKeys(row, call);
         return keys.MoveNext() ? keys.SlotBy(node.KeySlots) : 0;
     }
@@ -170,7 +172,9 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
         EndFlush();
         store.Session.Db = node.Databases[database].With(ExpiredKeys.Ignore);
         long ofClients = node.Statistics.ClientCommands;
+        serving.Services.RepeatsSingleShard = store.State.Source is { IsUndivided: true };
         OutputQueue reply = serving.Part.Call(row, call, slot, key: default, isRepeated: false, roomBytes: 1024);
+        serving.Services.RepeatsSingleShard = false;
         node.Statistics.CountAsNodeCommands(ofClients);
         return reply.FirstPart is [(byte)'-', .. var error]
             ? $"{row.FullName} has failed here: {Encoding.Latin1.GetString(error).TrimEnd()}"

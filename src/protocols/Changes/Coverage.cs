@@ -56,6 +56,9 @@ public sealed class Coverage(ChangeRule disabled = ChangeRule.None)
         }
     }
 
+    /// <summary>Whether a single shard has written a run. During a conversion, this member may have the other shape.</summary>
+    public bool IsOfSingleShard(int run) => _runs[run].State.Lineage.EndsWith(LogState.SingleShardSuffix, StringComparison.Ordinal);
+
     private bool Obeys(ChangeRule rule) => (disabled & rule) == 0;
 
     private void Begin(LogState state, long floor)

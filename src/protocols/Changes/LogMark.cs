@@ -79,6 +79,9 @@ public sealed record OpenMove(MoveSide Side, long End, SlotRanges Slots)
 /// <param name="Moves">Slots that it may get, or get back.</param>
 public sealed record LogState(LogSettings Settings, long Since, string Lineage, SlotRanges Held, ImmutableArray<OpenMove> Moves)
 {
+    /// <summary>The end of the lineage of a single shard, all of whose changes count as those of slot 0.</summary>
+    public const string SingleShardSuffix = ".1";
+
     public static LogState Off { get; } = new(default, 0, "", SlotRanges.Empty, []);
 
     public bool IsOn => Settings.Era > 0;

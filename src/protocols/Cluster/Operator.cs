@@ -370,6 +370,14 @@ public sealed class Operator
         return null;
     }
 
+    /// <summary>CLUSTER SINGLE-SHARD CANCEL.</summary>
+    public string? CancelConversion()
+    {
+        if (_state.SingleShard.Cancel() is { } reason) return reason;
+        _state.Packets.BroadcastPong();
+        return null;
+    }
+
     /// <summary>Writes the next status of the key groups to nodes.conf.</summary>
     public string? StoreKeyGroups(GroupStatus status)
     {

@@ -43,6 +43,9 @@ public enum ShardUses
 /// <param name="Stage">Whether an operator has allowed its nodes to restart as a sharded cluster.</param>
 public sealed record ShardLayout(int Databases, HexId Id, ShardStage Stage)
 {
+    /// <summary>How many conversions were called off. The stage of a member that has missed one does not count.</summary>
+    public int CancelCount { get; init; }
+
     /// <summary>Whether only database 0 is left.</summary>
     public bool HasEnded => Stage == ShardStage.Ended;
 
@@ -50,15 +53,17 @@ public sealed record ShardLayout(int Databases, HexId Id, ShardStage Stage)
     public static ShardLayout? Parse(string text)
     {
         HexId id = default;
-        return text.Split(',') is [string databases, string name, [>= '0' and <= '3' and char stage]]
+        return text.Split(',') is [string databases, string name, [>= '0' and <= '3' and char stage], .. { Length: <= 1 } more]
+            && int.TryParse(more.FirstOrDefault("0"), NumberStyles.None, CultureInfo.InvariantCulture, out int cancelCount)
             && int.TryParse(databases, NumberStyles.None, CultureInfo.InvariantCulture, out int count)
             && (name == "-" || HexId.TryParse(name, out id))
-            ? new ShardLayout(count, id, (ShardStage)(stage - '0'))
+            ? new ShardLayout(count, id, (ShardStage)(stage - '0')) { CancelCount = cancelCount }
             : null;
     }
 
     /// <inheritdoc/>
-    public override string ToString() => $"{Databases},{(Id.IsNone ? "-" : Id.ToString())},{(int)Stage}";
+    public override string ToString() =>
+        $"{Databases},{(Id.IsNone ? "-" : Id.ToString())},{(int)Stage}{(CancelCount == 0 ? "" : $",{CancelCount}")}";
 }
 
 /// <summary>What a node of a single shard offers besides its client port. Only members get this, and it is not stored.</summary>
@@ -80,6 +85,9 @@ public sealed record ShardServices(int SentinelPort, int PrimaryPort, string Rel
     /// <summary>What speaks against a conversion.</summary>
     public ShardUses Uses { get; init; }
 
+    /// <summary>Whether it can call a conversion off, be converted as a standby, and store the calls that it has observed.</summary>
+    public bool HasVersion07Features { get; init; } = true;
+
     /// <summary>Reads what <see cref="ToString"/> writes; null if it is damaged.</summary>
     public static ShardServices? Parse(string text)
     {
@@ -89,7 +97,7 @@ public sealed record ShardServices(int SentinelPort, int PrimaryPort, string Rel
             || !ushort.TryParse(primary, NumberStyles.None, CultureInfo.InvariantCulture, out ushort primaryPort)
             || (name != "-" && !HexId.TryParse(name, out successor)))
             return null;
-        var services = new ShardServices(sentinelPort, primaryPort, token, successor);
+        var services = new ShardServices(sentinelPort, primaryPort, token, successor) { HasVersion07Features = more.Length > 4 };
         if (more.Length > 3 && int.TryParse(more[3], NumberStyles.None, CultureInfo.InvariantCulture, out int uses))
             services = services with { Uses = (ShardUses)uses };
         return more is [string number, string announced, string forced, ..]
@@ -100,7 +108,7 @@ public sealed record ShardServices(int SentinelPort, int PrimaryPort, string Rel
 
     /// <inheritdoc/>
     public override string ToString() => $"{SentinelPort},{PrimaryPort},{RelayToken},{(Successor.IsNone ? "-" : Successor.ToString())},"
-        + $"{Priority},{(IsAnnounced ? 1 : 0)},{(IsForced ? 1 : 0)},{(int)Uses}";
+        + $"{Priority},{(IsAnnounced ? 1 : 0)},{(IsForced ? 1 : 0)},{(int)Uses}{(HasVersion07Features ? ",1" : "")}";
 }
 
 /// <summary>Keeps a single shard single: refuses nodes that differ, a second shard, and options that contradict nodes.conf.</summary>
@@ -171,6 +179,17 @@ internal sealed class SingleShardRules(ClusterState state)
 
     public void Enter(ShardStage stage) => Change(Layout! with { Stage = stage });
 
+    /// <summary>Calls the conversion off, or returns why not. A converted member that is heard later begins it again.</summary>
+    public string? Cancel()
+    {
+        if (Layout!.Stage == ShardStage.Lasting) return null;
+        Invariant.That(Layout.Stage == ShardStage.Converting);
+        if (state.Nodes.All.FirstOrDefault(node => _converted.Contains(node.Id)) is { } converted)
+            return $"{converted.Address}:{converted.Port} is converted. Restart it with cluster-single-shard yes first";
+        Change(Layout with { Stage = ShardStage.Lasting, CancelCount = Layout.CancelCount + 1 });
+        return null;
+    }
+
     /// <summary>CLUSTER RESET.</summary>
     public void Reset() => Change(Layout is null || state.Options.IsSharded ? null : new ShardLayout(Layout.Databases, default, default));
 
@@ -188,12 +207,13 @@ internal sealed class SingleShardRules(ClusterState state)
         bool hasFinished = text.Length == 0 && (sender.ServesSlots || sender.IsReplica);
         IsLeftBehind |= hasFinished && Layout.Stage == ShardStage.Converting;
         if (hasFinished && Layout.Stage == ShardStage.Converted) FinishConversion();
+        // A spare that restarts last can finish before it has told anybody that it is converted.
+        if (text.Length == 0 && Layout?.Stage == ShardStage.Converted && _converted.Add(sender.Id)) FinishIfAllConverted();
         string[] parts = text.Split(' ');
         if (Layout is null || ShardLayout.Parse(parts[0]) is not { } other) return;
         if (parts.Length > 1) sender.Services = ShardServices.Parse(parts[1]);
         if (Layout.Id.IsNone) Change(Layout with { Id = other.Id });
-        if (Layout.Stage == ShardStage.Lasting && other.Id == Layout.Id)
-            Enter(other.Stage == ShardStage.Converted ? ShardStage.Converting : other.Stage);
+        if (other.Id == Layout.Id) FollowStageOf(other);
         if (other.Stage == ShardStage.Converted) _converted.Add(sender.Id);
         else _converted.Remove(sender.Id);
         FinishIfAllConverted();
@@ -216,13 +236,21 @@ internal sealed class SingleShardRules(ClusterState state)
 
     public static ShardLayout? LayoutIn(in BusPacket packet) => ShardLayout.Parse(TextIn(packet, ExtensionType.SingleShard).Split(' ')[0]);
 
+    private void FollowStageOf(ShardLayout other)
+    {
+        if (other.CancelCount < Layout!.CancelCount) return;
+        bool isCancelled = other.CancelCount > Layout.CancelCount && Layout.Stage == ShardStage.Converting;
+        ShardStage stage = Layout.Stage;
+        if (isCancelled || stage == ShardStage.Lasting) stage = other.Stage == ShardStage.Converted ? ShardStage.Converting : other.Stage;
+        Change(Layout with { Stage = stage, CancelCount = other.CancelCount });
+    }
+
     private string? StartConverted()
     {
         if (state.Options.ClusterDatabases != Layout!.Databases)
             return $"This node has the databases of a single shard, and needs cluster-databases {Layout.Databases}.";
-        if (state.Options.HasPrimaryPortApart)
-            return "This node cannot have primary-port-shared, primary-port-bind or primary-port-plain before all members of its single "
-                + "shard are converted.";
+        if (!string.IsNullOrEmpty(state.Options.PrimaryPortBind))
+            return "This node cannot have primary-port-bind before all members of its single shard are converted.";
         if (state.Nodes.Count == 1) FinishConversion();
         else Enter(ShardStage.Converted);
         return null;

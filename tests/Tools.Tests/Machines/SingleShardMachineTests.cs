@@ -128,11 +128,12 @@ public sealed class SingleShardMachineTests
     });
 
     [Fact]
-    public void It_cannot_be_converted_by_hand() => Play(static machines =>
+    public void Its_conversion_can_be_called_off_and_it_cannot_end() => Play(static machines =>
     {
         Form(machines);
-        Assert.Contains("keeps its shape", machines.Type(1, "cli cluster single-shard convert force"));
-        Assert.Contains("keeps its shape", machines.Type(1, "cli cluster single-shard end"));
+        Assert.Equal("OK", machines.Type(1, "cli cluster single-shard convert force"));
+        Assert.Equal("OK", machines.Type(1, "cli cluster single-shard cancel"));
+        Assert.Contains("needs CONVERT", machines.Type(1, "cli cluster single-shard end"));
     });
 
     [Fact]

@@ -65,6 +65,7 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
         }
 
         _running++;
+        bool isSingleShard = files.IsOfSingleShard(plan.Sources[0].Run);
         (Queue<LogFile> run, long offset) = files.Seek(plan.Sources[0].Run, stamp);
         Scan(covered, first =>
         {
@@ -84,7 +85,7 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
         });
 
         void Scan(FetchRequest wanted, Action<PageScan> then) =>
-            new PageScan(node, files, new PageWriter(node, large, wanted, MaxEntryBytes), rpc, then).Begin(run, offset);
+            new PageScan(node, files, new PageWriter(node, large, wanted, MaxEntryBytes, isSingleShard), rpc, then).Begin(run, offset);
 
         void Finish(PageScan scan)
         {

@@ -28,7 +28,7 @@ internal readonly ref struct FoundChange(CommandRow row, Arguments call, int dat
 }
 
 /// <summary>Gives changes their positions, and encodes those of a page in the form that the reader wants.</summary>
-internal sealed class PageWriter(NodeState node, LargeChanges large, FetchRequest request, int maxEntryBytes)
+internal sealed class PageWriter(NodeState node, LargeChanges large, FetchRequest request, int maxEntryBytes, bool isSingleShard)
 {
     private readonly CommandEncoder _entry = new();
     private readonly FieldWriter _record = new();
@@ -36,7 +36,7 @@ internal sealed class PageWriter(NodeState node, LargeChanges large, FetchReques
     // For each slot, the keys that its next write changes without naming them. A character is a byte.
     private readonly Dictionary<int, HashSet<string>> _linked = [];
 
-    public ChangePage<StoredChange> Page { get; } = new(request.Page, !node.Options.IsSharded);
+    public ChangePage<StoredChange> Page { get; } = new(request.Page, isSingleShard);
 
     public ChangeStore Store { get; } = new();
 
@@ -63,7 +63,7 @@ internal sealed class PageWriter(NodeState node, LargeChanges large, FetchReques
         if (found.Row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases))
         {
             foreach (int slot in Page.FlushedSlots)
-                if (Page.TryPlace(stamp, slot, out position)) Add(position, found, node.Options.IsSharded ? slot : null);
+                if (Page.TryPlace(stamp, slot, out position)) Add(position, found, isSingleShard ? null : slot);
             return;
         }
 
@@ -76,7 +76,7 @@ internal sealed class PageWriter(NodeState node, LargeChanges large, FetchReques
 
     private int SlotOf(ReadOnlySpan<byte> key, long stamp)
     {
-        if (!node.Options.IsSharded) return 0;
+        if (isSingleShard) return 0;
         if (node.KeySlots.OfLogged(key, stamp) is { } slot) return slot.Value;
         Fault = "the key groups are being changed";
         return 0;

@@ -66,8 +66,9 @@ internal sealed class MachineView(NodeState node, ClusterModule cluster) : Shard
     public override bool MayBeOutdated(ClusterNode primary) => IsShownDown(primary);
 
     // Only the nodes of a single shard announce their ports. In other clusters, all have the same numbers.
-    public override int SentinelPortOf(ClusterNode member) => member.Services?.SentinelPort
-        ?? (Node.Options.SentinelAnnouncePort > 0 ? Node.Options.SentinelAnnouncePort : Node.Options.SentinelPort);
+    public override int SentinelPortOf(ClusterNode member) =>
+        Cluster.Machine.Layout is not null && member.Services is { } services ? services.SentinelPort
+        : SentinelModule.AnnouncedPort(Node.Options);
 
     protected override int PortOf(ClusterNode member, ClientView client) =>
         Node.Options.SentinelPortTarget == SentinelTarget.PrimaryPortPlain ? Node.Options.PrimaryPortPlain : PlaceOf(member).Port;

@@ -29,6 +29,9 @@ public sealed class SentinelModule(
         if (cluster.IsStarted) _port?.Look();
     }
 
+    internal static int AnnouncedPort(NodeOptions options) =>
+        options is { SentinelPort: > 0, SentinelAnnouncePort: > 0 } ? options.SentinelAnnouncePort : options.SentinelPort;
+
     private void FollowOptions()
     {
         if (_options == (_node.Options.SentinelPort, _node.Options.SentinelPortTarget)) return;

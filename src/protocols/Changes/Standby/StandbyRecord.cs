@@ -40,18 +40,35 @@ public enum StandbyRole
 /// <summary>The cluster that a standby follows: its address, what identifies its log, and the limits of that log.</summary>
 public sealed record StandbySource(string Host, int Port, long Identity, ChangeEra Era, long MaxAgeMs, long MaxBytes)
 {
+    private enum Form
+    {
+        None,
+        Usual,
+        Undivided,
+    }
+
+    /// <summary>
+    /// Whether it is a single shard, and this standby is sharded or being converted. All its changes have slot 0, whatever their keys.
+    /// </summary>
+    public bool IsUndivided { get; init; }
+
     /// <summary>The number under which the source lists all shards of the standby as one reader.</summary>
     public long Reader { get; init; }
 
-    public static StandbySource? Read(ref FieldReader fields) => !fields.Flag() ? null
-        : new(fields.Utf8Text(), fields.UpTo(ushort.MaxValue), fields.Number(), new(fields.Number()), fields.Number(), fields.Number())
+    public static StandbySource? Read(ref FieldReader fields)
+    {
+        var form = (Form)fields.UpTo((int)Form.Undivided);
+        if (form == Form.None) return null;
+        return new(fields.Utf8Text(), fields.UpTo(ushort.MaxValue), fields.Number(), new(fields.Number()), fields.Number(), fields.Number())
         {
             Reader = fields.Number(),
+            IsUndivided = form == Form.Undivided,
         };
+    }
 
-    public static FieldWriter Write(FieldWriter fields, StandbySource? source) => source is null ? fields.Flag(false)
-        : fields.Flag(true).Utf8Text(source.Host).Number(source.Port).Number(source.Identity).Number(source.Era).Number(source.MaxAgeMs)
-            .Number(source.MaxBytes).Number(source.Reader);
+    public static FieldWriter Write(FieldWriter fields, StandbySource? source) => source is null ? fields.Number((int)Form.None)
+        : fields.Number((int)(source.IsUndivided ? Form.Undivided : Form.Usual)).Utf8Text(source.Host).Number(source.Port)
+            .Number(source.Identity).Number(source.Era).Number(source.MaxAgeMs).Number(source.MaxBytes).Number(source.Reader);
 
     /// <summary>Whether two seals name the same standby. One of version 0.5.0 is known only by its address.</summary>
     public bool IsSameStandby(StandbySource other) =>

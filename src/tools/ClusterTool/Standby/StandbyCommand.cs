@@ -153,7 +153,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             return $"The source needs its log of changes: {log.Commands.Tool("changes SOURCE-NODE on")}";
         if (changes is null) return "The standby does not respond.";
         if (source.Find("stream")?.Text == InfoText.Field(changes, "changes_stream")) return "Both addresses lead to the same cluster.";
-        if (source.Find("sharded")?.Integer == 1 == node.IsSingleShard)
+        if (source.Find("sharded")?.Integer == 1 ? node.IsSingleShard : map.Masters.Count(static it => it.Slots.Count > 0) > 1)
             return "Either both sides are single shards (cluster-single-shard yes), or neither is.";
         long databases = source.Find("databases")?.Integer ?? 1;
         return node.Databases() is { } count && count != databases ? $"The source has {databases} databases, and this cluster has {count}."

@@ -1,0 +1,143 @@
+using System;
+using System.Linq;
+using Hexad.Cluster;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Standby;
+using Hexad.Options;
+using Xunit;
+
+namespace Hexad.Engine.Tests.SingleShard;
+
+/// <summary>A single shard with what <c>hexad init</c> gives it, while only some of its nodes are converted.</summary>
+[Trait("length", "long")]
+public sealed class MixedShapeTests
+{
+    private const string Ok = "+OK\r\n", Convert = "CLUSTER SINGLE-SHARD CONVERT FORCE", Cancel = "CLUSTER SINGLE-SHARD CANCEL";
+    private const int PlainOffset = 3000;
+
+    [Theory]
+    [InlineData(3, 2, 1, 0)]
+    [InlineData(0, 1, 2, 3)]
+    public void The_shared_ports_of_members_and_a_spare_serve_at_each_step(params int[] order)
+    {
+        var scene = new ShardScene(isDurable: true, SharePorts);
+        Assert.Equal(Ok, scene.Ask(scene.Add(7004, SharePorts), "CLUSTER MEET 127.0.0.1 7001"));
+        scene.Net.Run(5000);
+        Assert.Equal(Ok, scene.Ask(scene[0], Convert));
+        int count = 0;
+        foreach (int index in order)
+        {
+            Restart(scene.Net, scene[index], Sharded);
+            NetHost primary = scene.Net.Hosts.Single(static host => host.Node.Cluster!.Machine.Myself.ServesSlots);
+            foreach (NetHost host in scene.Net.Hosts)
+            {
+                Assert.Equal($":{++count}\r\n", scene.Ask(ShardScene.Relayed(host), "INCR visits"));
+                Assert.Equal($":{++count}\r\n", scene.Ask(host.ConnectTo(host.Port + PlainOffset, "127.0.0.1"), "INCR visits"));
+                Assert.StartsWith("*2\r\n", scene.Ask(ShardScene.Sentinel(host), "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"));
+                if (primary.Node.Cluster!.Machine.Layout is not null)
+                    Assert.StartsWith("*3\r\n", scene.Ask(ShardScene.Sentinel(host), "SENTINEL SENTINELS mymaster"));
+            }
+        }
+
+        Assert.All(scene.Net.Hosts, static host => Assert.Null(host.Node.Cluster!.Machine.Layout));
+    }
+
+    [Fact]
+    public void A_conversion_stays_called_off_when_a_member_returns_that_has_missed_that()
+    {
+        var scene = new ShardScene(isDurable: true);
+        Assert.Equal(Ok, scene.Ask(scene[0], Convert));
+        Restart(scene.Net, scene[2], Sharded);
+        Assert.Contains("7003 is converted", scene.Ask(scene[0], Cancel));
+        Restart(scene.Net, scene[2], null);
+        scene[1].Kill();
+        Assert.Equal(Ok, scene.Ask(scene[0], Cancel));
+        scene[1].Boot();
+        scene.Net.Run(5000);
+        Assert.All(scene.Net.Hosts, static host => Assert.Equal(ShardStage.Lasting, host.Node.Cluster!.Machine.Layout!.Stage));
+
+        Assert.Equal(Ok, scene.Ask(scene[0], Convert));
+        foreach (NetHost host in scene.Net.Hosts) Restart(scene.Net, host, Sharded);
+        Assert.All(scene.Net.Hosts, static host => Assert.Null(host.Node.Cluster!.Machine.Layout));
+    }
+
+    [Fact]
+    public void A_standby_follows_a_single_shard_at_each_step_and_copies_it_anew_when_that_is_converted()
+    {
+        TwoRegions scene = new TwoRegions(sourceShards: 0, shards: 0).Follow();
+        Assert.Equal(Ok, scene.Standby.Run(Convert));
+        Assert.Equal(Ok, scene.Source.Run(Convert));
+        foreach (NetHost host in scene.Standby.Hosts.Concat(scene.Source.Hosts.Skip(1)))
+        {
+            Restart(scene.Net, host, Sharded);
+            WriteAcrossSlots(scene.Source);
+            scene.AssertEqual();
+            Assert.Single(scene.Net.Hosts.Select(each => scene.Source.Ask(each, "DEBUG DIGEST")).Distinct());
+        }
+
+        CopyAnew();
+        Restart(scene.Net, scene.Source[0], Sharded);
+        scene.Standby.AwaitStatus("cause", "new-era");
+        CopyAnew();
+
+        void CopyAnew()
+        {
+            Assert.Equal(Ok, scene.Standby.Run("CLUSTER STANDBY RESET"));
+            scene.Follow().Write(2);
+            scene.AssertEqual();
+        }
+    }
+
+    [Fact]
+    public void A_converted_replica_serves_the_changes_of_a_single_shard_in_their_order()
+    {
+        TwoRegions scene = new TwoRegions(sourceShards: 0, shards: 0).Follow();
+        Region source = scene.Source;
+        Assert.Equal(Ok, source.Run(Convert));
+        Restart(scene.Net, source[2], Sharded);
+        scene.Standby.Run("CLUSTER STANDBY STOP");
+        WriteAcrossSlots(source);
+        scene.Net.Run(1000);
+
+        // A member that gets a new copy has no history.
+        for (int index = 1; index >= 0; index--)
+        {
+            source[index].Kill();
+            foreach (string path in source[index].Disk.Keys.Where(static path => path.Contains(".aof")).ToArray())
+                source[index].Disk.Remove(path);
+            source[index].Boot();
+            scene.Net.Run(10_000);
+            Assert.Equal(Ok, source.Ask(source[index], "CLUSTER FAILOVER"));
+            scene.Net.Run(3000);
+        }
+
+        scene.Follow().AssertEqual();
+    }
+
+    private static void WriteAcrossSlots(Region source)
+    {
+        const string Calls = "FLUSHALL; MSET a 1 x 2 y 3; SWAPDB 0 3; MSET p 1 q 2; FLUSHDB; MULTI; SET a 1; RENAME a b; SET b 2; EXEC; "
+            + "RPUSH l 1 2; MSET w1 9 w2 8; SORT l BY w* GET w* STORE s";
+        NetClient client = source.Port();
+        Assert.All(Calls.Split("; "), call => Assert.DoesNotMatch("^-", source.Call(client, call.Split(' '))));
+    }
+
+    private static void Restart(NodeNet net, NetHost host, Action<NodeOptions>? change)
+    {
+        net.Run(1000);
+        host.Kill();
+        host.Change = change;
+        host.Boot();
+        net.Run(8000);
+    }
+
+    private static void SharePorts(NodeOptions options) =>
+        (options.PrimaryPortShared, options.PrimaryPortPlain, options.SentinelPortTarget) =
+            (true, options.Port + PlainOffset, SentinelTarget.PrimaryPort);
+
+    private static void Sharded(NodeOptions options)
+    {
+        (options.ClusterSingleShard, options.ClusterDatabases) = (false, 16);
+        if (options.SentinelPortTarget == SentinelTarget.Port) options.SentinelPort = 0;
+    }
+}
