@@ -52,7 +52,9 @@ internal sealed class Imports(
         _ when !IsImporting => Describe(ImportOutcome.Stale),
         ImportStep.Restart => Restart(order, rules),
         ImportStep.Open => Open(rules),
-        _ => Write(order, rules),
+        ImportStep.Repair => order.Mark.Batches == Mark.Batches ? Write(order with { Mark = Mark }, rules) : Describe(ImportOutcome.Stale),
+        _ when order.Mark == Mark => Describe(),
+        _ => order.Mark.Batches == Mark.Batches + 1 ? Write(order, rules) : Describe(ImportOutcome.Stale),
     };
 
     private ImportReport Describe(ImportOutcome outcome = ImportOutcome.Done, string reason = "") =>
@@ -110,8 +112,6 @@ internal sealed class Imports(
 
     private ImportReport Write(ImportOrder order, StandbyShard rules)
     {
-        if (order.Mark == Mark) return Describe();
-        if (order.Mark.Batches != Mark.Batches + 1) return Describe(ImportOutcome.Stale);
         if (order.Commands.Count > 0 && serving.Eviction.IsOverLimit) return Describe(ImportOutcome.OutOfMemory);
         JsonSource json = order.JsonVersion == 0 ? default
             : order.JsonVersion == ImportOrder.ValkeyJson ? JsonSource.Valkey : new(JsonModule.RedisJson, order.JsonVersion);

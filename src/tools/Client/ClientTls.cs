@@ -15,6 +15,9 @@ public sealed class ClientTls(TlsContextOptions options, string? serverName)
 
     private readonly ReloadingTlsContext _context = new(options);
 
+    /// <summary>The same for a server of another name.</summary>
+    public ClientTls For(string name) => new(Options, name) { Typed = Typed };
+
     /// <summary>The client's side of a new connection.</summary>
     /// <exception cref="ConnectionException">An option is invalid, or a file cannot be read.</exception>
     public TlsConnection Connect()

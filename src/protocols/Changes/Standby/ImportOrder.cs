@@ -22,6 +22,9 @@ public enum ImportStep
 
     /// <summary>Accepts clients' writes again.</summary>
     Open,
+
+    /// <summary>Applies writes between two batches, and keeps the mark. They must be repeatable. Version 0.6.0 lacks it.</summary>
+    Repair,
 }
 
 public enum ImportOutcome
@@ -44,7 +47,7 @@ public sealed record SourcePosition(string ReplicationId, long Offset, int Datab
 /// <summary>How far a shard has imported. The record is in one unit of the stream with the writes that it counts.</summary>
 /// <param name="Run">The random number of the tool that may write.</param>
 /// <param name="Batches">The number of its batches that the shard has applied; -1 after one has failed.</param>
-/// <param name="Position">The shard has all writes up to it. Null until the first copy is complete.</param>
+/// <param name="Position">The shard has all writes up to it. Its id is any text of the tool, which can describe several streams.</param>
 /// <param name="IsExact">Whether it has no later write.</param>
 public sealed record ImportMark(long Run, long Batches = 0, SourcePosition? Position = null, bool IsExact = false) : StandbyRecord
 {
@@ -89,7 +92,7 @@ public sealed record ImportOrder(int Slot, ImportStep Step, long ExpectedRun = 0
     public static ImportOrder? Decode(int slot, ReadOnlyMemory<byte> bytes)
     {
         var fields = new FieldReader(bytes.Span);
-        var order = new ImportOrder(slot, (ImportStep)fields.UpTo((int)ImportStep.Open), fields.Number())
+        var order = new ImportOrder(slot, (ImportStep)fields.UpTo((int)ImportStep.Repair), fields.Number())
         {
             Mark = ImportMark.Read(ref fields),
             Source = StandbySource.Read(ref fields),

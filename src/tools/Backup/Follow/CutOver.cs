@@ -18,14 +18,14 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
     private readonly SourceFence _fence = new(source, log);
 
     // An idle follower writes marks too, so batches count only in the first copy.
-    private long Progress => target.Shards.Sum(static shard => shard.Mark.Position?.Offset ?? shard.Mark.Batches);
+    private long Progress => target.Copy.Progress + target.Shards.Sum(static shard => shard.KeyCount);
 
     public void Run()
     {
         log.Step(">>> Waiting until the cluster has caught up");
         AwaitCopy();
         using ScratchServer? scratch = request.Import.Compares ? new ScratchServer(databases: 1, log) : null;
-        SourceInfo? primary = AwaitShortLag();
+        SourceView? primary = AwaitShortLag();
         long closedAtMs = Ambient.NowMs;
         try
         {
@@ -50,23 +50,23 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
     /// <summary>Finishes a cut-over that has opened the first shard.</summary>
     public void Resume()
     {
-        string? id = target.Shards.First(static shard => shard.IsImporting).Mark.Position?.ReplicationId;
+        SourceCopy copy = target.Copy;
         target.Open();
         log.Good("[OK] All shards accept writes now.");
         // A cancelled import has no position, and leaves its source alone.
-        if (id is null) return;
-        if (source.FindPrimary(id, out string problem) is { } primary && primary.Continues(id)) RaiseFence(primary);
-        else log.Warn($"*** The clients of the source have not been disconnected. {problem}");
+        if (copy.Shards.All(static shard => shard.Position is null)) return;
+        if (source.Look(copy) is { Problem: null } view && copy.LossIn(view) is null) view.Primaries.ToList().ForEach(RaiseFence);
+        else log.Warn("*** The clients of the source have not been disconnected.");
         _fence.Finish();
     }
 
-    private void AwaitCopy() => Await(() => Array.TrueForAll(target.Shards, static shard => shard.Mark.Position is not null));
+    private void AwaitCopy() => Await(() => target.Copy.HasAllSlots);
 
     // Null if the source is lost, and the operator accepts that.
-    private SourceInfo? AwaitShortLag()
+    private SourceView? AwaitShortLag()
     {
-        source.Consider(target.Shards[0].Role.Source);
-        if (source.FindPrimary(target.Shards[0].Mark.Position?.ReplicationId, out string problem) is not { } followed)
+        SourceView followed = source.Look(target.Copy);
+        if ((followed.Primaries.Any() ? target.Copy.LossIn(followed) : followed.Problem) is { } problem)
         {
             Accept($"The source does not answer ({problem}). If it is lost, the cluster may lack its last writes, or parts of them.");
             // The follower may still have writes in its files.
@@ -83,7 +83,7 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             long beganMs = Ambient.NowMs;
-            SourceInfo primary = CatchUp();
+            SourceView primary = CatchUp();
             if (Ambient.NowMs - beganMs < KeepsUpMs) return primary;
         }
 
@@ -91,15 +91,15 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
         return CatchUp();
     }
 
-    private void Close(SourceInfo primary, ScratchServer? scratch)
+    private void Close(SourceView primary, ScratchServer? scratch)
     {
-        RaiseFence(primary);
+        primary.Primaries.ToList().ForEach(RaiseFence);
         CatchUpWith(primary);
         if (scratch is null) return;
         log.Step(">>> Comparing all data");
-        using Connection connection = source.Connect(primary.Address);
+        using Connection connection = source.Connect(primary.Primaries.First().Address);
         connection.ReplyTimeoutMs = request.TimeoutMs;
-        new Comparison(connection, target, scratch, () => CatchUpWith(primary), log).Run();
+        new Comparison(connection, target, scratch, () => CatchUpWith(primary).Primaries.First(), log).Run();
     }
 
     private void RaiseFence(SourceInfo primary)
@@ -122,19 +122,17 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
         log.Warn($"*** {risk}");
     }
 
-    private SourceInfo CatchUpWith(SourceInfo primary) => CatchUp() is var now && now.ReplicationId == primary.ReplicationId ? now
+    private SourceView CatchUpWith(SourceView closed) => CatchUp() is var now && target.Copy.Matches(closed) ? now
         : throw new ImportException("The source has had a failover or a restart. Run this command again.");
 
     // Waits until the cluster has all that the source has written so far.
-    private SourceInfo CatchUp()
+    private SourceView CatchUp()
     {
-        SourceInfo? primary = null;
+        SourceView? primary = null;
         Await(() =>
         {
-            source.Consider(target.Shards[0].Role.Source);
-            string? id = target.Shards[0].Mark.Position?.ReplicationId;
-            if (id is not null && primary?.ReplicationId != id) primary = source.FindPrimary(id, out _);
-            return primary is not null && target.HasReached(primary);
+            if (primary is null || !target.Copy.Matches(primary)) primary = source.Look(target.Copy);
+            return target.Copy.HasReached(primary);
         });
         return primary!;
     }

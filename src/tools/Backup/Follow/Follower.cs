@@ -1,171 +1,279 @@
-// import --cluster-follow. Its state is in the cluster, so it can be killed and started again at any time.
+// Follows each primary of a source as its replica. The state is in the cluster, so it can be killed and started again at any time.
 //
-//   finds the primary ─▶ PSYNC ─▶ claims the shards ─▶ copies the snapshot, if one comes ─▶ applies the stream
-//          ▲                                                                                      │
-//          └───────────── the link breaks, a write fails, or a shard has lost writes ─────────────┘
+//   each second    looks at the source ─▶ CopyPlan ─▶ connects the streams that have no link
+//   each round     receives ─▶ loads a snapshot, or applies the streams ─▶ stores the positions with the writes
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Hexad.ChangeRules;
+using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.ClusterTool;
-using Hexad.Control;
 
 namespace Hexad.Backup;
 
-internal sealed class Follower(ImportTarget target, SourceServer source, ScratchServer scratch, ImportAdvice advice, ClusterLog log)
+internal sealed class Follower
 {
-    private const int LookMs = 1_000, LogLineMs = 10_000, GatherMs = 10, MaxFailedCopies = 3, ForgetsFailuresMs = 600_000;
+    private const int LookMs = 1_000, LookTimeoutMs = 2_000, GatherMs = 10, PollMs = 20, MaxFailedCopies = 3, ForgetsFailuresMs = 600_000;
 
-    private readonly WriteRouter _router = new(target, scratch);
+    // Each costs the source a fork, and this machine a temporary file.
+    private const int MaxSnapshots = 3;
 
-    // The offsets of the source that the cluster has not reached, and when each was seen.
-    private readonly Queue<(long Offset, long SeenAtMs)> _samples = new();
+    private readonly ImportTarget _target;
+    private readonly SourceServer _source;
+    private readonly ImportAdvice _advice;
+    private readonly ClusterLog _log;
+    private readonly FollowerStatus _status;
+    private readonly MergedDefinitions _definitions;
+    private readonly StreamMerger _merger;
+    private readonly List<ShardStream> _streams = [];
+    private SourceView _view = new(SourceKind.Server, []);
 
-    // The cluster has all that the source had written by this time. Null until it has reached a sample.
-    private long? _levelAtMs;
-    private string? _replicationId = target.Shards[0].Mark.Position?.ReplicationId;
-    private string _warning = "";
+    // A member that hangs must not hold the streams up, so another thread asks.
+    private Task<SourceView>? _look;
+    private string? _loss;
+    private long _lookAtMs, _loadedAtMs;
     private int _failedCopies;
-    private long _printAtMs;
+
+    public Follower(ImportTarget target, SourceServer source, ScratchServer scratch, ImportAdvice advice, ClusterLog log)
+    {
+        (_target, _source, _advice, _log) = (target, source, advice, log);
+        _status = new FollowerStatus(target, advice, log);
+        _definitions = new MergedDefinitions(target, scratch, _streams);
+        _merger = new StreamMerger(target, scratch, _definitions);
+    }
+
+    /// <summary>The operator's consent to replace what the source has lost. It does not cover losses after the start.</summary>
+    public bool DropsCopy { get; set; }
+
+    private SourceCopy Copy => new([.. _streams.Select(static stream => stream.Copy)]);
+
+    private Endpoint FirstPrimary => Copy.Members.FirstOrDefault()?.Address ?? _source.Typed;
 
     /// <summary>Returns when another command has opened the cluster.</summary>
     public void Run()
     {
-        bool needsCopy = false;
-        while (IsWanted())
+        _target.Waiting = reason =>
+        {
+            ReceiveAll();
+            if (reason is not null) _status.Wait(reason);
+        };
+        for (SourceCopy? failed = null; ;)
         {
             try
             {
-                if (source.FindPrimary(_replicationId, out string problem) is not { } primary) Retry(problem);
-                else Follow(primary, needsCopy ? null : CommonPosition(), copied: () => needsCopy = false);
-            }
-            catch (ConnectionException e)
-            {
-                Retry(e.Message);
+                Begin(failed);
+                while (true) Step();
             }
             catch (ImportException e) when (e.Fault != ImportFault.Fatal)
             {
                 if (!IsWanted()) return;
-                if (e.Fault == ImportFault.FailedWrite && ++_failedCopies == MaxFailedCopies)
-                    throw new ImportException($"{e.Message} That has ended {MaxFailedCopies} copies in a row. {advice.OtherWay}");
-                log.Warn($"*** {e.Message} All data is copied again.");
-                needsCopy = true;
+                failed = Copy;
+                CountFailure(e);
+            }
+            finally
+            {
+                _streams.ForEach(static stream => stream.Dispose());
+                _streams.Clear();
             }
         }
     }
 
     private bool IsWanted()
     {
-        target.Survey();
-        if (target.OwnRun is not { } own) return true;
+        bool wasImporting = _target.Shards[0].IsImporting;
+        _target.Survey();
+        if (_target.OwnRun is not { } own) return !wasImporting || _target.Shards[0].IsImporting;
         // A shard that has lost its data has no run.
-        long run = target.Shards[0].Mark.Run;
-        return run == own || run == 0 ? target.Shards[0].IsImporting
+        long run = _target.Shards[0].Mark.Run;
+        return run == own || run == 0 ? _target.Shards[0].IsImporting
             : throw new ImportException("Another command has taken this import over, or cancels it.");
     }
 
-    private SourcePosition? CommonPosition() =>
-        target.Shards.Select(static it => it.Mark.IsExact ? it.Mark.Position : null).Distinct().ToArray() is [var one] ? one : null;
-
-    private void Retry(string problem)
+    private void CountFailure(ImportException failure)
     {
-        if (target.OwnRun is null) throw new ImportException($"The source cannot be followed: {problem}. {advice.OtherWay}");
-        Warn($"Waiting for the source: {problem}");
-        Ambient.Sleep(LookMs / 4);
-    }
-
-    private void Warn(string text)
-    {
-        if (text != _warning) log.Note($"*** {_warning = text}.");
-    }
-
-    private void Follow(SourceInfo primary, SourcePosition? after, Action copied)
-    {
-        long askedAtMs = Ambient.NowMs;
-        using var link = new ReplicaLink(source.Connect(primary.Address));
-        if (link.Begin(after) is { } refusal)
+        if (Ambient.NowMs - _loadedAtMs > ForgetsFailuresMs && Copy.IsComplete) _failedCopies = 0;
+        if (failure.Fault == ImportFault.FailedWrite && ++_failedCopies == MaxFailedCopies)
         {
-            Retry($"{primary.Address} refuses PSYNC: {refusal}");
+            // A failed batch erases the mark, and with it the history.
+            _target.Flush(Spoiled(Copy).ToPosition());
+            throw new ImportException($"{failure.Message} That has ended {MaxFailedCopies} copies in a row. {_advice.OtherWay}");
+        }
+
+        _log.Warn($"*** {failure.Message} All data is copied again.");
+    }
+
+    private static SourceCopy Spoiled(SourceCopy copy) =>
+        new([.. copy.Shards.Select(static shard => shard with { State = CopyState.Missing, Definitions = [] })]);
+
+    // The tool before this one can write until the claim. A cluster that imports nothing yet is claimed when a snapshot comes.
+    private void Begin(SourceCopy? failed)
+    {
+        if (_target.Shards[0] is { IsImporting: true, Role.Source: { } stored }) _target.Claim(new Endpoint(stored.Host, stored.Port));
+        SourceCopy copy = failed is { Shards.Count: > 0 } ? Spoiled(failed) : SourceCopy.ToContinue(_target.Shards);
+        _streams.AddRange(copy.Shards.Select(static shard => new ShardStream(shard)));
+        _merger.ForgetValues();
+        Store();
+        Adopt(_source.Look(copy));
+    }
+
+    private void Step()
+    {
+        AwaitBytes();
+        _streams.ForEach(static stream => stream.CheckLink());
+        if (_target.OwnRun is null) ClaimIfAccepted();
+        if (_target.OwnRun is not null && _streams.Find(static stream => stream.CanLoad) is { } ready) Load(ready);
+        if (!_status.IsFollowing && _streams.TrueForAll(static stream => stream.IsStreaming)) _status.Show(_streams, _view, _loss);
+        ApplyStreams();
+        if (_look is { IsCompleted: true }) Adopt(Ambient.ResultOf(_look));
+        if (_look is not null || Ambient.NowMs < _lookAtMs) return;
+        SourceCopy copy = Copy;
+        _look = Ambient.Start(() => _source.Look(copy, LookTimeoutMs));
+    }
+
+    private void AwaitBytes()
+    {
+        if (!_streams.Exists(static stream => stream.CanLoad || stream is { IsStreaming: true, Link.HasBytes: true }))
+        {
+            ReplicaLink[] links = [.. _streams.Select(static stream => stream.Link).OfType<ReplicaLink>()];
+            ReplicaLink? downloading = Array.Find(links, static link => link.AwaitsSnapshot);
+            // Writes that arrive meanwhile share a commit.
+            if (downloading is null) Ambient.Sleep(GatherMs);
+            int waitMs = links.Length > 1 || _look is not null ? PollMs : (int)Math.Max(0, _lookAtMs - Ambient.NowMs);
+            if (links.Length == 0) Ambient.Sleep(waitMs);
+            else (downloading ?? links[0]).Receive(waitMs);
+        }
+
+        ReceiveAll();
+    }
+
+    private void ReceiveAll() => _streams.ForEach(static stream => stream.Link?.Receive());
+
+    private void ClaimIfAccepted()
+    {
+        if (_streams.Exists(static stream => stream.Link is { IsAccepted: true })) Claim();
+        else if (_streams.Find(static stream => stream.IsRefused) is { Problem: var problem })
+            throw new ImportException($"The source cannot be followed: {problem}. {_advice.OtherWay}");
+    }
+
+    private void Claim() => _target.Claim(FirstPrimary);
+
+    private void Store()
+    {
+        if (_target.OwnRun is not null) _target.Flush(Copy.ToPosition());
+    }
+
+    private void ApplyStreams()
+    {
+        List<ShardStream> ahead =
+            _streams.FindAll(static it => it.IsStreaming && (it.Link!.HasBytes || it.Link.Position != it.Copy.Position));
+        foreach (ShardStream stream in ahead)
+        {
+            UseRulesOf(stream.Primary!);
+            _merger.Apply(stream);
+        }
+
+        if (ahead.Count > 0) Store();
+    }
+
+    private void UseRulesOf(SourceInfo primary)
+    {
+        if (_target.JsonVersion == primary.JsonVersion) return;
+        _target.Flush();
+        _target.JsonVersion = primary.JsonVersion;
+    }
+
+    private void Adopt(SourceView view)
+    {
+        if (view.Shards.Count > 1 && view.Primaries.Any(static primary => primary.HasKeyGroups))
+            throw new ImportException($"A cluster with key groups cannot be followed. {_advice.OtherWay}");
+        CopyPlan plan = CopyPlan.For(Copy, view, DropsCopy);
+        (_view, _loss, _look, _lookAtMs, DropsCopy) = (view, plan.Loss, null, Ambient.NowMs + LookMs, false);
+        ShardStream[] next = [.. plan.Copies.Select(it => _streams.Find(old => ReferenceEquals(old.Copy, it.Former)) ?? new(it.Copy))];
+        foreach (ShardStream gone in _streams.Except(next)) gone.Dispose();
+        _streams.Clear();
+        _streams.AddRange(next);
+        foreach ((ShardStream stream, PlannedCopy planned) in next.Zip(plan.Copies)) stream.Adopt(planned);
+        Store();
+        // INFO and the advice of other commands name the address of the claim.
+        if (_target.OwnRun is not null && _target.Shards[0].Role.Source is { } named
+            && new Endpoint(named.Host, named.Port) != FirstPrimary) Claim();
+        _status.Show(_streams, view, _loss);
+        foreach ((ShardStream stream, PlannedCopy planned) in next.Zip(plan.Copies))
+        {
+            bool hasTurn = stream.Copy.State == CopyState.Following || next.Count(static it => it.AwaitsSnapshot) < MaxSnapshots;
+            if (stream is { Link: null, IsSettled: true } && hasTurn && planned.Shard is { } shard) stream.Connect(_source, shard.Primary!);
+        }
+    }
+
+    private void Load(ShardStream stream)
+    {
+        (ReplicaLink link, SourceInfo primary) = (stream.Link!, stream.Primary!);
+        _log.Step($">>> Copying {primary.KeyCount} keys from {primary.Address}. The cluster refuses writes until the cut-over.");
+        _status.ShowCopy(_view);
+        UseRulesOf(primary);
+        MakeRoom(stream);
+        using var copy = new SnapshotCopy(_definitions.WriterFor(stream)) { IsWanted = key => stream.Owns(key.Name) };
+        var progress = new Progress(_log, "keys", primary.KeyCount);
+        long counted = 0;
+        try
+        {
+            copy.Run(buffer => ReadSnapshot(link, buffer), _log, _ =>
+            {
+                progress.Advance(copy.KeyCount - counted);
+                counted = copy.KeyCount;
+                _status.ShowCopy(_view);
+            });
+            while (link.AwaitsSnapshot) AwaitSnapshot(link);
+            stream.EndLoad(copy.StreamDatabase);
+        }
+        catch (ConnectionException e)
+        {
+            stream.Outdate($"{primary.Address}: {e.Message}");
+        }
+        catch (ImportException e) when (e.Fault == ImportFault.Fatal && primary is { IsValkey: true, Myself: not null })
+        {
+            // Its snapshot cannot be read if a migration has begun just before it.
+            throw new ImportException(e.Message, ImportFault.FailedWrite);
+        }
+
+        _loadedAtMs = Ambient.NowMs;
+        Store();
+        // A look from before the snapshot may not know its history.
+        Adopt(_source.Look(Copy, LookTimeoutMs));
+    }
+
+    // The new run comes after the mark and before the deletion, so a cut-over that has seen a whole copy cannot open the cluster.
+    private void MakeRoom(ShardStream stream)
+    {
+        if (!stream.Copy.HasAllSlots && !_target.CanScan())
+            throw new ImportException("Nodes of Hexad 0.6.0 cannot follow a cluster. Upgrade them first.");
+        bool hasKeys = stream.Copy.Position is not null;
+        bool isOnlyCopy = _streams.TrueForAll(other => other == stream || other.Copy.Position is null);
+        stream.BeginLoad();
+        Store();
+        _merger.ForgetValues();
+        if (isOnlyCopy)
+        {
+            _target.Restart();
+            Store();
             return;
         }
 
-        try
-        {
-            (_replicationId, target.JsonVersion) = (link.Position.ReplicationId, primary.JsonVersion);
-            target.Waiting = reason =>
-            {
-                link.Receive();
-                if (reason is not null) Warn(reason);
-            };
-            target.Claim(primary.Address);
-            _router.DropCopies();
-            // The tool before this one could write until the claim.
-            if (link.Snapshot is null && CommonPosition() != after) return;
-            if (link.Snapshot is null || Copy(link, primary, askedAtMs))
-            {
-                copied();
-                Apply(link, primary.Address);
-            }
-        }
-        finally
-        {
-            link.End("the link is closed");
-        }
-
-        Retry($"{primary.Address}: {link.Failure}");
+        Claim();
+        _definitions.Prune();
+        if (hasKeys) _merger.Delete(stream);
     }
 
-    // The cluster keeps an earlier copy until the whole snapshot is here.
-    private bool Copy(ReplicaLink link, SourceInfo primary, long askedAtMs)
+    private ReadOnlySpan<byte> ReadSnapshot(ReplicaLink link, Span<byte> buffer)
     {
-        log.Step($">>> Copying {primary.KeyCount} keys from {primary.Address}. The cluster refuses writes until the cut-over.");
-        while (link is { AwaitsSnapshot: true, Failure: null }) link.Receive(LookMs);
-        if (link.AwaitsSnapshot) return false;
-        _samples.Clear();
-        _levelAtMs = askedAtMs;
-        target.Restart();
-        using var copy = new SnapshotCopy(target);
-        copy.Run(link.Snapshot!, log);
-        link.Select(copy.StreamDatabase);
-        return true;
+        while (link is { Snapshot.Length: 0, AwaitsSnapshot: true }) AwaitSnapshot(link);
+        return link.ReadSnapshot(buffer);
     }
 
-    private void Apply(ReplicaLink link, Endpoint address)
+    private void AwaitSnapshot(ReplicaLink link)
     {
-        target.Flush(link.Position);
-        log.Step($">>> Following {address}. Leave this running. To finish, run: {advice.CutOver}");
-        for (long beganMs = Ambient.NowMs, lookAtMs = beganMs; link.HasBytes || link.Failure is null;)
-        {
-            // Writes that arrive meanwhile share a commit.
-            if (!link.HasBytes) Ambient.Sleep(GatherMs);
-            link.Receive(link.HasBytes ? 0 : LookMs);
-            bool isDue = Ambient.NowMs >= lookAtMs;
-            if (link.HasBytes || isDue)
-            {
-                _router.Route(link.TakeCommands());
-                target.Flush(link.Position);
-            }
-
-            if (Ambient.NowMs - beganMs > ForgetsFailuresMs) _failedCopies = 0;
-            if (!isDue || link.Failure is not null) continue;
-            if (source.FindPrimary(_replicationId, out string problem) is not { } primary) Warn($"The lag is unknown: {problem}");
-            else if (primary.ReplicationId != _replicationId) link.End($"{primary.Address} has taken over");
-            else ShowLag(primary.Offset, link.Position.Offset);
-            lookAtMs = Ambient.NowMs + LookMs;
-        }
-    }
-
-    private void ShowLag(long written, long applied)
-    {
-        long now = Ambient.NowMs;
-        _warning = "";
-        _samples.Enqueue((written, now));
-        while (_samples.Count > 0 && (_samples.Peek().Offset <= applied || written <= applied)) _levelAtMs = _samples.Dequeue().SeenAtMs;
-        if (now < _printAtMs) return;
-        _printAtMs = log.Console.OutputIsTerminal ? now : now + LogLineMs;
-        string time = written <= applied ? "0 s" : _levelAtMs is { } atMs ? $"up to {StandbyText.Seconds(now - atMs)}" : "an unknown time";
-        log.Status($"Lag: {time}, {Math.Max(0, written - applied)} bytes. "
-            + $"The cluster has {target.Shards.Sum(static shard => shard.KeyCount)} keys.");
+        if (link.Failure is { } failure) throw new ConnectionException(ConnectionFault.Refused, failure);
+        link.Receive(PollMs);
+        ReceiveAll();
     }
 }

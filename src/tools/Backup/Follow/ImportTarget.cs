@@ -18,6 +18,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     private const int BatchBytes = 2 << 20, BatchCommands = 8192, RetryMs = 200, TimeoutMs = 4_000;
 
     private readonly Endpoint[] _nodes = [entrance.Endpoint, .. entrance.Others.Select(static view => new Endpoint(view.Host, view.Port))];
+    private readonly int _databases = entrance.Databases() ?? throw new ImportException("The cluster does not answer.");
     private readonly int[] _shardOfSlot = new int[SlotIndex.Count];
     private List<ImportCommand>[] _batches = [];
     private (long Bytes, int Commands) _unsent;
@@ -27,6 +28,9 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
 
     /// <summary>The last report of each shard, in the order of their slots.</summary>
     public ImportReport[] Shards { get; private set; } = [];
+
+    /// <summary>What the cluster has of its source, by those reports.</summary>
+    public SourceCopy Copy => SourceCopy.Of(Shards);
 
     public bool IsSingleShard => entrance.IsSingleShard;
 
@@ -59,10 +63,6 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         (Shards, _batches, _unsent) = ([.. shards], [.. shards.Select(static _ => new List<ImportCommand>())], default);
         _groups = new GroupState(new(Call(SourceCommand.Words("INFO cluster")).Text)).Groups;
     }
-
-    /// <summary>Whether all shards have the writes of one run up to the offset of a source.</summary>
-    public bool HasReached(SourceInfo source) => Array.TrueForAll(Shards, shard => shard.Mark.Run == Shards[0].Mark.Run
-        && shard.Mark.Position is { } position && position.ReplicationId == source.ReplicationId && position.Offset >= source.Offset);
 
     /// <summary>Makes this command the only writer.</summary>
     public void Claim(Endpoint source)
@@ -135,7 +135,44 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     public Reply[] AskAll(SourceCommand question) =>
         [.. Send([.. Shards.Select((_, i) => OrderFor(i, ImportStep.Read) with { Commands = [question.Encode()] })]).SelectMany(RepliesIn)];
 
+    /// <summary>The keys after all queued writes, whether or not they have expired. A key can come twice.</summary>
+    public IEnumerable<SourceKey> Scan(int? database = null)
+    {
+        Flush();
+        int[] databases = database is { } one ? [one] : [.. Enumerable.Range(0, _databases)];
+        for (int shard = 0; shard < Shards.Length; shard++)
+        {
+            for (List<SourceCommand> scans = [.. databases.Select(static it => ScanFrom("0", it))]; scans.Count > 0;)
+            {
+                ImportReport report = Send([OrderFor(shard, ImportStep.Read) with { Commands = scans.ConvertAll(it => it.Encode()) }])[0];
+                (SourceCommand Scan, Reply Page)[] pages = [.. scans.Zip(RepliesIn(report))];
+                scans.Clear();
+                foreach ((SourceCommand scan, Reply page) in pages)
+                {
+                    if (page.Elements[0].Text is not "0" and var cursor) scans.Add(ScanFrom(cursor, scan.Database));
+                    foreach (Reply key in page.Elements[1].Elements) yield return new SourceKey(scan.Database, key.Bytes);
+                }
+            }
+        }
+    }
+
+    /// <summary>Whether all primaries know <see cref="Scan"/>, unlike version 0.6.0.</summary>
+    public bool CanScan()
+    {
+        try
+        {
+            AskAll(new SourceCommand(0, SourceCommand.Words("SCAN 0")));
+            return true;
+        }
+        catch (ImportException e) when (e.Fault == ImportFault.FailedWrite)
+        {
+            return false;
+        }
+    }
+
     public void Dispose() => _connection?.Dispose();
+
+    private static SourceCommand ScanFrom(string cursor, int database) => new(database, SourceCommand.Words($"SCAN {cursor} COUNT 4096"));
 
     private static IEnumerable<Reply> RepliesIn(ImportReport report)
     {

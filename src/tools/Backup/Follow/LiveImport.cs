@@ -25,7 +25,6 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
             target.Survey();
             if (request.Import.Cancels) return Cancel(target);
             var source = new SourceServer(from!, request.FromCredentials);
-            source.Consider(Array.Find(target.Shards, static shard => shard.IsImporting)?.Role.Source);
             return request.Follow ? Follow(target, source, databases) : Finish(target, source);
         }
         catch (Exception e) when (e is ImportException or IOException or UnauthorizedAccessException)
@@ -44,17 +43,17 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
             return log.Fail("This cluster is a standby, or hands its role to one. Import into the side that accepts writes.");
         if (target.Shards.Where(static shard => !shard.IsImporting).Sum(static shard => shard.KeyCount) is > 0 and var count)
             return log.Fail($"Only a cluster without keys can follow a server, and this one has {count}. {_advice.OtherWay}");
-        if (source.FindPrimary(target.Shards[0].Mark.Position?.ReplicationId, out string problem) is not { } primary)
-            return log.Fail($"The source does not answer at {problem}. Its address begins with rediss:// for TLS, and redis:// without.");
-        source.CheckTyped(primary, log);
-        if (InfoText.Number(primary.Text, "cluster_enabled") == 1 || InfoText.Field(primary.Text, "sentinel_masters") is not null)
-            return log.Fail("The source must be a single server, and neither a cluster node nor a sentinel.");
-        if (InfoText.Databases(primary.Text).DefaultIfEmpty().Max() is var last && last >= databases)
+        SourceView view = source.Look(target.Copy);
+        if (!view.Primaries.Any())
+            return log.Fail($"The source does not answer at {view.Problem}. "
+                + "Its address begins with rediss:// for TLS, and redis:// without.");
+        source.CheckTyped(view, log);
+        if (view.Primaries.SelectMany(static it => InfoText.Databases(it.Text)).DefaultIfEmpty().Max() is var last && last >= databases)
             return log.Fail($"The source has keys in database {last}, and the cluster has {databases}. Raise its cluster-databases.");
-        if (!target.IsSingleShard && !WarnOfSplitRules(target, primary)) return 1;
-        if (request.DryRun) return ShowPlan($"Copy {primary.KeyCount} keys from {primary.Address}, and follow its writes");
+        if (!target.IsSingleShard && !view.Primaries.All(primary => WarnOfSplitRules(target, primary))) return 1;
+        if (request.DryRun) return ShowPlan($"Copy {view.KeyCount} keys from {view}, and follow its writes");
         using var scratch = new ScratchServer(databases, log);
-        new Follower(target, source, scratch, _advice, log).Run();
+        new Follower(target, source, scratch, _advice, log) { DropsCopy = request.Import.DropsCopy }.Run();
         log.Good("[OK] The import has been ended, and the cluster follows the source no more.");
         return 0;
     }

@@ -20,11 +20,20 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
     private readonly Spool _stream = new();
     private readonly byte[] _buffer = new byte[RoundBytes];
     private SnapshotReceiver? _receiver;
+    private SourcePosition? _after;
+    private bool _isSnapshotRead;
+    private byte[] _reply = [];
     private List<SourceCommand> _commands = [];
     private long _heardAtMs = Ambient.NowMs, _acknowledgeAtMs;
 
     /// <summary>The RDB file before the stream; null if the source continues an earlier stream.</summary>
     public Spool? Snapshot { get; private set; }
+
+    /// <summary>Whether the source has agreed to PSYNC.</summary>
+    public bool IsAccepted => Position.ReplicationId.Length > 0;
+
+    /// <summary>Its error for PSYNC, or null.</summary>
+    public string? Refusal { get; private set; }
 
     public bool AwaitsSnapshot => _receiver is not null;
 
@@ -38,28 +47,29 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
 
     bool IStreamTarget.MayApply => true;
 
+    // A snapshot that nobody reads yet has to fit whole.
+    private bool HasRoom => AwaitsSnapshot ? !_isSnapshotRead || Snapshot!.HasRoom : _stream.HasRoom;
+
     private StreamApplier Parser => field ??= new StreamApplier(this);
 
     /// <summary>Asks for the stream after a position, or for a snapshot. Returns the error of the source, or null.</summary>
     public string? Begin(SourcePosition? after)
     {
+        Request(after);
+        while (!IsAccepted && Failure is null) Receive(AcknowledgeMs);
+        return IsAccepted ? null : Refusal ?? throw new ConnectionException(ConnectionFault.Refused, Failure!);
+    }
+
+    /// <summary>The same without waiting: a server may delay its reply for seconds, so that replicas can share the snapshot.</summary>
+    public void Request(SourcePosition? after)
+    {
         // Older servers refuse these, and work without them. Hexad and Valkey send newer types only to a replica that knows them.
         connection.Call("REPLCONF", "capa", "eof", "capa", "psync2",
             "capa", "hexad", "capa", $"features={RdbSplitter.KnownFeatures}", "capa", "original-names");
         connection.Call("REPLCONF", "version", "9.0.0");
-        connection.ReplyTimeoutMs = SilenceMs;
         connection.Write("PSYNC", after?.ReplicationId ?? "?", $"{after?.Offset + 1 ?? -1}");
-        ReadOnlySpan<byte> bytes = [];
-        while (!bytes.Contains((byte)'\n') && bytes.Length < MaxLineBytes)
-            bytes = ((byte[])[.. bytes, .. connection.ReadRaw(int.MaxValue)]).AsSpan().TrimStart((byte)'\n');
-        int end = bytes.IndexOf((byte)'\n') + 1;
-        string line = Encoding.Latin1.GetString(bytes[..end]).TrimEnd();
-        if (line.Split(' ') is ["+FULLRESYNC", var id, var offset, ..])
-            (Position, Snapshot, _receiver) = (new(id, CNumber.Integer(offset), 0), new Spool(), new SnapshotReceiver(this));
-        else if (after is null || line.Split(' ') is not ["+CONTINUE", .. var rest]) return line.TrimStart('-');
-        else Position = rest is [var next, ..] ? after with { ReplicationId = next } : after;
-        Store(bytes[end..]);
-        return null;
+        connection.Flush();
+        _after = after;
     }
 
     /// <summary>Stores what has arrived, and keeps the connection alive.</summary>
@@ -67,10 +77,11 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
     {
         try
         {
-            for (int i = 0; i < MaxReadsAtOnce && Failure is null && connection.WaitReadable(i == 0 ? waitMs : 0); i++)
+            for (int i = 0; i < MaxReadsAtOnce && Failure is null && HasRoom && connection.WaitReadable(i == 0 ? waitMs : 0); i++)
                 Store(connection.ReadRaw(int.MaxValue));
+            if (!HasRoom) _heardAtMs = Ambient.NowMs;
             if (Ambient.NowMs - _heardAtMs > SilenceMs) End("the server is silent");
-            if (Failure is not null || AwaitsSnapshot || Ambient.NowMs < _acknowledgeAtMs) return;
+            if (Failure is not null || !IsAccepted || AwaitsSnapshot || Ambient.NowMs < _acknowledgeAtMs) return;
             _acknowledgeAtMs = Ambient.NowMs + AcknowledgeMs;
             connection.Write("REPLCONF", "ACK", "0");
             connection.Flush();
@@ -82,6 +93,19 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
     }
 
     public void End(string reason) => Failure ??= reason;
+
+    /// <summary>The next bytes of the snapshot that have arrived.</summary>
+    public ReadOnlySpan<byte> ReadSnapshot(Span<byte> buffer)
+    {
+        _isSnapshotRead = true;
+        return Snapshot!.Read(buffer);
+    }
+
+    public void DropSnapshot()
+    {
+        Snapshot?.Dispose();
+        Snapshot = null;
+    }
 
     /// <summary>Sets the database that the stream has selected.</summary>
     public void Select(int database) => Position = Position with { Database = database };
@@ -125,11 +149,28 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
     private void Store(ReadOnlySpan<byte> bytes)
     {
         _heardAtMs = Ambient.NowMs;
+        if (!IsAccepted) bytes = TakeReply(bytes);
+        if (!IsAccepted) return;
         int used = 0;
         SnapshotProgress progress = _receiver?.Receive(bytes, out used) ?? SnapshotProgress.Complete;
         if (progress == SnapshotProgress.Faulty) End(_receiver!.Fault);
         if (progress != SnapshotProgress.Complete) return;
         _receiver = null;
         if (used < bytes.Length) _stream.Write(bytes[used..]);
+    }
+
+    // Returns the bytes after the reply to PSYNC. Empty lines before it keep the connection alive.
+    private ReadOnlySpan<byte> TakeReply(ReadOnlySpan<byte> bytes)
+    {
+        if (_reply.Length == 0) bytes = bytes.TrimStart((byte)'\n');
+        int end = bytes.IndexOf((byte)'\n') + 1;
+        _reply = [.. _reply, .. end > 0 ? bytes[..end] : bytes];
+        if (end == 0 && _reply.Length < MaxLineBytes) return [];
+        string line = Encoding.Latin1.GetString(_reply).TrimEnd();
+        if (line.Split(' ') is ["+FULLRESYNC", var id, var offset, ..])
+            (Position, Snapshot, _receiver) = (new(id, CNumber.Integer(offset), 0), new Spool(), new SnapshotReceiver(this));
+        else if (_after is null || line.Split(' ') is not ["+CONTINUE", .. var rest]) End(Refusal = line.TrimStart('-'));
+        else Position = rest is [var next, ..] ? _after with { ReplicationId = next } : _after;
+        return bytes[end..];
     }
 }

@@ -59,6 +59,26 @@ internal sealed class ScratchServer : IDisposable
                 flags.Elements.Any(static flag => flag.Text == "movablekeys"), subcommands.Elements.Count > 0);
     }
 
+    public SourceKey[] KeysOf(SourceCommand write)
+    {
+        (string name, int count) = (write.Name, write.Arguments.Length);
+        if (name is "MOVE" or "COPY" && count > 2)
+        {
+            int at = name == "MOVE" ? 2 : Enumerable.Range(3, count - 3).LastOrDefault(i => i > 3 && write.Keyword(i - 1) == "DB");
+            int database = at > 0 ? CNumber.Int32(write.Keyword(at)) : write.Database;
+            return [write.KeyAt(1), new(database, write.Arguments[name == "MOVE" ? 1 : 2])];
+        }
+
+        KeyPositions positions = PositionsOf(name);
+        if (positions.HasSubcommands && count > 1) positions = PositionsOf($"{name}|{write.Keyword(1)}");
+        if (positions.AreMovable)
+            return [.. Call("COMMAND GETKEYS", write.Arguments).Elements.Select(key => new SourceKey(write.Database, key.Bytes))];
+        List<SourceKey> keys = [];
+        int last = positions.LastOf(count);
+        for (int i = positions.First; i > 0 && i <= last; i += positions.Step) keys.Add(write.KeyAt(i));
+        return [.. keys];
+    }
+
     public void Dispose()
     {
         Node.Dispose();

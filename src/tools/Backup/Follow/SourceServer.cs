@@ -1,67 +1,63 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
-using Hexad.ChangeRules;
+using System.Net;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 
-/// <summary>The reply of a source to INFO.</summary>
-internal sealed record SourceInfo(Endpoint Address, string Text)
-{
-    public string? ReplicationId => InfoText.Field(Text, "master_replid");
-
-    public long Offset => InfoText.Number(Text, "master_repl_offset");
-
-    public long KeyCount => InfoText.Databases(Text).Sum(database => InfoText.KeyCount(Text, database, "keys"));
-
-    /// <summary>Null unless the server is a replica.</summary>
-    public Endpoint? Primary =>
-        InfoText.Field(Text, "master_host") is { } host ? new(host, (int)InfoText.Number(Text, "master_port")) : null;
-
-    /// <summary>Those that listen on a port, unlike this tool.</summary>
-    public IEnumerable<Endpoint> Replicas => Enumerable.Range(0, (int)InfoText.Number(Text, "connected_slaves"))
-        .Select(index => InfoText.Field(Text, $"slave{index}"))
-        .Select(static line => new Endpoint(ValueIn(line, "ip"), CNumber.Int32(ValueIn(line, "port")))).Where(static it => it.Port > 0);
-
-    /// <inheritdoc cref="ImportOrder.JsonVersion"/>
-    public int JsonVersion => InfoText.Field(Text, "hexad_version") is not null ? 0
-        : Module("json") is not null ? ImportOrder.ValkeyJson : CNumber.Int32(ValueIn(Module("ReJSON"), "ver"));
-
-    /// <summary>Whether its stream is the one with this id, or continues that after a failover.</summary>
-    public bool Continues(string? id) => id is not null && (ReplicationId == id || InfoText.Field(Text, "master_replid2") == id);
-
-    private static string ValueIn(string? line, string name) =>
-        line?.Split(',').Select(static pair => pair.Split('=')).FirstOrDefault(pair => pair[0] == name)?[^1] ?? "";
-
-    private string? Module(string name) => Array.Find(Text.Split('\n'), line => ValueIn(line, "module:name") == name);
-}
-
-/// <summary>The server that is imported. After a failover, it is the replica that has taken over.</summary>
+/// <summary>The way to a source: the address of any of its servers or of a sentinel, and the login. Any thread may use it.</summary>
 internal sealed class SourceServer(Endpoint typed, Credentials login)
 {
-    private const int TimeoutMs = 5_000, MaxChain = 8;
+    private const int TimeoutMs = 5_000;
 
-    // The last primary comes first.
-    private List<Endpoint> _known = [typed];
+    private readonly ConcurrentDictionary<string, ClientTls> _tlsByHost = [];
+
+    public Endpoint Typed => typed;
 
     public Credentials Login => login;
 
-    /// <summary>Adds the address that the cluster has stored.</summary>
-    public void Consider(StandbySource? stored)
+    /// <exception cref="ConnectionException">The server does not answer, or does not know its history yet.</exception>
+    public static SourceInfo Describe(Connection connection)
     {
-        if (stored is not null) _known = [.. _known.Prepend(new Endpoint(stored.Host, stored.Port)).Distinct()];
+        var server = new SourceInfo(connection.Endpoint, Checked(connection.Call("INFO")).Text);
+        if (server.IsPrimary && InfoText.Number(server.Text, "loading") == 1) throw Refusal("it is loading its data");
+        bool isNode = InfoText.Number(server.Text, "cluster_enabled") == 1;
+        if (!isNode && (server.IsSentinel || InfoText.Field(server.Text, "hexad_version") is null)) return server;
+        // Some ports of Hexad show their cluster only on request.
+        if (!isNode) connection.Call("CLIENT", "CAPA", "cluster");
+        Reply list = connection.Call("CLUSTER", "NODES");
+        if (list.IsError && !isNode) return server;
+        if (!NodeView.TryParse(Checked(list).Text, out List<NodeView> nodes) || nodes.Find(static it => it.IsMyself) is not { } myself)
+            throw Refusal("its reply to CLUSTER NODES is malformed");
+        bool usesNames = nodes.Exists(static node => node.Hostname.Length > 0) && SendsClientsToNames(connection);
+        return server with
+        {
+            Nodes = nodes.ConvertAll(node => node with { Host = HostOf(node) }),
+            MovesSlots = server.IsPrimary
+                && (myself.Migrating.Count + myself.Importing.Count > 0 || MigratesAtomically(connection, server)),
+        };
+
+        string HostOf(NodeView node) => usesNames && node.Hostname.Length > 0 ? node.Hostname
+            : node.IsMyself && node.Host.Length == 0 ? server.Address.Host : node.Host;
     }
 
+    /// <summary>Asks all members at once: those of the copy, and those to which they and the typed address lead.</summary>
+    public SourceView Look(SourceCopy copy, int timeoutMs = TimeoutMs) => new SourceSurvey(this, copy, timeoutMs).Run();
+
     /// <exception cref="ConnectionException">The server does not answer, or refuses the login.</exception>
-    public Connection Connect(Endpoint address)
+    public Connection Connect(Endpoint address, int timeoutMs = TimeoutMs)
     {
-        var options = new ConnectOptions { ConnectTimeoutMs = TimeoutMs, ReplyTimeoutMs = TimeoutMs, Tls = login.Tls };
+        var options = new ConnectOptions { ConnectTimeoutMs = timeoutMs, ReplyTimeoutMs = timeoutMs, Tls = TlsFor(address.Host) };
         var connection = Connection.Open(address, options);
         try
         {
-            return login.Authenticate(connection) is { } error ? throw new ConnectionException(ConnectionFault.Refused, error) : connection;
+            // A sentinel often needs no login, although its servers do.
+            return login.Authenticate(connection) is not { } error || new SourceInfo(address, connection.Call("INFO").Text).IsSentinel
+                ? connection : throw Refusal(error);
         }
         catch (ConnectionException)
         {
@@ -75,60 +71,47 @@ internal sealed class SourceServer(Endpoint typed, Credentials login)
     public Reply Call(Endpoint address, params string[] command)
     {
         using Connection connection = Connect(address);
-        Reply reply = connection.Call(command);
-        return reply.IsError ? throw new ConnectionException(ConnectionFault.Refused, reply.Text) : reply;
+        return Checked(connection.Call(command));
     }
 
-    /// <summary>The primary that continues a stream, or else the one to which the typed or the last address leads.</summary>
-    /// <returns>Null if there is none; <paramref name="problem"/> then has the reason.</returns>
-    public SourceInfo? FindPrimary(string? replicationId, out string problem)
+    /// <summary>The stored members have precedence, for failovers. They must not silently replace another source that was meant.</summary>
+    /// <exception cref="ImportException">The typed address leads to another source.</exception>
+    public void CheckTyped(SourceView view, ClusterLog log)
     {
-        (SourceInfo? found, problem) = (null, "");
-        foreach (Endpoint address in _known)
+        if (view.Kind == SourceKind.Sentinel || view.Primaries.FirstOrDefault() is not { } primary) return;
+        if (view.Servers.FirstOrDefault(server => server.Address == typed) is not { } named)
         {
-            try
-            {
-                SourceInfo info = PrimaryBehind(address);
-                if (info.Continues(replicationId) || address == typed || address == _known[0]) found = info;
-                if (info.Continues(replicationId)) break;
-            }
-            catch (ConnectionException e)
-            {
-                if (problem.Length == 0) problem = $"{address}: {e.Message}";
-            }
+            log.Warn($"*** {typed} does not answer. The import from {view} goes on.");
+            return;
         }
 
-        // A replica leaves the list of its primary just before it takes over, so none is forgotten.
-        if (found is not null) _known = [.. found.Replicas.Prepend(found.Address).Union(_known)];
-        return found;
+        // A member may have restarted empty, or have left its cluster.
+        bool isMember = named.Nodes is [{ Slots.Count: 0 }] || primary.Nodes.Any(node => node.Id == named.Myself?.Id)
+            || view.Shards.Any(shard => shard.Absent.Any(member => member.Address == typed)
+                || shard.Replicas.Concat(shard.Rivals).Append(shard.Primary).Any(member => member?.RunId == named.RunId));
+        if (isMember) return;
+        throw new ImportException($"This cluster imports from {view}, and {typed} is another server. "
+            + $"Name {primary.Address} to go on, or give that import up first.");
     }
 
-    /// <summary>The stored address has precedence, for failovers. It must not silently replace another server that was meant.</summary>
-    /// <exception cref="ImportException">The typed address leads to another primary.</exception>
-    public void CheckTyped(SourceInfo primary, ClusterLog log)
+    private static ConnectionException Refusal(string reason) => new(ConnectionFault.Refused, reason);
+
+    private static Reply Checked(Reply reply) => reply.IsError ? throw Refusal(reply.Text) : reply;
+
+    private static bool SendsClientsToNames(Connection connection) =>
+        connection.Call("CLUSTER", "SLOTS").Elements is [{ Elements: [_, _, { Elements: [var host, ..] }, ..] }, ..]
+        && !IPAddress.TryParse(host.Text, out _);
+
+    private static bool MigratesAtomically(Connection connection, SourceInfo server)
     {
-        if (primary.Address == typed) return;
-        try
-        {
-            if (PrimaryBehind(typed).ReplicationId == primary.ReplicationId) return;
-            throw new ImportException($"This cluster imports from {primary.Address}, and {typed} is another server. "
-                + $"Name {primary.Address} to go on, or give that import up first.");
-        }
-        catch (ConnectionException e)
-        {
-            log.Warn($"*** {typed} does not answer ({e.Message}). The import from {primary.Address} goes on.");
-        }
+        if (!server.IsValkey)
+            return InfoText.Number(connection.Call("CLUSTER", "INFO").Text, "cluster_slot_migration_active_tasks") > 0;
+        // Before version 9 the reply is an error, which has no elements.
+        return connection.Call("CLUSTER", "GETSLOTMIGRATIONS").Elements
+            .Any(static migration => migration.Find("state")?.Text is not ("success" or "failed" or "cancelled"));
     }
 
-    private SourceInfo PrimaryBehind(Endpoint address)
-    {
-        for (int i = 0; i < MaxChain; i++)
-        {
-            var info = new SourceInfo(address, Call(address, "INFO").Text);
-            if (info.Primary is null) return info;
-            address = info.Primary;
-        }
-
-        throw new ConnectionException(ConnectionFault.Refused, "it is a replica, and has no primary");
-    }
+    // A proxy may choose the node by the name that the client sends.
+    private ClientTls? TlsFor(string host) => login.Tls is not { } tls || host == typed.Host || IPAddress.TryParse(host, out _) ? login.Tls
+        : _tlsByHost.GetOrAdd(host, tls.For);
 }

@@ -28,7 +28,7 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
             return;
         }
 
-        (SourceCommand Write, SourceKey[] Keys)[] parts = [.. writes.SelectMany(Split).Select(write => (write, KeysOf(write)))];
+        (SourceCommand Write, SourceKey[] Keys)[] parts = [.. writes.SelectMany(Split).Select(write => (write, scratch.KeysOf(write)))];
         Copy(parts.Where(part => SpansSlots(part.Keys)).SelectMany(static part => part.Keys));
         foreach ((SourceCommand write, SourceKey[] keys) in parts)
         {
@@ -49,8 +49,8 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
         scratch.Call("FLUSHALL");
     }
 
-    // A server propagates MSETNX and SMOVE only if they have succeeded.
-    private static IEnumerable<SourceCommand> Split(SourceCommand write) => write.Name switch
+    /// <summary>A server propagates MSETNX and SMOVE only if they have succeeded.</summary>
+    public static IEnumerable<SourceCommand> Split(SourceCommand write) => write.Name switch
     {
         "DEL" or "UNLINK" or "PFCOUNT" => Each(write, write.Name, 1),
         "MSET" or "MSETNX" => Each(write, "SET", 2),
@@ -65,26 +65,6 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
         write.Arguments[1..].Chunk(step).Select(part => write with { Arguments = [SourceCommand.Word(name), .. part] });
 
     private bool SpansSlots(SourceKey[] keys) => keys.Length > 1 && keys.Any(key => target.SlotOf(key) != target.SlotOf(keys[0]));
-
-    private SourceKey[] KeysOf(SourceCommand write)
-    {
-        (string name, int count) = (write.Name, write.Arguments.Length);
-        if (name is "MOVE" or "COPY" && count > 2)
-        {
-            int at = name == "MOVE" ? 2 : Enumerable.Range(3, count - 3).LastOrDefault(i => i > 3 && write.Keyword(i - 1) == "DB");
-            int database = at > 0 ? CNumber.Int32(write.Keyword(at)) : write.Database;
-            return [write.KeyAt(1), new(database, write.Arguments[name == "MOVE" ? 1 : 2])];
-        }
-
-        KeyPositions positions = scratch.PositionsOf(name);
-        if (positions.HasSubcommands && count > 1) positions = scratch.PositionsOf($"{name}|{write.Keyword(1)}");
-        if (positions.AreMovable)
-            return [.. scratch.Call("COMMAND GETKEYS", write.Arguments).Elements.Select(key => new SourceKey(write.Database, key.Bytes))];
-        List<SourceKey> keys = [];
-        int last = positions.LastOf(count);
-        for (int i = positions.First; i > 0 && i <= last; i += positions.Step) keys.Add(write.KeyAt(i));
-        return [.. keys];
-    }
 
     private void RouteWithoutKeys(SourceCommand write)
     {
