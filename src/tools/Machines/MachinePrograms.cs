@@ -32,7 +32,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             """, [StopCommands.Yes], ControlService),
         RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, RestoreVerb.Command,
         AddressCommand.Command, CertificateCommand.Command, ClientsCommand.Command, ConnectCommand.Command, RegionsCommand.Command,
-        MendCommand.Command, DiscardCommand.Command, UserCommand.Command, ScaleVerb.Command,
+        MendCommand.Command, DiscardCommand.Command, UserCommand.Command, ExportVerb.Command, ScaleVerb.Command,
     ];
 
     /// <summary>Tells the checks of configuration files what only the server knows. The program calls it before any command.</summary>
