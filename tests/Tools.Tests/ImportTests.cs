@@ -1,7 +1,10 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Text;
+using Hexad.Backup;
 using Hexad.Cli;
+using Hexad.Commands;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -32,16 +35,31 @@ public sealed class ImportTests : IDisposable
         Directory.Delete(_state, recursive: true);
     }
 
-    [Theory]
-    [InlineData("Moved", "--yes")]
-    [InlineData("Copied", "--copy")]
-    public void An_import_ends_with_what_it_has_left_and_what_it_has_done(string verb, string option)
+    [Fact]
+    public void A_move_ends_with_what_it_has_left_and_what_it_has_done()
     {
-        (int code, string output) = Import(option);
+        (int code, string output) = Import("--yes");
         Assert.Equal(0, code);
-        Assert.EndsWith($"{Rest}[OK] {verb} 2 keys from 127.0.0.1:{_source.Port} to 1 masters.\n", output, StringComparison.Ordinal);
-        Assert.Equal(verb == "Moved", output.Contains("To keep them there, add --cluster-copy.", StringComparison.Ordinal));
+        Assert.EndsWith($"{Rest}[OK] Moved 2 keys from 127.0.0.1:{_source.Port} to 1 masters.\n", output, StringComparison.Ordinal);
+        Assert.Contains("To keep them there, add --cluster-copy.", output, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_copy_names_the_databases_that_the_cluster_lacks_and_what_the_source_hides()
+    {
+        (int code, string output) = Import("--copy");
+        Assert.Equal(0, code);
+        Assert.Matches("(?s)Not imported: 2 function libraries.*7 keys in DB 3. The cluster.*Unknown: whether all writers", output);
+        Assert.EndsWith($"[OK] Copied 2 keys from 127.0.0.1:{_source.Port} to 1 masters.\n", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_report_names_values_of_a_type_that_Hexad_lacks() => Assert.Contains(
+        "2 values of the type graphdata cannot be copied, such as \"b\"", Import("--copy", "--dry-run").Output, StringComparison.Ordinal);
+
+    [Fact]
+    public void The_report_knows_all_types() =>
+        Assert.Equal(DataTypes.All.Select(static type => Encoding.ASCII.GetString(type.Name)), ForeignValues.KnownTypes);
 
     [Fact]
     public void The_plan_of_an_import_names_the_deletion_and_what_stays_behind() =>
@@ -98,6 +116,7 @@ public sealed class ImportTests : IDisposable
         {
             "INFO" => ScriptedCluster.Bulk("number_of_libraries:2\r\ndb0:keys=2,expires=0\r\ndb3:keys=7,expires=1\r\n"),
             "DBSIZE" => $":{_keys}\r\n",
+            "TYPE" => words[1] == "b" ? "+graphdata\r\n" : "+string\r\n",
             "PTTL" => $":{_leftMs}\r\n",
             "SCAN" => "*2\r\n$1\r\n0\r\n*2\r\n$1\r\na\r\n$1\r\nb\r\n",
             _ => "+OK\r\n",

@@ -13,7 +13,6 @@ namespace Hexad.Backup;
 public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 {
     private readonly PlanRun _run = new(request, log);
-    private readonly List<byte[][]> _postponed = [];
 
     /// <summary>
     /// import host:port --from source — moves or copies all keys of another server to the cluster; returns the exit code.
@@ -30,68 +29,31 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         if (request.Import.Cancels) return new LiveImport(endpoint, from: null, resolved, log).Run();
+        if (DumpSource.IsPath(request.From)) return ImportDump(endpoint, request.From!);
         var commands = new TransferCommands(resolved, log);
         return commands.ChosenSource() is not { } from ? 1
             : modes.Contains(true) ? new LiveImport(endpoint, from, resolved, log).Run()
-            : ManagerGuard.HoldSlots(endpoint, resolved, log, () => commands.Import(endpoint, from));
+            : ManagerGuard.HoldSlots(endpoint, resolved, log, () => DirectImport.Run(endpoint, from, resolved, log));
     }
 
-    private int Import(Endpoint endpoint, Endpoint from)
+    // Into a cluster that has keys or is not durable, a dump goes as in a restore.
+    private int ImportDump(Endpoint endpoint, string path)
     {
-        log.Step($">>> Importing data from {from.Host}:{from.Port} to cluster {endpoint.Host}:{endpoint.Port}");
-        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
-        if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: false)) return 1;
-        using ClusterNode? source = ClusterNode.Connect(from, log, request.FromCredentials);
-        if (source is null || !source.Ask(out Reply info, "INFO")) return 1;
-        if (InfoText.Number(info.Text, "cluster_enabled") == 1)
+        if (!IsUsable(path)) return 1;
+        if (request.Import.CutsOver) return log.Fail("A dump needs no cut-over. If its import was interrupted, run that again.");
+        if (request.Follow) return new LiveImport(endpoint, from: null, request, log).Run();
+        try
         {
-            log.Bad("[ERR] The source node should not be a cluster node.");
-            return 1;
+            using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+            var source = new DumpSource(path);
+            ClusterRequest restore = request with { Command = "restore", WithSettings = false };
+            return map is not null && new ImportCheck(map, request, log).Of(source).PrintAndAsk(request, log)
+                && source.Dumps.All(dump => new RestoreCommand(restore, log).Run(endpoint, dump) == 0) ? 0 : 1;
         }
-
-        if (!source.Ask(out Reply size, "DBSIZE")) return 1;
-        if (!request.Copy && size.Integer > 0
-            && map.Masters.Select(m => KeyTransfer.Obstacle(source, m, "RESTORE")).FirstOrDefault(o => o is not null) is { } obstacle)
+        catch (ImportException e)
         {
-            log.Bad($"[ERR] Keys cannot be imported: {obstacle}. Nothing was changed.");
-            return 1;
+            return log.Fail(e.Message);
         }
-
-        log.Note($"*** Importing {size.Integer} keys from DB 0");
-        if (!request.Copy) log.Note($"*** The keys are deleted from {source.Address}. To keep them there, add {log.Option("copy")}.");
-        source.SetTimeout(2 * request.TimeoutMs);
-        var state = new StateFile(request, log, map.Identity, request.From!, request.Copy.ToString());
-        Evictions evictions = new(map);
-        var import = new KeyImport(request, map, log, _run)
-        {
-            Moves = !request.Copy,
-            KeepsExisting = state.Exists,
-            // A copy leaves every key at its source, so it can go to its end.
-            StopsAt = request.AllowEviction || request.Copy ? null : evictions,
-        };
-        string route = $"keys from {source.Address} to {map.Masters.Count()} masters";
-        string text = request.Copy ? $"Copy {size.Integer} {route}" : $"Move {size.Integer} {route}, and delete them from the source";
-        var step = new PlanStep("import", text, () => Transfer(source, import, state) && SearchDefinitions.CreatePostponed(map, _postponed))
-        {
-            Facts = [("from", source.Address), ("keys", size.Integer)],
-            Size = size.Integer,
-        };
-        var definitions = new PlanStep("definitions", $"Create the search indexes of {source.Address} that the cluster lacks",
-            () => CopyDefinitions(source, map))
-        {
-            Facts = [("from", source.Address)],
-        };
-        int exitCode = _run.Run(new Plan(SearchDefinitions.AreOn(source) ? [definitions, step] : [step]) { Unit = "keys" });
-        if (!request.DryRun && !AcceptsEvictions(import, evictions.Count(), hasFailed: exitCode != 0)) return 1;
-        if (exitCode != 0) return exitCode;
-        WarnOfTheRest(info.Text);
-        if (request.DryRun) return 0;
-        state.Delete();
-        WarnOfKeptKeys(import, log);
-        log.Good($"[OK] {(request.Copy ? "Copied" : "Moved")} {import.KeyCount} {route}.");
-        log.Report.Results.Add([("keys", import.KeyCount)]);
-        if (!request.Copy) WarnOfNewKeys(source);
-        return 0;
     }
 
     internal static void WarnOfKeptKeys(KeyImport import, ClusterLog log)
@@ -124,46 +86,6 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         return from;
-    }
-
-    // A TEMPORARY index would take the keys that the cluster has already along when it expires.
-    private bool CopyDefinitions(ClusterNode source, ClusterMap map) =>
-        new SearchDefinitions(request, map, log)
-        {
-            CreatesNoTemporary = map.Masters.Any(static master => master.CountKeys() != 0),
-            Postponed = _postponed,
-        }.CopyFrom(source);
-
-    // Prints them, as an error or as a warning. A move that has come to its end has seen none on the nodes that got its keys.
-    private bool AcceptsEvictions(KeyImport import, long count, bool hasFailed)
-    {
-        if (count == 0) return true;
-        string fact = $"The cluster has evicted {count} keys during the import.";
-        if (request.AllowEviction || !(hasFailed || request.Copy))
-        {
-            log.Warn($"*** {fact}");
-            return true;
-        }
-
-        log.Bad($"[ERR] {fact} {import.MemoryAdvice}, and run this command again. If keys may be lost, add "
-            + $"{log.Option("allow-eviction")}.");
-        return false;
-    }
-
-    private void WarnOfNewKeys(ClusterNode source)
-    {
-        if (!source.Ask(out Reply rest, "DBSIZE") || rest.Integer == 0) return;
-        log.Warn($"*** Meanwhile, clients have written {rest.Integer} keys to {source.Address}. "
-            + "Let them use the cluster, then run this command again.");
-    }
-
-    /// <summary>Names what an import leaves behind, as INFO of the source shows it.</summary>
-    private void WarnOfTheRest(string info)
-    {
-        foreach (int database in InfoText.Databases(info).Where(static database => database != 0))
-            log.Warn($"*** Not imported: {InfoText.KeyCount(info, database, "keys")} keys in DB {database}. Only DB 0 is imported.");
-        if (InfoText.Number(info, "number_of_libraries") is > 0 and var libraries)
-            log.Warn($"*** Not imported: {libraries} function libraries. Load them on every master with FUNCTION LOAD.");
     }
 
     /// <summary>
@@ -344,17 +266,6 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     /// <summary>The <see cref="SlotRestore"/> of <c>recover</c>.</summary>
     public static bool RestoreSlots(ClusterRequest request, ClusterLog log, Endpoint cluster, string dump) =>
         new RestoreCommand(request, log) { AreSlotsOfSource = true }.Run(cluster, dump) == 0;
-
-    private bool Transfer(ClusterNode source, KeyImport import, StateFile state)
-    {
-        if (import.Run(source, [0], state)) return true;
-        if (import.IsOutOfMemory)
-            log.Bad($"[ERR] The import is partial: {import.KeyCount} keys have arrived. {import.MemoryAdvice}, and run it again.");
-        if (!import.FoundExisting) return false;
-        log.Bad($"The cluster has this key already. With {log.Option("replace")}, the values of {source.Address} overwrite those of the "
-            + "cluster, also newer ones.");
-        return false;
-    }
 
     /// <summary>Writes the manifest, unless slots have moved since the first dump: then keys may be missing in all dumps.</summary>
     private bool Publish(ClusterMap map, BackupManifest manifest, BackupFolder backup, List<string> files)

@@ -24,6 +24,9 @@ public sealed record ImportOptions
 
     public ImportProgress Progress { get; init; } = new();
 
+    /// <summary>Whether <c>hexad import</c> begins although its report has found an obstacle.</summary>
+    public bool IsForced { get; init; }
+
     public string? AuthorityFile { get; init; }
 
     public string? CertificateFile { get; init; }

@@ -24,7 +24,7 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
     {
         (Credentials login, ImportOptions files) = (request.FromCredentials, request.Import);
         string scheme = login.Tls is null ? "redis://" : login.Tls == request.Credentials.Tls ? "" : "rediss://";
-        return log.Commands.Tool($"import {cluster}{Valued("from", scheme + source)}"
+        return log.Commands.Tool($"import {cluster}{Valued("from", source is null ? request.From : scheme + source)}"
             + Valued("from-user", login.User) + (login.Password is null ? "" : $" {log.Option("from-askpass")}")
             + Valued("from-cacert", files.AuthorityFile) + Valued("from-cert", files.CertificateFile) + Valued("from-key", files.KeyFile)
             + $" {log.Option(option)}");

@@ -23,7 +23,9 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         try
         {
             target.Survey();
+            if (OfflineImport.IsOpening(target)) return OpenTheRest(target);
             if (request.Import.Cancels) return Cancel(target);
+            if (request.Follow && Begin(target) is { } exitCode) return exitCode;
             var source = new SourceServer(from!, request.FromCredentials);
             return request.Follow ? Follow(target, source, databases) : Finish(target, source);
         }
@@ -36,13 +38,27 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         }
     }
 
-    private int Follow(ImportTarget target, SourceServer source, int databases)
+    private int OpenTheRest(ImportTarget target)
+    {
+        if (request.Import.Cancels) return log.Fail("Some shards accept writes already. Run the import again, which opens the others.");
+        if (request.DryRun) return ShowPlan("Open the shards that an interrupted import has left closed");
+        new OfflineImport(target, _advice, request, log).Open();
+        return 0;
+    }
+
+    // Returns the exit code, or null if the source is to be followed.
+    private int? Begin(ImportTarget target)
     {
         if (target.IsOpening) return log.Fail($"A cut-over was interrupted. To finish it: {_advice.CutOver}");
         if (Array.Exists(target.Shards, static shard => !shard.IsImporting && !shard.Role.Role.AcceptsWrites()))
             return log.Fail("This cluster is a standby, or hands its role to one. Import into the side that accepts writes.");
         if (target.Shards.Where(static shard => !shard.IsImporting).Sum(static shard => shard.KeyCount) is > 0 and var count)
             return log.Fail($"Only a cluster without keys can follow a server, and this one has {count}. {_advice.OtherWay}");
+        return new ImportPreparation(cluster, target, _advice, request, log).Run(from);
+    }
+
+    private int Follow(ImportTarget target, SourceServer source, int databases)
+    {
         SourceView view = source.Look(target.Copy);
         if (!view.Primaries.Any())
             return log.Fail($"The source does not answer at {view.Problem}. "
@@ -50,25 +66,11 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         source.CheckTyped(view, log);
         if (view.Primaries.SelectMany(static it => InfoText.Databases(it.Text)).DefaultIfEmpty().Max() is var last && last >= databases)
             return log.Fail($"The source has keys in database {last}, and the cluster has {databases}. Raise its cluster-databases.");
-        if (!target.IsSingleShard && !view.Primaries.All(primary => WarnOfSplitRules(target, primary))) return 1;
         if (request.DryRun) return ShowPlan($"Copy {view.KeyCount} keys from {view}, and follow its writes");
         using var scratch = new ScratchServer(databases, log);
         new Follower(target, source, scratch, _advice, log) { DropsCopy = request.Import.DropsCopy }.Run();
         log.Good("[OK] The import has been ended, and the cluster follows the source no more.");
         return 0;
-    }
-
-    private bool WarnOfSplitRules(ImportTarget target, SourceInfo primary)
-    {
-        using var server = ClusterNode.Connect(primary.Address, log, request.FromCredentials);
-        if (server is null) return false;
-        if (!server.TryRequest(out Reply known, out _, "COMMAND", "INFO", "TS.INFO") || known.Elements is [{ IsNull: true }]) return true;
-        return InfoText.Databases(primary.Text).TrueForAll(database => server.InDatabase(database, () =>
-        {
-            if (SeriesRule.SplitBy(target.Groups, server, skipsRefused: true) is not { } rules) return false;
-            rules.ForEach(rule => log.Warn($"*** The compaction rule {rule} is not in force here, where these keys have two slots."));
-            return true;
-        }));
     }
 
     private int Finish(ImportTarget target, SourceServer source)

@@ -112,6 +112,6 @@ internal sealed class SourceServer(Endpoint typed, Credentials login)
     }
 
     // A proxy may choose the node by the name that the client sends.
-    private ClientTls? TlsFor(string host) => login.Tls is not { } tls || host == typed.Host || IPAddress.TryParse(host, out _) ? login.Tls
+    public ClientTls? TlsFor(string host) => login.Tls is not { } tls || host == typed.Host || IPAddress.TryParse(host, out _) ? login.Tls
         : _tlsByHost.GetOrAdd(host, tls.For);
 }

@@ -75,7 +75,7 @@ internal sealed class RestoredDefinitions(
             && FunctionsOf(other).Intersect(FunctionsOf(library), StringComparer.OrdinalIgnoreCase).Any())?.Elements[1].Text;
 
     // Null if the master lacks the library, or does not show it to this user.
-    private static byte[]? CodeOn(ClusterNode master, string name) =>
+    internal static byte[]? CodeOn(ClusterNode master, string name) =>
         master.TryRequest(out Reply list, out _, "FUNCTION", "LIST", "LIBRARYNAME", name, "WITHCODE")
             ? list.Elements.Where(library => library.Elements[1].Text == name).Select(static library => library.Elements[^1].Bytes)
                 .FirstOrDefault()

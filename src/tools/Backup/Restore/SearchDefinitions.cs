@@ -1,12 +1,10 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Core;
-using Hexad.Persistence.Rdb;
 
 namespace Hexad.Backup;
 
@@ -49,32 +47,7 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
         && dump.CallAll([.. names.Elements.Select(static name => new[] { "FT.DROPINDEX"u8.ToArray(), name.Bytes })]) is not null;
 
     /// <summary>Copies them from a running server. Returns false after an error of the cluster, and warns of one of the source.</summary>
-    public bool CopyFrom(ClusterNode source)
-    {
-        if (source.TryRequest(out Reply commands, out _, List)) return Create(commands);
-        string file = Files.CreateTemporary();
-        try
-        {
-            Files.WriteAllBytes(file, HeadOfDump(source.Endpoint));
-            using DumpServer? server = DumpServer.Load(new BackupDump(file, 0, Slots.All), databases: 1, log, out ClusterNode? dump);
-            using (dump)
-            {
-                if (server is not null) return MoveFrom(dump!);
-            }
-
-            WarnOfFailure("they cannot be loaded");
-        }
-        catch (Exception e) when (e is ConnectionException or IOException or InvalidDataException)
-        {
-            WarnOfFailure(e.Message);
-        }
-        finally
-        {
-            Files.Delete(file);
-        }
-
-        return true;
-    }
+    public bool CopyFrom(ClusterNode source) => Create(SourceIndexes.Read(source, request.FromCredentials, log));
 
     // What the cluster has already may be newer.
     private static bool IsKept(Reply error) => ForeignText.ErrorOf(error.Text) == KnownError.NameTaken;
@@ -101,24 +74,6 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
 
     private static bool AreEqual(byte[][] a, byte[][] b) =>
         a.Length == b.Length && a.Zip(b).All(static pair => pair.First.AsSpan().SequenceEqual(pair.Second));
-
-    private void WarnOfFailure(string reason) =>
-        log.Warn($"*** Not imported: the definitions of search ({reason}). Create them with FT.CREATE.");
-
-    // The reply to SYNC is a line with the length or the mark of the file, after any number of empty ones.
-    private byte[] HeadOfDump(Endpoint endpoint)
-    {
-        using ClusterNode source =
-            ClusterNode.Connect(endpoint, log, request.FromCredentials) ?? throw new IOException("the server does not answer");
-        source.SetTimeout(2 * request.TimeoutMs);
-        source.Connection.Raw("SYNC\r\n"u8);
-        var line = new StringBuilder();
-        for (char next; (next = (char)source.Connection.ReadRaw(1)[0]) != '\n' || line.Length == 0;)
-            if (next is not ('\r' or '\n')) line.Append(next);
-        if (line[0] != '$') throw new IOException($"SYNC has failed: {line.ToString()[1..]}");
-        return RdbHead.Read(() => source.Connection.ReadRaw(DumpFacts.PieceBytes).ToArray(), out string fault)?.File
-            ?? throw new InvalidDataException(fault);
-    }
 
     // Synonyms and aliases that were meant for another schema are left out.
     private bool Create(Reply list)

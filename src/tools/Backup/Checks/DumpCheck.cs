@@ -1,0 +1,64 @@
+using System.Collections.Generic;
+using Hexad.ClusterTool;
+using Hexad.Core;
+using Hexad.Persistence.Rdb;
+
+namespace Hexad.Backup;
+
+/// <summary>Reads dumps to their ends, as a transfer that stores nothing. A damaged file or a foreign value ends it.</summary>
+internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) : ITransferTarget
+{
+    // What a key needs in memory beside its name and its value.
+    private const int KeyOverheadBytes = 32;
+
+    private readonly string?[] _dumpOfSlot = new string?[SlotIndex.Count];
+    private string _dump = "";
+    private KeyGroups _groups = KeyGroups.None;
+
+    /// <summary>The databases that have keys.</summary>
+    public SortedSet<int> Databases { get; } = [];
+
+    public void Run(DumpSource source, ClusterLog log)
+    {
+        long writerBytes = 0;
+        foreach (string dump in source.Dumps)
+        {
+            RdbFacts facts = DumpSource.FactsOf(dump);
+            (_dump, _groups) = (dump, facts.KeyGroups);
+            writerBytes += facts.UsedMemoryBytes;
+            long keyCount = DumpSource.Copy(dump, this, log, static _ => { });
+            findings.KeyCount += keyCount;
+            findings.Add("method", ImportSeverity.Note,
+                $"{dump} has {keyCount} keys, as of {log.Commands.Time(facts.CreatedAtSeconds * 1000)}. Hexad reads all of them.");
+            if (facts.Transactions.Count > 0)
+                findings.Add("open-transactions", ImportSeverity.Warning, $"{dump} may have parts of transactions across shards.");
+        }
+
+        estimate.AllowFor(writerBytes);
+        findings.Add("sizes-unknown", ImportSeverity.Unknown,
+            "the sizes of keys in memory. They are estimated from those in the dump, and the memory that its server used.");
+    }
+
+    void ITransferTarget.Put(SplitKey key, PayloadPart part)
+    {
+        estimate.Add(key.Name, part.Bytes.Length + (part.IsFirst ? key.Name.Length + KeyOverheadBytes : 0));
+        Databases.Add(key.Database);
+        if (OpenKeyMove.Owns(key.Name)) throw new ImportException("It is from a change of the key groups. The command restore takes it.");
+        string owner = _dumpOfSlot[_groups.SlotOf(key.Name).Value] ??= _dump;
+        if (owner != _dump)
+            throw new ImportException($"{owner} has keys of the same slots. A directory must have one dump for each shard of one cluster.");
+    }
+
+    // The temporary server that lists libraries and indexes has checked them.
+    void ITransferTarget.AddLibrary(byte[] code)
+    {
+    }
+
+    void ITransferTarget.AddDefinition(byte[][] command)
+    {
+    }
+
+    void ITransferTarget.Flush()
+    {
+    }
+}

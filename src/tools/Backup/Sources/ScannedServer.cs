@@ -1,0 +1,114 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+
+namespace Hexad.Backup;
+
+/// <summary>A server of a source, read with the commands of an application. A failure is an <see cref="ImportException"/>.</summary>
+internal sealed class ScannedServer : IDisposable
+{
+    private const int TimeoutMs = 120_000;
+
+    private readonly ClusterLog _errors = ClusterLog.Quiet();
+
+    public ScannedServer(Endpoint address, Credentials login)
+    {
+        Node = ClusterNode.Connect(address, _errors, login) ?? throw Failure();
+        if (!Node.Ask(out Reply info, "INFO"))
+        {
+            Node.Dispose();
+            throw Failure();
+        }
+
+        Info = info.Text;
+        Node.SetTimeout(TimeoutMs);
+    }
+
+    public ClusterNode Node { get; }
+
+    /// <summary>Its reply to INFO when it was connected.</summary>
+    public string Info { get; }
+
+    public List<int> Databases => InfoText.Databases(Info);
+
+    public long KeyCount => Databases.Sum(KeyCountOf);
+
+    public bool IsHexad => InfoText.Field(Info, "hexad_version") is not null;
+
+    public KeyGroups Groups => new GroupState(new(Info)).Groups;
+
+    public long KeyCountOf(int database) => InfoText.KeyCount(Info, database, "keys");
+
+    public Reply Ask(params string[] command) => Node.Ask(out Reply reply, command) ? reply : throw Failure();
+
+    /// <summary>Null if the server does not have the command, or refuses it to this user.</summary>
+    public Reply? AskIfAllowed(params string[] command) => Node.TryRequest(out Reply reply, out string fault, command) ? reply
+        : Node.MissingAnswer == fault ? throw new ImportException($"The source cannot be read. {Node.Address}: {fault}") : null;
+
+    /// <summary>Sends commands in a pipeline. The replies may be errors.</summary>
+    public List<Reply> CallAll(IEnumerable<byte[][]> commands) => Node.CallAll([.. commands], static _ => true) ?? throw Failure();
+
+    /// <summary>The same for one command with each key.</summary>
+    public List<Reply> CallForEach(string command, IEnumerable<byte[]> keys)
+    {
+        byte[][] words = SourceCommand.Words(command);
+        return CallAll(keys.Select(key => (byte[][])[.. words, key]));
+    }
+
+    public void InDatabase(int database, Action action)
+    {
+        if (database != 0) Ask("SELECT", $"{database}");
+        try
+        {
+            action();
+        }
+        finally
+        {
+            if (database != 0) Ask("SELECT", "0");
+        }
+    }
+
+    /// <summary>Passes on each page of keys while their database is selected. A key can come twice.</summary>
+    public void Scan(int database, Action<byte[][]> take) => InDatabase(database, () =>
+    {
+        bool isComplete = KeyScan.Run(Node, page =>
+        {
+            take(page);
+            return true;
+        });
+        if (!isComplete) throw Failure();
+    });
+
+    /// <summary>The compaction rules whose two time series have different slots by these groups.</summary>
+    public List<SeriesRule> RulesSplitBy(KeyGroups groups)
+    {
+        List<SeriesRule> rules = [];
+        if (AskIfAllowed("COMMAND", "INFO", "TS.INFO")?.Elements is not [{ IsNull: false }]) return rules;
+        foreach (int database in Databases)
+            InDatabase(database, () => rules.AddRange(SeriesRule.SplitBy(groups, Node, skipsRefused: true) ?? throw Failure()));
+        return rules;
+    }
+
+    /// <summary>Why the server would send no stream of its writes, or null. The question starts no snapshot.</summary>
+    public string? WhyNoStream()
+    {
+        if (IsHexad && InfoText.Field(Ask("INFO", "durability").Text, "durability_mode") is not (null or "off"))
+            return "its shards are durable";
+        if (IsHexad && InfoText.Number(Info, "cluster_enabled") == 0 && AskIfAllowed("CLUSTER", "NODES") is not null
+            && InfoText.Number(Info, "cluster_single_shard") == 0)
+            return "only its primary-port can be reached";
+        // Servers check the number of arguments before the rights. Only since Redis 7.0, a malformed offset starts no snapshot.
+        Node.TryRequest(out _, out string fault, "PSYNC");
+        if (ForeignText.ErrorOf(fault) != KnownError.WrongArity) return "it does not offer PSYNC";
+        if (InfoText.Number(Info, "redis_version") < 7) return null;
+        Node.TryRequest(out Reply reply, out _, "PSYNC", "?", "none");
+        return reply.StartsWith("NOPERM "u8) ? "this user may not run PSYNC" : null;
+    }
+
+    public void Dispose() => Node.Dispose();
+
+    private ImportException Failure() => new($"The source cannot be read. {_errors.Report.ErrorLine}");
+}

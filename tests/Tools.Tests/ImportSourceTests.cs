@@ -1,0 +1,240 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading.Tasks;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.ImportScene;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>Imports without a stream, and the report before any import. The keys a, b and c are on three shards.</summary>
+[Trait("length", "long")]
+public sealed class ImportSourceTests
+{
+    private const string Deadline = "99999999999999";
+
+    private static readonly string Large = string.Join('.', Enumerable.Range(0, 300_000));
+
+    private static readonly string[] Data =
+    [
+        "FUNCTION LOAD #!lua\tname=lib\nredis.register_function('f',function()return'called'end)", "SET a 1", $"SET b 2 PXAT {Deadline}",
+        "HSET c title word", "FT.CREATE titles SCHEMA title TEXT", "SELECT 9", "RPUSH jobs x y",
+    ];
+
+    [Fact]
+    public void The_command_that_a_refusal_to_follow_prints_copies_all_databases_and_definitions() => Play(static scene =>
+    {
+        UseRestrictedSource(scene, "FT._DEFINITIONS");
+        scene.Write(["FT.CREATE rich ON JSON PREFIX 2 p: q: LANGUAGE german SCORE 0.5 NOFREQS STOPWORDS 1 der SCHEMA "
+            + "$.t AS t TEXT WEIGHT 2 NOSTEM SORTABLE $.g AS g TAG CASESENSITIVE INDEXEMPTY $.n AS n NUMERIC SORTABLE NOINDEX "
+            + "$.s AS s GEOSHAPE FLAT $.v AS v VECTOR HNSW 8 TYPE FLOAT32 DIM 4 DISTANCE_METRIC L2 M 9 INDEXMISSING",
+            "FT.SYNUPDATE rich 1 auto wagen", .. Data]);
+        string refusal = Finish(Import(scene, "--cluster-follow"), exitCode: 1);
+        string output = Finish(scene.Start(refusal.Split("--cluster ")[1].Split('\n')[0]));
+        Assert.Contains("writers of the source must stop", output);
+        Assert.Contains("is refused: notify-keyspace-events", output);
+        Assert.DoesNotContain("during the copy", output);
+        AssertArrived(scene.Cluster);
+        AssertArrived(scene.Source.Endpoint);
+        foreach (string question in (string[])["FT.INFO rich", "FT.SYNDUMP rich"])
+            Assert.Equal(Ask(scene.Source.Endpoint, question).Split("num_docs")[0], Ask(scene.Cluster, question).Split("num_docs")[0]);
+    });
+
+    [Fact]
+    public void A_scan_notices_writers_and_opens_the_cluster_only_when_they_have_stopped() => Play(static scene =>
+    {
+        UseRestrictedSource(scene);
+        scene.Write([$"SET large {Large}", .. Data]);
+        ClusterRequest scan = Scan(scene.Source.Endpoint);
+        Assert.Contains("does not offer PSYNC", Run(scene, scan with { DryRun = true, Copy = false }));
+        scene.Write("DEL large");
+        WhileWriting(scene, ["SET a 1"], () =>
+        {
+            Assert.Contains("is not at rest", Run(scene, scan with { DryRun = true }, exitCode: 1));
+            Assert.Contains("is not at rest", Run(scene, scan, exitCode: 1));
+        });
+        WhileWriting(scene, ["SET a 1", "SAVE"], () => Assert.Contains("has run SET", Run(scene, scan, exitCode: 1)));
+        Assert.StartsWith("READONLY", Ask(scene.Cluster, "SET k v"));
+
+        scene.Write("FLUSHALL", "FUNCTION FLUSH");
+        Assert.Contains("may be the only copy", Run(scene, scan, exitCode: 1));
+        Assert.Equal("1", Ask(scene.Cluster, "GET a"));
+
+        scene.Write([$"SET large {Large}", .. Data, .. Enumerable.Range(1, 100).Select(static i => $"SET brief{i} 1 PX {2 * i}")]);
+        Run(scene, scan);
+        AssertArrived(scene.Cluster);
+        AssertArrived(scene.Source.Endpoint);
+        Assert.Equal(Large, Ask(scene.Cluster, "GETDEL large"));
+        WhileWriting(scene, ["SET a 1"],
+            () => Assert.Contains("writes during the copy", Finish(Import(scene, "--cluster-copy --cluster-replace"))));
+    });
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_durable_cluster_arrives_from_either_port(bool isFromSingleShard, bool isToSingleShard) => Play(scene =>
+    {
+        Machine[] old = AddDurableSource(scene, isFromSingleShard);
+        var port = new Endpoint(old[1].Host, Machine.PrimaryPort);
+        Ask(port, ["MSET cart:1 1 cart:2 2", .. Data]);
+        foreach (Endpoint address in (Endpoint[])[port, old[2].Endpoint])
+        {
+            Assert.Contains("its shards are durable", Run(scene, Scan(address) with { DryRun = true, Copy = false }));
+            Run(scene, Scan(address) with { WithSettings = true });
+            AssertArrived(scene.Cluster);
+            Ask(scene.Cluster, "FLUSHALL", "FUNCTION FLUSH");
+            Finish(scene.Start($"import {scene.Cluster} --cluster-from {address} --cluster-copy"));
+            AssertArrived(scene.Cluster);
+            Assert.Equal("1 2", Ask(scene.Cluster, "MGET cart:1 cart:2"));
+            Ask(scene.Cluster, "FLUSHALL", "FUNCTION FLUSH");
+        }
+
+        Assert.Equal(!isFromSingleShard && !isToSingleShard, Ask(scene.Nodes[0].Endpoint, "INFO cluster").Contains("carts"));
+        Assert.Contains("this cluster itself", Run(scene, Scan(scene.Cluster) with { DryRun = true }, exitCode: 1));
+    }, replicas: isToSingleShard ? 2 : 0, isToSingleShard);
+
+    [Fact]
+    public void Dumps_arrive_whole_and_a_damaged_or_surplus_one_changes_nothing() => Play(static scene =>
+    {
+        Machine[] old = AddDurableSource(scene, isSingleShard: false);
+        Ask(new Endpoint(old[0].Host, Machine.PrimaryPort), Data);
+        string folder = Path.Combine(scene.Folder, "dumps"), surplus = Path.Combine(folder, "surplus.rdb");
+        Finish(scene.Start($"backup {old[0]} {folder}"));
+        byte[] dump = Files.ReadAllBytes(Files.ListFiles(folder).First(static file => Path.GetExtension(file) == ".rdb"));
+        string import = $"import {scene.Cluster} --cluster-from";
+        Files.WriteAllBytes(surplus, dump);
+        Assert.Contains("keys of the same slots", Finish(scene.Start($"{import} {folder} --cluster-follow"), exitCode: 1));
+        Files.WriteAllBytes(surplus, dump.AsSpan(..^10));
+        Assert.Contains("cut off", Finish(scene.Start($"{import} {surplus} --cluster-follow"), exitCode: 1));
+        Files.Delete(surplus);
+        Assert.Contains("surplus.rdb", Finish(scene.Start($"{import} {surplus} --cluster-copy"), exitCode: 1));
+        Assert.Equal("0", Ask(scene.Cluster, "DEL a b c"));
+
+        Finish(scene.Start($"{import} {folder} --cluster-copy"));
+        AssertArrived(scene.Cluster);
+        Ask(scene.Cluster, "FLUSHALL", "FUNCTION FLUSH");
+
+        // Killed between the first shard's opening and that of the others.
+        ITool killed = scene.Start($"{import} {folder} --cluster-follow");
+        using var first = Connection.Open(scene.Nodes[0].Endpoint);
+        foreach (bool isImporting in (bool[])[true, false])
+        {
+            while (first.Call("INFO", "standby").Text.Contains("importing") != isImporting)
+                Assert.False(killed.WaitForExit(0), killed.Output);
+        }
+
+        killed.Kill();
+        Assert.Contains("accept writes already", Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"), exitCode: 1));
+        Finish(scene.Start($"{import} {folder} --cluster-follow"));
+        AssertArrived(scene.Cluster);
+        Assert.Equal("3", Ask(scene.Cluster, "DEL a b c"));
+    });
+
+    [Fact]
+    public void The_report_names_the_one_shard_that_a_key_group_overfills() => Play(static scene =>
+    {
+        scene.Write("EVAL for\ti=1,6000\tdo\tredis.call('setrange','bull:q:'..i,1000,'x')end 0", "SELECT 1", "MSET a 1 b 1 c 1");
+        foreach (Machine node in scene.Nodes)
+            Ask(node.Endpoint, $"CONFIG SET maxmemory {InfoText.Number(Ask(node.Endpoint, "INFO memory"), "used_memory") + 3_000_000}");
+        string report = Finish(Import(scene, "--cluster-follow --cluster-dry-run"));
+        Assert.True((report.Split("does not fit").Length - 1, report.Split("The data fits").Length - 1) == (1, 2), report);
+        ClusterRequest verb = Scan(scene.Source.Endpoint) with { DryRun = true, Copy = false };
+        Assert.Contains("--force", Run(scene, verb, exitCode: 1));
+        Run(scene, verb with { Import = verb.Import with { IsForced = true } });
+        Assert.Equal("1", Ask(scene.Cluster, "SET a 1", "DBSIZE"));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Settings_are_named_and_copied_on_request_and_no_login_of_the_cluster_is_lost(bool areShared) => Play(scene =>
+    {
+        if (areShared) Finish(scene.Start($"shared-settings {scene.Nodes[0]} on"));
+        foreach (Machine node in scene.Nodes)
+            Ask(node.Endpoint, "ACL SETUSER admin on >new ~* &* +@all", "ACL SETUSER backup on >new ~* +@all");
+        scene.Write("CONFIG SET maxmemory-policy allkeys-lru notify-keyspace-events Ex", "ACL SETUSER shop on >old ~shop:* +get (~x +set)",
+            "ACL SETUSER admin on >old ~* &* +@all", "ACL SETUSER backup on >old +ping", "ACL SETUSER default off");
+        string import = $"import {scene.Cluster} --cluster-from redis://admin:old@{scene.Source} --cluster-follow";
+        Assert.Matches("(?s)maxmemory-policy.*notify-keyspace-events.*user admin.*user backup.*user default.*user shop.*with-settings",
+            Finish(scene.Start($"{import} --cluster-dry-run")));
+        Finish(scene.Start($"{import} --cluster-dry-run --cluster-with-settings"));
+        Assert.Equal("admin backup default", Ask(scene.Nodes[0].Endpoint, "ACL USERS"));
+
+        ITool follower = scene.Start($"{import} --cluster-with-settings");
+        while (!follower.Output.Contains(">>> Following")) Assert.False(follower.WaitForExit(10), follower.Output);
+        foreach (Endpoint node in scene.Nodes.Select(static node => node.Endpoint))
+        {
+            Assert.Equal("maxmemory-policy allkeys-lru", Ask(node, "CONFIG GET maxmemory-policy"));
+            Assert.Equal("notify-keyspace-events xE", Ask(node, "CONFIG GET notify-keyspace-events"));
+            Assert.Equal(Ask(scene.Source.Endpoint, "AUTH admin old", "ACL GETUSER shop"), Ask(node, "ACL GETUSER shop"));
+            Assert.All(["admin old", "admin new", "backup new"], login => Assert.Equal("OK", Ask(node, $"AUTH {login}")));
+            Assert.StartsWith("WRONGPASS", Ask(node, "AUTH backup old"));
+        }
+    });
+
+    private static void UseRestrictedSource(ImportScene scene, params string[] alsoMissing)
+    {
+        string[] missing = ["PSYNC", "SYNC", "REPLCONF", "CONFIG", "MIGRATE", .. alsoMissing];
+        scene.Source = scene.Add(string.Join('\n', missing.Select(static name => $"rename-command {name} \"\"")));
+        Ambient.Sleep(100);
+    }
+
+    private static Machine[] AddDurableSource(ImportScene scene, bool isSingleShard)
+    {
+        Machine[] nodes = [.. Enumerable.Range(0, 3).Select(_ => scene.Add(
+            $"cluster-enabled yes\nprimary-port {Machine.PrimaryPort}\nappendonly yes\nappendfsync always\n"
+            + (isSingleShard ? "cluster-single-shard yes" : "cluster-databases 16")))];
+        Ambient.Sleep(100);
+        Finish(scene.Start($"create {string.Join<Machine>(' ', nodes)} --cluster-replicas {(isSingleShard ? 2 : 0)} --cluster-durable "
+            + "--cluster-changes"));
+        if (!isSingleShard) Finish(scene.Start($"key-groups {nodes[0]} add carts=cart:"));
+        return nodes;
+    }
+
+    private static ITool Import(ImportScene scene, string options) =>
+        scene.Start($"import {scene.Cluster} --cluster-from {scene.Source} {options}");
+
+    // What the service of a machine runs.
+    private static ClusterRequest Scan(Endpoint source) =>
+        new() { Command = "import", From = $"{source}", Follow = true, Copy = true, Import = new() { ChoosesWay = true } };
+
+    private static string Run(ImportScene scene, ClusterRequest request, int exitCode = 0)
+    {
+        using var output = new MemoryStream();
+        var log = new ClusterLog(new ToolConsole(Stream.Null, output, output), ClusterLog.CommandsFor());
+        int actual = new TransferCommands(request, log).Import(scene.Cluster);
+        log.Console.Flush();
+        string text = Encoding.UTF8.GetString(output.ToArray());
+        Assert.True(actual == exitCode, text);
+        return text;
+    }
+
+    private static void WhileWriting(ImportScene scene, string[] commands, Action action)
+    {
+        bool isOver = false;
+        Task<int> writer = Ambient.Start(() =>
+        {
+            int count = 0;
+            for (; !isOver; Ambient.Sleep(5), count++) scene.Write(commands);
+            return count;
+        });
+        action();
+        isOver = true;
+        Assert.NotEqual(0, Ambient.ResultOf(writer));
+    }
+
+    private static void AssertArrived(Endpoint server)
+    {
+        string[] questions = ["MGET a b", "PTTL a", "FCALL f 1 a", "FCALL f 1 b", "FT.SEARCH titles word NOCONTENT"];
+        Assert.Equal(["1 2", "-1", "called", "called", "1 c"], questions.Select(question => Ask(server, question)));
+        // A copy by the cluster tool keeps the time to live.
+        Assert.InRange(CNumber.Integer(Ask(server, "PEXPIRETIME b")) - CNumber.Integer(Deadline), -1000, 1000);
+        Assert.Equal("x y", Ask(server, "SELECT 9", "LRANGE jobs 0 -1"));
+    }
+}
