@@ -1,5 +1,4 @@
 using System.IO;
-using System.Linq;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 
@@ -46,23 +45,15 @@ public sealed class HostCostTests
     [Fact]
     public void Scripts_use_the_memory_of_their_garbage_again_without_page_faults()
     {
-        const int Servers = 3, PagesOfCall = 1000;
-        Assert.SkipWhen(File.Exists(SourceTree.Hexad + ".dll"), "The compiler of the .NET runtime causes page faults of its own.");
-        // The count is of the whole process, whose other threads can only add to it. A large youngest generation raises it in every server.
-        Assert.InRange(Enumerable.Range(0, Servers).Min(static _ => PageFaultsOfScripts()), 0, 5 * PagesOfCall / 2);
-    }
-
-    private static long PageFaultsOfScripts()
-    {
         const string Script = "EVAL \"for i = 1, 4000 do local garbage = string.rep('x', 1000) end return 1\" 0";
-        const int Calls = 25;
-        int port = FreePorts.Take(1);
-        using var server = new ServerUnderTest(null, "server", "--port", $"{port}", "--bind", "127.0.0.1", "--save", "");
+        const int Calls = 25, PagesOfCall = 1000;
+        Assert.SkipWhen(File.Exists(SourceTree.Hexad + ".dll"), "The compiler of the .NET runtime causes page faults of its own.");
+        using var server = new ServerUnderTest(null, "server", "--port", $"{_port}", "--bind", "127.0.0.1", "--save", "");
         server.Expect("Ready to accept connections");
-        Assert.StartsWith(":1", ServerUnderTest.Ask("127.0.0.1", port, "EVAL \"return 1\" 0"));
+        Assert.StartsWith(":1", ServerUnderTest.Ask("127.0.0.1", _port, "EVAL \"return 1\" 0"));
         long before = PageFaults();
-        for (int call = 0; call < Calls; call++) Assert.StartsWith(":1", ServerUnderTest.Ask("127.0.0.1", port, Script));
-        return PageFaults() - before;
+        for (int call = 0; call < Calls; call++) Assert.StartsWith(":1", ServerUnderTest.Ask("127.0.0.1", _port, Script));
+        Assert.InRange(PageFaults() - before, 0, 5 * PagesOfCall / 2);
 
         long PageFaults() => long.Parse(File.ReadAllText($"/proc/{server.Id}/stat").Split(") ")[^1].Split(' ')[7]);
     }

@@ -20,6 +20,9 @@ internal sealed class ServerUnderTest : IDisposable
     private readonly BlockingCollection<string> _lines = [];
     private readonly List<string> _seen = [];
 
+    // A server lists its directory at the start, and loads a dump from there.
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("hexad-server-");
+
     internal ServerUnderTest(string? input, params string[] arguments)
         : this(input, default((string, string?)), arguments)
     {
@@ -32,7 +35,7 @@ internal sealed class ServerUnderTest : IDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             RedirectStandardInput = true,
-            WorkingDirectory = Path.GetTempPath(),
+            WorkingDirectory = _folder.FullName,
         };
         foreach (string argument in arguments) start.ArgumentList.Add(argument);
         start.Environment["DOTNET_SYSTEM_GLOBALIZATION_INVARIANT"] = "1";
@@ -95,6 +98,7 @@ internal sealed class ServerUnderTest : IDisposable
         if (!_process.HasExited) _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
+        _folder.Delete(recursive: true);
     }
 
     private void Take(string? line)
