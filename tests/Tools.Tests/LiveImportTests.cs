@@ -136,7 +136,7 @@ public sealed class LiveImportTests
         }
 
         Finish(scene.Follower);
-        Assert.Contains("CLIENT KILL TYPE normal", Finish(scene.Import("--cluster-cut-over"), exitCode: 1));
+        Assert.Contains("imports nothing", Finish(scene.Import("--cluster-cut-over"), exitCode: 1));
         AssertCounted(scene, writer);
     });
 
@@ -168,12 +168,12 @@ public sealed class LiveImportTests
     });
 
     [Fact, Trait("length", "long")]
-    public void A_difference_calls_the_cut_over_off_and_a_cancelled_import_leaves_an_empty_cluster() => Play(static scene =>
+    public void A_failed_cut_over_restores_the_option_and_a_cancelled_import_leaves_an_empty_cluster() => Play(static scene =>
     {
         scene.Write("SET a 1", "CONFIG SET min-replicas-to-write 1");
         scene.Follow();
-        Assert.Equal("", Ask(scene.Source.Endpoint, "EVAL redis.set_repl(redis.REPL_NONE);redis.call('incr','a') 0"));
-        Assert.Contains("\"a\" in database 0", Finish(scene.Import("--cluster-cut-over --cluster-compare"), exitCode: 1));
+        scene.Write("INCR a", Library("hidden"), "ACL SETUSER default -function");
+        Assert.Contains("called off", Finish(scene.Import("--cluster-cut-over --cluster-compare"), exitCode: 1));
         Assert.Equal("min-replicas-to-write 1", Ask(scene.Source.Endpoint, "CONFIG GET min-replicas-to-write"));
         Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"));
         Assert.Equal(("1", "2"), (Ask(scene.Cluster, "SET b 1", "DBSIZE"), Ask(scene.Source.Endpoint, "GET a")));
@@ -251,20 +251,6 @@ public sealed class LiveImportTests
         Assert.Equal("OK", Ask(other.Endpoint, "SET a 1"));
         Assert.Contains($"The replica {other}", output);
         Assert.StartsWith("NOREPLICAS", Ask(replica.Endpoint, "REPLICAOF NO ONE", "SET a 2"));
-    });
-
-    [Fact, Trait("length", "long")]
-    public void A_cancel_after_a_killed_cut_over_says_how_to_open_the_source() => Play(static scene =>
-    {
-        scene.Write("SET a 1");
-        scene.Follow();
-        ITool cutOver = scene.Import("--cluster-cut-over --cluster-compare");
-        while (!cutOver.Output.Contains("refuses writes", StringComparison.Ordinal)) Assert.False(cutOver.WaitForExit(1), cutOver.Output);
-        cutOver.Kill();
-        string output = Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"));
-        Assert.StartsWith("NOREPLICAS", Ask(scene.Source.Endpoint, "SET a 2"));
-        Assert.Contains("NOREPLICAS", output);
-        scene.Write(output[output.IndexOf("CONFIG SET", StringComparison.Ordinal)..].Split('\n')[0], "SET a 2");
     });
 
     [Fact, Trait("length", "long")]

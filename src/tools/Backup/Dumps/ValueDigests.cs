@@ -14,7 +14,7 @@ namespace Hexad.Backup;
 internal static class ValueDigests
 {
     /// <summary>The type and the text of each key; null after an error, which is printed.</summary>
-    public static (string Type, string Text)[]? Of(ClusterNode server, byte[][] keys)
+    public static (string Type, string Text)[]? Of(ClusterNode server, byte[][] keys, bool countsIdleConsumers = true)
     {
         // PFCOUNT brings the count that a HyperLogLog caches up to date, and refuses other values.
         if (server.CallAll([.. keys.Select(static key => Command("PFCOUNT", key))], static _ => true) is null) return null;
@@ -29,7 +29,7 @@ internal static class ValueDigests
             || server.CallAll([.. hashes.Zip(names, (i, fields) => DeadlineQuestion(keys[i], fields))]) is not { } deadlines
             || server.CallAll([.. streams.Select(i => Command("XINFO STREAM", keys[i], "FULL COUNT 0"))]) is not { } infos) return null;
         foreach ((int i, Reply reply) in hashes.Zip(deadlines)) digests[i].Text += TextOf(reply);
-        foreach ((int i, Reply reply) in streams.Zip(infos)) digests[i].Text += StateOf(reply);
+        foreach ((int i, Reply reply) in streams.Zip(infos)) digests[i].Text += StateOf(reply, countsIdleConsumers);
         return digests;
     }
 
@@ -50,11 +50,12 @@ internal static class ValueDigests
     ];
 
     // Without the times of consumers, which reads change. A dump has the limits for idempotent IDs only if they are in use.
-    private static string StateOf(Reply stream) => Fields(stream, "last-generated-id")
+    private static string StateOf(Reply stream, bool countsIdleConsumers) => Fields(stream, "last-generated-id")
         + (stream.Find("iids-added")?.Integer > 0 ? Fields(stream, "idmp-duration", "idmp-maxsize") : "")
         + string.Concat(stream.Find("groups")!.Elements.Select(
-            static group => Fields(group, "name", "last-delivered-id")
-                + string.Concat(group.Find("consumers")!.Elements.Select(static consumer => Fields(consumer, "name")))
+            group => Fields(group, "name", "last-delivered-id")
+                + string.Concat(group.Find("consumers")!.Elements.Where(it => countsIdleConsumers || it.Find("pel-count")!.Integer > 0)
+                    .Select(static consumer => Fields(consumer, "name")))
                 + string.Concat(group.Find("pending")!.Elements.Select(static it => $"({it.Elements[0].Text} {TextOf(it.Elements[1])})"))));
 
     private static string Fields(Reply map, params string[] names) => $"[{string.Join(' ', names.Select(name => TextOf(map.Find(name))))}]";

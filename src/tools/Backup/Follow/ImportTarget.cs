@@ -131,6 +131,23 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         return values;
     }
 
+    /// <summary>Applies writes beside the follower's. A shard that has had a batch since its last report ignores them.</summary>
+    public void Repair(SourceCommand[] writes)
+    {
+        try
+        {
+            Send([.. writes.GroupBy(write => _shardOfSlot[SlotOf(write.KeyAt(1))]).Select(some => OrderFor(some.Key, ImportStep.Repair) with
+            {
+                Mark = Shards[some.Key].Mark,
+                Commands = [.. some.Select(static write => write.Encode())],
+            })]);
+        }
+        catch (ImportException e) when (e.Fault == ImportFault.Stale)
+        {
+            Survey();
+        }
+    }
+
     /// <summary>The reply of each shard.</summary>
     public Reply[] AskAll(SourceCommand question) =>
         [.. Send([.. Shards.Select((_, i) => OrderFor(i, ImportStep.Read) with { Commands = [question.Encode()] })]).SelectMany(RepliesIn)];

@@ -20,14 +20,22 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (entrance?.Databases() is not { } databases) return 1;
         if (!entrance.Knows("cluster|fence")) return log.Fail($"Following a server needs nodes of Hexad 0.6.0. {_advice.OtherWay}");
         using var target = new ImportTarget(entrance, request);
+        using var store = new CutOverStore(entrance, request);
         try
         {
             target.Survey();
             if (OfflineImport.IsOpening(target)) return OpenTheRest(target);
-            if (request.Import.Cancels) return Cancel(target);
-            if (request.Follow && Begin(target) is { } exitCode) return exitCode;
-            var source = new SourceServer(from!, request.FromCredentials);
-            return request.Follow ? Follow(target, source, databases) : Finish(target, source);
+            if (request.Import.Cancels) return Cancel(target, store);
+            if (!request.Follow) return Finish(entrance, target, store);
+            if (request.DryRun) return Import();
+            if (store.Read().Record is { Phase: CutOverPhase.Opening })
+            {
+                if (CutOverWatch.Recover(cluster, request, log) != 0) return 1;
+                target.Survey();
+                if (!target.Shards[0].IsImporting) return ReportEnd();
+            }
+
+            return CutOverWatch.During(Import, entrance, request, log);
         }
         catch (Exception e) when (e is ImportException or IOException or UnauthorizedAccessException)
         {
@@ -36,6 +44,8 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
                 log.Line($"The cluster refuses writes, and this command can be repeated. To give the import up: {_advice.Cancel}");
             return 1;
         }
+
+        int Import() => Begin(target) ?? Follow(target, new SourceServer(from!, request.FromCredentials), databases);
     }
 
     private int OpenTheRest(ImportTarget target)
@@ -69,24 +79,27 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (request.DryRun) return ShowPlan($"Copy {view.KeyCount} keys from {view}, and follow its writes");
         using var scratch = new ScratchServer(databases, log);
         new Follower(target, source, scratch, _advice, log) { DropsCopy = request.Import.DropsCopy }.Run();
+        return ReportEnd();
+    }
+
+    private int ReportEnd()
+    {
         log.Good("[OK] The import has been ended, and the cluster follows the source no more.");
         return 0;
     }
 
-    private int Finish(ImportTarget target, SourceServer source)
+    private int Finish(ClusterNode entrance, ImportTarget target, CutOverStore store)
     {
-        bool hasImport = Array.Exists(target.Shards, static shard => shard.IsImporting);
+        bool hasImport = Array.Exists(target.Shards, static shard => shard.IsImporting) || store.Read().Record is not null;
         // An empty cluster may have a follower that still waits for its snapshot.
         if (!hasImport && (request.DryRun || Array.Exists(target.Shards, static shard => shard.KeyCount > 0)))
-            return log.Fail($"This cluster imports nothing: the cut-over is done, or no import has begun. {SourceFence.AfterOpening}");
+            return log.Fail("This cluster imports nothing: the cut-over is done, or no import has begun.");
         if (request.DryRun) return ShowPlan("Make the source refuse writes, open the cluster, and disconnect the source's clients");
-        var cutOver = new CutOver(target, source, _advice, request, log);
-        if (target.IsOpening) cutOver.Resume();
-        else cutOver.Run();
+        new CutOver(entrance, target, store, new SourceServer(from!, request.FromCredentials), _advice, request, log).Run();
         return 0;
     }
 
-    private int Cancel(ImportTarget target)
+    private int Cancel(ImportTarget target, CutOverStore store)
     {
         ImportReport[] importing = Array.FindAll(target.Shards, static shard => shard.IsImporting);
         if (importing.Length == 0) return log.Fail("This cluster imports nothing. Nothing was changed.");
@@ -95,10 +108,9 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         string plan = $"Delete the {importing.Sum(static shard => shard.KeyCount)} imported keys from the cluster, and open it";
         if (request.DryRun) return ShowPlan(plan);
         if (!request.Yes && !Question.IsAccepted(log, $"{plan}? (type 'yes' to accept): ")) return 1;
-        target.Restart();
-        target.Open();
+        if (!new CutOverEnding(target, store, request.FromCredentials, log).TryCancel())
+            return log.Fail("A cut-over has opened the cluster meanwhile, so nothing is deleted.");
         log.Good("[OK] The import is cancelled, and the cluster accepts writes.");
-        log.Line(SourceFence.AfterInterruption);
         return 0;
     }
 

@@ -1,0 +1,195 @@
+// Compares all values, expirations and functions. While the source serves it is ahead of the stream, so a difference only marks its key.
+//
+//   before the pause    all keys of both sides, and then in rounds the marked keys and those that have changed since the round before
+//   in the pause        one more such round, in which a difference is repaired
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+internal sealed class Comparison : IDisposable
+{
+    private const int MaxRounds = 20, ShortRoundMs = 100, MaxRepairs = 50, NamedKeys = 10, ExistsKeys = 2000;
+
+    // A low estimate, for values that have to be loaded to be compared.
+    private const int ComparedBytesPerMs = 5_000;
+
+    private readonly SourceServer _source;
+    private readonly SourceView _view;
+    private readonly ImportTarget _target;
+    private readonly ClusterLog _log;
+    private readonly ScratchServer _scratch;
+    private readonly PrimaryReader _reader;
+    private readonly ChangedKeys _changes;
+    private readonly ValueComparer _values;
+    private readonly int _timeoutMs;
+    private readonly List<SourceKey> _firstRepaired = [];
+    private KeySet _marked = new();
+    private long _repairedCount, _skippedCount, _keyCount, _libraryCount;
+
+    public Comparison(SourceServer source, SourceView view, ImportTarget target, int timeoutMs, ClusterLog log)
+    {
+        (_source, _view, _target, _log) = (source, view, target, log);
+        _timeoutMs = timeoutMs > 0 ? timeoutMs : int.MaxValue;
+        _scratch = new ScratchServer(databases: 1, log);
+        _reader = new PrimaryReader(view);
+        _changes = new ChangedKeys(_scratch);
+        _values = new ValueComparer(_reader, target, _scratch);
+    }
+
+    public void NoteChanges() => _changes.Receive();
+
+    /// <summary>The part before the pause. <paramref name="awaitOffsets"/> returns when the cluster has reached a view.</summary>
+    public void Mark(Action<SourceView> awaitOffsets) => WithSource(() =>
+    {
+        _reader.Connect(_source);
+        _reader.SetTimeout(_timeoutMs);
+        _changes.Begin(_source, _view, _target.Copy);
+        awaitOffsets(_reader.Describe());
+        MarkDiffering(_reader.Scan(), new Progress(_log, "keys", _view.KeyCount));
+        // On nodes of version 0.6.0, only the count shows such keys, and nothing is repaired.
+        foreach (SourceKey[] page in _target.CanScan() ? _target.Scan().Chunk(ExistsKeys) : [])
+        {
+            foreach (SourceKey key in _reader.Missing(page)) _marked.Add(key);
+            NoteChanges();
+        }
+
+        for (long round = 0, lastMs = long.MaxValue; round < MaxRounds; round++)
+        {
+            long beganMs = Ambient.NowMs;
+            MarkAgain(awaitOffsets);
+            long tookMs = Ambient.NowMs - beganMs;
+            if (tookMs < ShortRoundMs || tookMs >= lastMs) break;
+            lastMs = tookMs;
+        }
+    });
+
+    /// <summary>The part in the pause.</summary>
+    /// <param name="readClosed">Returns the present offsets, and throws unless the source has been closed all the time.</param>
+    /// <param name="awaitOffsets">As for <see cref="Mark"/>.</param>
+    /// <param name="endMs">After this time, keys that the stream has changed since the last round are only counted.</param>
+    public void Repair(Func<SourceView> readClosed, Action<SourceView> awaitOffsets, long endMs) => WithSource(() =>
+    {
+        int timeoutMs = (int)Math.Min(_timeoutMs, Math.Max(endMs - Ambient.NowMs, 5 * ShortRoundMs));
+        _reader.SetTimeout(timeoutMs);
+        using KeySet changed = _changes.Take(readClosed(), timeoutMs);
+        foreach (SourceKey[] page in _values.Pages(Due(changed, endMs))) RepairPage(page, readClosed, awaitOffsets);
+        // Keys still expire, so the cluster's count lies between two of the source.
+        SourceView before = readClosed();
+        awaitOffsets(before);
+        _keyCount = _target.Shards.Sum(static shard => shard.KeyCount);
+        long least = readClosed().KeyCount - _reader.StrayKeys;
+        if (_keyCount > before.KeyCount || _keyCount < least)
+            throw new ImportException($"The source has {least} keys, and the cluster {_keyCount}.", ImportFault.Stale);
+        CompareLibraries(before);
+    });
+
+    public void Report()
+    {
+        if (_repairedCount > 0)
+            _log.Warn($"*** {_repairedCount} keys differed, and were repaired. Among them: {string.Join(", ", _firstRepaired)}");
+        if (_skippedCount == 0) _log.Good($"[OK] All {_keyCount} keys and {_libraryCount} function libraries are equal.");
+        else _log.Warn($"*** The pause was too short to compare {_skippedCount} keys again after their last writes. All others are equal.");
+    }
+
+    public void Dispose()
+    {
+        _changes.Dispose();
+        _reader.Dispose();
+        _marked.Dispose();
+        _scratch.Dispose();
+    }
+
+    private static void WithSource(Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (ConnectionException e)
+        {
+            throw new ImportException($"A primary of the source does not answer: {e.Message}.", ImportFault.Stale);
+        }
+    }
+
+    private void MarkDiffering(IEnumerable<SourceKey> keys, Progress? progress)
+    {
+        foreach (SourceKey[] page in _values.Pages(keys))
+        {
+            Array.ForEach(_values.Differing(page), _marked.Add);
+            progress?.Advance(page.Length);
+            NoteChanges();
+        }
+    }
+
+    // The cluster has each write that was taken. So one that it lacks during this round is among the changes of the next.
+    private void MarkAgain(Action<SourceView> awaitOffsets)
+    {
+        using KeySet keys = _changes.Take(_reader.Describe(), _timeoutMs);
+        awaitOffsets(_reader.Describe());
+        foreach (SourceKey key in _marked.Read()) keys.Add(key);
+        _marked.Dispose();
+        _marked = new KeySet();
+        MarkDiffering(keys.Read(), progress: null);
+    }
+
+    // A marked key that no later write explains is never skipped.
+    private IEnumerable<SourceKey> Due(KeySet changed, long endMs)
+    {
+        foreach (SourceKey key in _marked.Read())
+        {
+            if (!changed.TryRemove(key) || Fits(key)) yield return key;
+            else _skippedCount++;
+        }
+
+        _skippedCount += changed.Count;
+        foreach (SourceKey key in changed.Read().TakeWhile(_ => Ambient.NowMs < endMs).Where(Fits))
+        {
+            _skippedCount--;
+            yield return key;
+        }
+
+        bool Fits(SourceKey key) => Ambient.NowMs + _values.KnownBytesOf(key) / ComparedBytesPerMs < endMs;
+    }
+
+    private void RepairPage(SourceKey[] keys, Func<SourceView> readClosed, Action<SourceView> awaitOffsets)
+    {
+        HashSet<SourceKey> repaired = [];
+        for (int attempt = 0; (keys = _values.Differing(keys)).Length > 0; attempt++)
+        {
+            // Keys and fields still expire, so a difference counts only if it outlasts the stream's next writes.
+            bool counts = attempt > 1;
+            if (attempt == MaxRepairs || (counts && !_target.CanScan()))
+                throw new ImportException($"The cluster has another value or expiration for {keys[0]}.");
+            awaitOffsets(readClosed());
+            if (!counts) continue;
+            // A shard takes these values only at the mark that it had before they were read, so they overwrite nothing newer.
+            DumpedValue[] values = _reader.Read(keys);
+            readClosed();
+            _target.Repair([.. values.Zip(keys, static (value, key) => value.WriteTo(key))]);
+            repaired.UnionWith(keys);
+        }
+
+        _repairedCount += repaired.Count;
+        _firstRepaired.AddRange(repaired.Take(NamedKeys - _firstRepaired.Count));
+    }
+
+    // Where the primaries of a cluster have different code for a library, any of it will do.
+    private void CompareLibraries(SourceView view)
+    {
+        ILookup<string, string> theirs = _reader.Libraries(view).ToLookup(NameOf, CodeOf);
+        _libraryCount = theirs.Count;
+        foreach (Reply ours in _target.AskAll(new SourceCommand(0, SourceCommand.Words("FUNCTION LIST WITHCODE"))))
+        {
+            if (ours.Elements.Count != theirs.Count || !ours.Elements.All(library => theirs[NameOf(library)].Contains(CodeOf(library))))
+                throw new ImportException("The functions differ. Load them again on all primaries of the source.");
+        }
+
+        static string NameOf(Reply library) => library.Find("library_name")!.Text;
+
+        static string CodeOf(Reply library) => library.Find("library_code")!.Text;
+    }
+}

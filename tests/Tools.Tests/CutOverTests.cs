@@ -1,0 +1,243 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.ImportScene;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>Cut-overs that are interrupted, or whose source changes. The keys a, b and c are on three shards.</summary>
+[Trait("length", "long")]
+public sealed class CutOverTests
+{
+    [Theory]
+    [InlineData("Kill")]
+    [InlineData("Pause")]
+    [InlineData("Terminate")]
+    public void After_an_interruption_at_any_time_one_side_serves(string signal) => Play(scene =>
+    {
+        scene.Follow();
+        HashSet<CutOverPhase?> phases = [];
+        int count = 0;
+        for (int steps = 4; !IsOpen(scene); steps += 5)
+        {
+            Assert.Equal($"{++count}", Ask(scene.Source.Endpoint, "INCR a"));
+            ITool tool = StopAt(scene, ">>> Closing", "");
+            for (int i = 0; i < steps; i++) Step(tool);
+            phases.Add(PhaseOf(scene));
+            if (signal == "Kill") tool.Kill();
+            if (signal == "Terminate") tool.Terminate();
+            else AwaitEnd(scene);
+            if (signal != "Kill") tool.SetPaused(false);
+            Assert.True(tool.WaitForExit(60_000), tool.Output);
+            Assert.Null(PhaseOf(scene));
+            Assert.True(IsOpen(scene) == IsClosed(scene.Source), tool.Output + scene.Follower.Output);
+        }
+
+        Assert.Contains(CutOverPhase.Closing, phases);
+        Assert.Equal($"{count}", Ask(scene.Cluster, "MSET b 1 c 1", "GET a"));
+    });
+
+    [Theory]
+    [InlineData(CutOverPhase.Closing)]
+    [InlineData(CutOverPhase.Reopening)]
+    public void A_paused_runner_does_not_reopen_the_source_after_another_has_opened_the_cluster(CutOverPhase phase) => Play(scene =>
+    {
+        scene.Follow();
+        ITool first = StopWhen(scene, () => IsClosed(scene.Source));
+        first.Terminate();
+        StepUntil(first, () => PhaseOf(scene) == phase);
+        Assert.True(IsClosed(scene.Source));
+        scene.CutOver(copies: 1);
+        // Without an answer of the cluster, it tries to reopen the source.
+        foreach (Machine node in scene.Nodes) node.Disable();
+        first.SetPaused(false);
+        Finish(first, exitCode: 1);
+        Assert.True(IsClosed(scene.Source));
+    });
+
+    [Fact]
+    public void A_paused_runner_does_not_close_the_source_again_after_the_follower_has_reopened_it() => Play(static scene =>
+    {
+        scene.Follow();
+        ITool tool = StopWhen(scene, () => Ask(scene.Source.Endpoint, "CLIENT LIST").Contains("cmd=client|kill", StringComparison.Ordinal));
+        Assert.False(IsClosed(scene.Source));
+        scene.AwaitOutput("is undone");
+        StepUntil(tool, () => IsClosed(scene.Source) || tool.ExitCode is not null);
+        Assert.False(IsClosed(scene.Source));
+        Assert.Contains("taken this cut-over over", Finish(tool, exitCode: 1));
+    });
+
+    [Theory]
+    [InlineData("follow")]
+    [InlineData("cut-over")]
+    public void The_next_command_finishes_a_cut_over_that_was_killed_after_the_opening(string mode) => Play(scene =>
+    {
+        scene.Write("SET a 1");
+        scene.Follow();
+        using var client = Connection.Open(scene.Source.Endpoint);
+        StopWhen(scene, () => IsOpen(scene)).Kill();
+        scene.Follower.Kill();
+        Assert.Equal("PONG", client.Call("PING").Text);
+        Finish(scene.Import($"--cluster-{mode}"));
+        Assert.Throws<ConnectionException>(() => client.Call("PING"));
+        Assert.Equal(("2", null), (Ask(scene.Cluster, "INCR a"), PhaseOf(scene)));
+    });
+
+    [Theory]
+    [InlineData(CutOverPhase.Closing)]
+    [InlineData(CutOverPhase.Opening)]
+    public void A_cancel_reopens_the_source_and_the_paused_runner_reports_no_success(CutOverPhase phase) => Play(scene =>
+    {
+        scene.Write("SET a 1");
+        scene.Follow();
+        ITool tool = StopWhen(scene, () => IsClosed(scene.Source) && PhaseOf(scene) == phase);
+        Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"));
+        tool.SetPaused(false);
+        Finish(tool, exitCode: 1);
+        Assert.Equal(("2", "1"), (Ask(scene.Source.Endpoint, "INCR a"), Ask(scene.Cluster, "INCR a")));
+    });
+
+    [Fact]
+    public void A_decided_cut_over_is_undone_if_the_source_was_reopened_by_hand_before_any_shard() => Play(static scene =>
+    {
+        scene.Follow();
+        ITool tool = StopWhen(scene, () => PhaseOf(scene) == CutOverPhase.Opening);
+        scene.Write("CONFIG SET min-replicas-to-write 0", "SET a 1");
+        AwaitEnd(scene);
+        tool.SetPaused(false);
+        Finish(tool, exitCode: 1);
+        Assert.Equal((false, false), (IsOpen(scene), IsClosed(scene.Source)));
+    });
+
+    [Fact]
+    public void The_source_is_reopened_although_the_cluster_is_down() => Play(static scene =>
+    {
+        scene.Follow();
+        ITool tool = StopWhen(scene, () => IsClosed(scene.Source));
+        foreach (Machine node in scene.Nodes) node.Disable();
+        tool.Terminate();
+        tool.SetPaused(false);
+        scene.Until(() => !IsClosed(scene.Source));
+        foreach (Machine node in scene.Nodes) node.Enable();
+        Assert.Contains("called off", Finish(tool, exitCode: 1));
+    });
+
+    [Theory]
+    [InlineData(">>> Waiting")]
+    [InlineData(">>> Closing")]
+    public void A_replica_that_is_promoted_while_its_primary_still_serves_loses_no_write(string step) => Play(scene =>
+    {
+        Machine replica = scene.Add($"replicaof {scene.Source.Host} {Machine.Port}");
+        scene.Write("SET a 1", "WAIT 1 0");
+        scene.Follow();
+        ITool tool = StopAt(scene, step, "");
+        Assert.Equal("2", Ask(replica.Endpoint, "REPLICAOF NO ONE", "INCR a"));
+        tool.SetPaused(false);
+        scene.Until(() => tool.Output.Contains("are primaries", StringComparison.Ordinal) || tool.ExitCode is not null);
+        Assert.Equal("3", Ask(replica.Endpoint, "INCR a"));
+        scene.Write($"REPLICAOF {replica.Host} {Machine.Port}");
+        Finish(tool);
+        Assert.Equal(("3", true, true), (Ask(scene.Cluster, "GET a"), IsClosed(replica), IsClosed(scene.Source)));
+    });
+
+    [Fact]
+    public void A_cluster_is_reopened_whole_if_one_primary_stays_open_and_a_slot_may_move_just_before_the_pause() => Play(static scene =>
+    {
+        Machine[] old = [.. Enumerable.Range(0, 6).Select(_ => scene.Add("cluster-enabled yes"))];
+        Ambient.Sleep(100);
+        Finish(scene.Start($"create {string.Join<Machine>(' ', old)} --cluster-replicas 1"));
+        scene.Until(() => Ask(old[0].Endpoint, "SET b 1") == "OK");
+        string import = $"import {scene.Cluster} --cluster-from redis://{old[4]}";
+        scene.Start($"{import} --cluster-follow");
+        Ask(old[1].Endpoint, "ACL SETUSER default -config|set");
+        Assert.Contains($"{old[1]} cannot be made to refuse", Finish(scene.Start($"{import} --cluster-cut-over"), exitCode: 1));
+        Assert.DoesNotContain(old, IsClosed);
+
+        Ask(old[1].Endpoint, "ACL SETUSER default +config|set");
+        old[5].Disable();
+        ITool tool = StopAt(scene.Start($"{import} --cluster-cut-over --cluster-compare"), ">>> Closing");
+        Ask(old[1].Endpoint, "CLUSTER MIGRATION IMPORT 3300 3300");
+        scene.Until(() => Ask(old[1].Endpoint, "INCR b") == "2");
+        tool.SetPaused(false);
+        string output = Finish(tool);
+        Assert.Contains("Trying again", output);
+        Assert.Contains($"The replica {old[5]}", output);
+        Assert.All(old[..5], static member => Assert.True(IsClosed(member)));
+        Assert.Equal("3", Ask(scene.Cluster, "INCR b"));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_pause_reads_only_marked_and_changed_keys_and_repairs_them(bool isSingleShard) => Play(scene =>
+    {
+        scene.Write([.. Enumerable.Range(0, 500).Select(static i => $"SET key:{i} 1"), "MSET a 1 b 1", "XGROUP CREATE x g $ MKSTREAM"]);
+        scene.Follow();
+        scene.Write(Unreplicated("incr a"), Unreplicated("del b"), Unreplicated("set c 1"), Unreplicated("expire key:1 9999"),
+            Unreplicated("xgroup createconsumer x g idle"), "SELECT 3", "SET late 1");
+        ITool tool = StopAt(scene, ">>> Closing", " --cluster-compare");
+        Assert.Equal("1 1 ", Ask(scene.Cluster, "MGET a b c"));
+        scene.Write("CONFIG RESETSTAT", "SELECT 3", Unreplicated("incr late"), "INCR late");
+        tool.SetPaused(false);
+        Assert.Contains("5 keys differed", Finish(tool));
+        Assert.Matches(@"cmdstat_dump:calls=\d\d,", Ask(scene.Source.Endpoint, "INFO commandstats"));
+        Assert.Equal(("2  1", "3"), (Ask(scene.Cluster, "MGET a b c"), Ask(scene.Cluster, "SELECT 3", "GET late")));
+        Assert.Equal(Ask(scene.Source.Endpoint, "PEXPIRETIME key:1"), Ask(scene.Cluster, "PEXPIRETIME key:1"));
+    }, replicas: isSingleShard ? 2 : 0, isSingleShard);
+
+    private static string Unreplicated(string command) => $"EVAL redis.set_repl(redis.REPL_NONE);redis.call(unpack(ARGV)) 0 {command}";
+
+    private static bool IsClosed(Machine server) => Ask(server.Endpoint, "CONFIG GET min-replicas-to-write") != "min-replicas-to-write 0";
+
+    private static bool IsOpen(ImportScene scene) =>
+        scene.Nodes.Any(static node => !Ask(node.Endpoint, "INFO standby").Contains("importing", StringComparison.Ordinal));
+
+    private static CutOverPhase? PhaseOf(ImportScene scene)
+    {
+        using var connection = Connection.Open(scene.Nodes[0].Endpoint);
+        return CutOverRecord.Parse(new ClusterFacts(connection).Get(CutOverRecord.Entry))?.Phase;
+    }
+
+    private static void AwaitEnd(ImportScene scene) => scene.Until(() =>
+    {
+        Ambient.Sleep(200);
+        Assert.True(!IsOpen(scene) || IsClosed(scene.Source), "Both sides accept writes.");
+        return PhaseOf(scene) is null;
+    });
+
+    // Starts a cut-over, and pauses it when it has printed this.
+    private static ITool StopAt(ImportScene scene, string text, string options) =>
+        StopAt(scene.Import($"--cluster-cut-over{options}"), text);
+
+    private static ITool StopAt(ITool tool, string text)
+    {
+        Assert.True(Ambient.Host!.Wait(() => tool.Output.Contains(text, StringComparison.Ordinal), 60_000), tool.Output);
+        tool.SetPaused(true);
+        return tool;
+    }
+
+    private static ITool StopWhen(ImportScene scene, Func<bool> holds)
+    {
+        ITool tool = StopAt(scene, ">>> Closing", " --cluster-patience 10");
+        StepUntil(tool, holds);
+        return tool;
+    }
+
+    private static void StepUntil(ITool tool, Func<bool> holds)
+    {
+        for (; !holds(); Step(tool)) Assert.True(tool.ExitCode is null, tool.Output);
+    }
+
+    // Lets a paused tool run until it waits, as for its next reply.
+    private static void Step(ITool tool)
+    {
+        tool.SetPaused(false);
+        Ambient.Sleep(0);
+        tool.SetPaused(true);
+        Ambient.Sleep(5);
+    }
+}
