@@ -56,6 +56,17 @@ public sealed class StepTests
     }
 
     [Fact]
+    public void A_late_step_does_not_undo_a_later_change_of_the_memory()
+    {
+        Assert.Equal(Ok, Ask(0, "CLUSTER SETTINGS ON"));
+        foreach (string bad in (string[])["MEMORY 1", "MEMORY -1 1", "MEMORY 1 0", "MEMORY x 1"]) Assert.StartsWith("-ERR", Step(0, bad));
+        Assert.Equal(Ok, Step(0, "MEMORY 640000000 20000000"));
+        Assert.StartsWith("-STALE Another step", Ask(1, $"CLUSTER STEP manager 0 {Record(1)} MEMORY 64000000 2000000"));
+        Assert.Contains("640000000", Ask(2, "CONFIG GET maxmemory"));
+        Assert.Contains("20000000", Ask(2, "CONFIG GET repl-backlog-size"));
+    }
+
+    [Fact]
     public void A_shard_that_gets_slots_keeps_its_replica_and_a_spare_can_leave()
     {
         NetHost target = _region.AddShard();

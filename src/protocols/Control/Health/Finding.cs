@@ -28,11 +28,15 @@ public enum FindingCode
     TwoSidesWrite, Importing, KeysApart, RevocationPending, StandbyOwnUsers, RegionAbsent, RegionForgotten,
     NodeRemoved, ManagerFails, RenewalRefused,
 
+    // Only "hexad scale" has these.
+    NextStep, ClusterBusy, MachineTooSmall, TooFewMachines, DataTooLarge,
+
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,
     ShardDividing, StandbyNotReady,
     MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
     SecretsUnconfirmed, MachineShutOut, BackupNotPruned,
+    MemoryFilling, MemoryUnused, StandbyTooSmall, Resizing, ResizeUndone,
     BadConfiguration, EditIgnored, EditAwaitsRestart,
     AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished, BackupShortens, BackupLacksObjects,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,

@@ -26,8 +26,7 @@ internal sealed class MachineRemedies(ObservedCluster cluster, CommandText comma
         _ => null,
     };
 
-    private AdvisedCommand RaiseLimit => commands
-        .ForNode(cluster.Nodes[0].Host, cluster.Nodes[0].Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes).If(Precondition.Chosen);
+    private AdvisedCommand RaiseLimit => commands.ForMachine("scale", "--node-memory", Placeholder.Size).If(Precondition.Chosen);
 
     private Remedy Wait => "Wait for the manager: " + commands.ForMachine("status", "--wait");
 

@@ -10,6 +10,8 @@
 //   machine NAME Active HOST:PORT HOST:PORT ...
 //   division ID STAGE ...                             once the division of a single shard has begun
 //   evict-for NAME                                    only while that machine is drained with eviction
+//   successor NAME NAME                               only while the first is drained in favour of the second
+//   resize STATE CAUSE FROM TO keep|evict             see Resize
 //
 // The number of shards is that which the cluster has, except while a machine joins or is drained, and after the loss of a shard.
 // Lines and states of later releases are kept as they are. GoalGate says when a release may add its own.
@@ -49,6 +51,9 @@ public sealed record ManagedMachine(string Name, IReadOnlyList<string> Addresses
     /// <summary>Whether its drain may move slots to nodes that have to evict keys for them. It ends with the drain.</summary>
     public bool AllowsEviction { get => field && State == MachineState.Draining; init; }
 
+    /// <summary>The name of the machine that has joined to take its copies; null if none has. It ends with the drain.</summary>
+    public string? Successor { get => State == MachineState.Draining ? field : null; init; }
+
     public string StateName => State == MachineState.Unknown && UnknownState is { } name ? name : $"{State}";
 
     public bool Stays => State is not (MachineState.Draining or MachineState.Lost);
@@ -87,6 +92,11 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     public Division? Division { get; init; }
 
     public bool IsDividing => Division is { HasEnded: false };
+
+    /// <summary>A change of size that is under way, or that the manager had to undo; otherwise null.</summary>
+    public Resize? Resize { get; init; }
+
+    public bool IsResizing => Resize is { IsUnderWay: true };
 
     /// <summary>The lines of later releases.</summary>
     public IReadOnlyList<string> UnknownLines { get; init; } = [];
@@ -139,6 +149,9 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
         + string.Concat(Machines.Where(static machine => machine.AllowsEviction)
             .Select(static machine => $"\nevict-for {Uri.EscapeDataString(machine.Name)}"))
         + (Division is null ? "" : $"\n{Division.Encode()}")
+        + string.Concat(Machines.Where(static machine => machine.Successor is not null)
+            .Select(static machine => $"\nsuccessor {Uri.EscapeDataString(machine.Name)} {Uri.EscapeDataString(machine.Successor!)}"))
+        + (Resize is null ? "" : $"\nresize {Resize.Encode()}")
         + string.Concat(UnknownLines.Select(static line => $"\n{line}"));
 
     /// <summary>The number of shards for which these machines have nodes.</summary>
@@ -158,6 +171,8 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
         this with { SlotHolds = [.. SlotHolds.Where(hold => hold.UntilUnixMs > unixMs)] };
 
     public bool Has(MachineState state) => Machines.Any(machine => machine.State == state);
+
+    public bool IsSuccessor(ManagedMachine? machine) => machine is { Stays: true } && Machines.Any(old => old.Successor == machine.Name);
 
     public ManagedMachine? Find(string name) => Machines.FirstOrDefault(machine => machine.Name == name);
 
@@ -203,6 +218,9 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
         ["machine", var name, var state, .. var addresses] => With(ParseMachine(Uri.UnescapeDataString(name), state, addresses)),
         [Division.Keyword, .. var words] when Division.Parse(words) is { } division => this with { Division = division },
         ["evict-for", var name] => Find(Uri.UnescapeDataString(name)) is { } drained ? With(drained with { AllowsEviction = true }) : this,
+        ["successor", var name, var successor] =>
+            Find(Uri.UnescapeDataString(name)) is { } old ? With(old with { Successor = Uri.UnescapeDataString(successor) }) : this,
+        ["resize", .. var words] when Resize.Parse(words) is { } resize => this with { Resize = resize },
         _ => null,
     };
 

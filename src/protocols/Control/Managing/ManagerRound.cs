@@ -2,6 +2,7 @@
 //
 //   Repairs      each shard that lacks a copy, whatever the state of the others
 //   Members      new nodes join, and those that are gone for good are forgotten
+//   Resize       more memory and fewer copies; the rest of ResizeSteps is part of Reshape
 //   Division     only if all nodes but the lost ones are well: see DivisionRound
 //   Reshape      the same: drains, joins, surplus copies, spreading, primaries
 //
@@ -25,6 +26,9 @@ internal sealed class ManagerRound(
     private readonly ObservedNode[] _placed =
         [.. survey.Cluster.Nodes.Where(node => survey.IsPlaced(node) && (node.Serves || health[node.Id] != Condition.Lost))];
 
+    private readonly ResizeSteps? _resize =
+        survey.Goal.Resize is { IsUnderWay: true } resize ? new(resize, survey, health, fence, unlessBackingOff) : null;
+
     private int ShardSize => _goal.Replicas + 1;
 
     private int ShardCount => _placed.Count(static node => node.Serves);
@@ -33,9 +37,11 @@ internal sealed class ManagerRound(
     {
         DivisionRound? division = _goal.Division is { } begun ? new(begun, survey, health, _steps, unlessBackingOff) : null;
         if (division?.Turnabout() is { } turnabout) return turnabout;
-        Decision[] repairs = [.. Repairs()], urgent = [.. repairs, .. Members()];
+        IEnumerable<Decision> resizing = _resize is not null && Outage() is null ? _resize.Urgent() : [];
+        Decision[] repairs = [.. Repairs()], urgent = [.. repairs, .. Members(), .. resizing];
         if (Array.Find(urgent, static decision => decision is not Wait) is { } step) return step;
-        Decision rest = Outage() ?? repairs.FirstOrDefault() ?? Unrest() ?? division?.Next(Hold()) ?? Reshape();
+        Decision rest = Outage() ?? repairs.FirstOrDefault() ?? Unrest() ?? division?.Next(Hold()) ?? Succession() ?? Reshape();
+        if (rest is Wait { Reason: WaitReason.NoRoom } lack && _resize is { ShardCount: not null }) return _resize.WithoutRoom(lack);
         return rest is Done ? urgent.FirstOrDefault() ?? Unfinished() ?? rest : rest;
     }
 
@@ -125,6 +131,17 @@ internal sealed class ManagerRound(
         return members.Disagreement() is { } disagreement ? new Wait(WaitReason.Disagreement, disagreement) : null;
     }
 
+    /// <summary>A successor adds no shard. No copy moves before its nodes are there, since it would have to move again.</summary>
+    private Decision? Succession()
+    {
+        if (_goal.Machines.FirstOrDefault(it => it.State == MachineState.Joining && _goal.IsSuccessor(it)) is not { } successor)
+            return null;
+        return IsWhole(successor)
+            ? new GoalChange(_goal.With(successor with { State = MachineState.Active }), $"Machine {successor.Name} is ready for copies")
+            : new Wait(WaitReason.SilentNode,
+                $"not all nodes of {successor.Name} are well. Start or repair it, or cancel the drain of its predecessor");
+    }
+
     private Decision Reshape()
     {
         ManagedMachine[] staying = [.. _goal.Machines.Where(static machine => machine.Stays)];
@@ -132,7 +149,9 @@ internal sealed class ManagerRound(
         int shards = drains ? Math.Min(ShardCount, _goal.ShardsFor(staying)) : ShardCount;
         if (joins && !_cluster.IsSingleShard) shards = Math.Max(shards, _goal.ShardsFor(staying.Where(IsWhole)));
         // The empty nodes of a draining machine go last, since its clients are connected to all of them.
+        // Among equal places, the plan takes the first.
         Copy[] copies = [.. _placed.Where(node => !IsLeftOver(node) && (survey.Stays(node) || node.Serves || node.Self.IsSlave))
+            .OrderByDescending(node => _goal.IsSuccessor(_goal.MachineOf(node)))
             .Select(node => Copy.Of(node) with { Stays = survey.Stays(node) })];
         bool regrows = _goal.FormerShards > 0 && _goal.FormerShards <= copies.Count(static copy => copy.Stays) / ShardSize;
         if (regrows) shards = Math.Max(shards, (int)_goal.FormerShards);
@@ -140,7 +159,9 @@ internal sealed class ManagerRound(
 
         // Machines that have been taken out meanwhile may leave room for fewer.
         if (divides && !drains) shards = Math.Max(shards, Math.Min(_goal.Division!.Shards, staying.Length / ShardSize));
-        var plan = new ScalePlan(copies, shards, ShardSize) { EvensSlots = drains || joins || regrows || divides, KeepsCopies = true };
+        shards = _resize?.ShardCount ?? shards;
+        bool evensSlots = drains || joins || regrows || divides || _resize is { MovesSlots: true };
+        var plan = new ScalePlan(copies, shards, ShardSize) { EvensSlots = evensSlots, KeepsCopies = true };
         if (plan.MissingNodes > 0)
             return new Wait(WaitReason.NoSpare, $"{shards} shards need {plan.MissingNodes} more nodes. Let another machine join");
         Move? move = plan.Next();
@@ -155,6 +176,7 @@ internal sealed class ManagerRound(
         if (move?.Kind == MoveKind.Balance) return Transfer() ?? Balance(kept);
         if (copies.All(static copy => copy.Stays) && Departure() is { } departure) return departure;
         if (move is not null) return Begin(move);
+        if (_resize is { ShardCount: not null }) return _resize.Conclusion();
         if (divides && !drains)
             return new GoalChange(_goal with { Division = _goal.Division!.Advance() }, $"The division has ended. Shards: {shards}");
         if (regrows) return new GoalChange(_goal with { FormerShards = 0 }, $"The cluster has {shards} shards again");
@@ -213,7 +235,8 @@ internal sealed class ManagerRound(
             .Select(node => new SlotHolder(node.Id, node.Self.Slots, kept.Contains(node.Id) ? 1 : 0))], Reconciler.ThresholdPercent);
         BalancingMove part = plan.Moves[0] with { Slots = [.. plan.Moves[0].Slots.Take(SlotsAtOnce)] };
         if (Doubt(MembersOf(part.TargetId)) is { } doubt) return doubt;
-        var room = new ShardRoom(new ObservedCluster(_placed), _goal.Machines.Any(static machine => machine.AllowsEviction));
+        bool allowsEviction = _goal.Machines.Any(static machine => machine.AllowsEviction) || _resize is { AllowsEviction: true };
+        var room = new ShardRoom(new ObservedCluster(_placed), allowsEviction);
         if ((room.Lack(plan) ?? room.LackOfDisk(part)) is not { } lack) return unlessBackingOff(_steps.Import(part));
         return plan.Moves.Any(move => _cluster.Find(move.SourceId)!.SlotBytes is null) ? new NeedsSlotBytes()
             : new Wait(WaitReason.NoRoom, $"slots cannot move: {lack}{(room.Lack(plan) is null ? "" : EvictionAdvice())}");

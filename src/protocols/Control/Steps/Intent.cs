@@ -54,6 +54,11 @@ public abstract record Intent(string Action)
         public override string Text => "Let the nodes stay a single shard";
     }
 
+    public sealed record SetMemory(long LimitBytes, long BacklogBytes) : Intent("set-memory")
+    {
+        public override string Text => $"Set maxmemory to {LimitBytes >> 20} MB, and the backlog to {BacklogBytes >> 20} MB";
+    }
+
     public sealed record Remove(string Node) : Intent("forget")
     {
         public override string Text => $"Remove {Node} from the cluster";

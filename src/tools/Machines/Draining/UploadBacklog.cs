@@ -1,6 +1,7 @@
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
@@ -31,6 +32,13 @@ internal static class UploadBacklog
             $"{spool.Folder} on {address} has history that its bucket lacks, and the drain ends its upload. {spool.Failure}")]);
         return $"First copy {string.Join(" and ", backlog.Select(static spool => spool.Folder))} to another machine, and there move it "
             + "into the directory 'backup' beside machine.conf, with the same owner. That machine then uploads the history.";
+    }
+
+    /// <summary>Whether the bucket gets, within a short wait, all that the machine has now.</summary>
+    public static bool IsUploaded(MachineDirectory machine, string address)
+    {
+        long startMs = Ambient.NowMs;
+        return Polling.Until(() => Ask(machine, address, startMs).Length == 0, 4 * FailureMs, LookEveryMs);
     }
 
     private static (string, string)[] Ask(MachineDirectory machine, string address, long startMs)

@@ -43,8 +43,12 @@ internal sealed record MachineFacts(ClusterGoal Goal, Roster Roster, string? Bac
         string Host(string host) => host == from ? to : host == to ? from : host;
         string Node(string node) => node.LastIndexOf(':') is > 0 and var colon ? Host(node[..colon]) + node[colon..] : node;
 
-        IEnumerable<ManagedMachine> listed =
-            Goal.Machines.Select(machine => machine with { Name = Host(machine.Name), Addresses = [.. machine.Addresses.Select(Node)] });
+        IEnumerable<ManagedMachine> listed = Goal.Machines.Select(machine => machine with
+        {
+            Name = Host(machine.Name),
+            Addresses = [.. machine.Addresses.Select(Node)],
+            Successor = machine.Successor is { } successor ? Host(successor) : null,
+        });
         Roster roster = Roster.Members.Aggregate(Roster, (all, member) => all.With(member with { Address = Host(member.Address) }));
         // The number stays, since the same machine continues the same files.
         string? backup = BackupAssignment.Parse(Backup) is { } present ? (present with { Machine = Host(present.Machine) }).Encode() : null;

@@ -35,7 +35,7 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
         MachineFacts entered = Commit(facts => facts.Roster.Find(_identity.Id) switch
         {
             { State: RosterState.Removed } => facts,
-            null when nodes is not null => WithSelf(facts with { Goal = facts.Goal.WithJoining(nodes) }),
+            null when nodes is not null => WithSelf(facts with { Goal = Succession.Enter(facts.Goal, nodes, machine) }),
             _ => WithSelf(facts),
         });
         if (entered.Roster.Find(_identity.Id) is { State: RosterState.Removed }) return false;

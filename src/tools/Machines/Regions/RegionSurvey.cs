@@ -33,12 +33,8 @@ internal sealed class RegionSurvey
     public IEnumerable<KnownRegion> All => Others.Prepend(Own);
 
     /// <summary>What <c>hexad status</c> adds to the findings of <c>doctor</c>, which knows one address of a former source.</summary>
-    public static List<Finding> FindingsBeside(StatusReport report, MachineDirectory machine, NodeSession node)
-    {
-        if (KnownRegion.AllIn(node.Facts).Count == 0) return [];
-        return [.. new RegionSurvey(machine, node).Findings(report.Commands)
-            .Where(found => report.Findings.All(other => other.Code != found.Code))];
-    }
+    public List<Finding> FindingsBeside(StatusReport report) =>
+        [.. Findings(report.Commands).Where(found => report.Findings.All(other => other.Code != found.Code))];
 
     /// <summary>Null if the cluster knows no other region.</summary>
     public static RegionSurvey? IfAny(MachineDirectory machine, NodeSession node) =>

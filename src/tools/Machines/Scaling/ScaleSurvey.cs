@@ -114,6 +114,6 @@ internal sealed record ScaleSurvey(
             with { Machine = region.Machine })
         + $"' on {region.Machine}";
 
-    public Finding Busy(string reason) => Finding.Risk(FindingCode.ManagerWorks, "", "The cluster is busy with another change.", reason,
+    public Finding Busy(string reason) => Finding.Risk(FindingCode.ClusterBusy, "", "The cluster is busy with another change.", reason,
         "To wait for its end: " + Commands.ForMachine("status", "--wait"));
 }

@@ -1,3 +1,5 @@
+using System.Linq;
+
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -7,6 +9,8 @@ internal static class ScaleVerb
 {
     public const string NodeMemory = "--node-memory", Replicas = "--replicas", Shards = "--shards";
     public const string DryRun = "--dry-run", Cancel = "--cancel", Json = "--json", Force = "--force", AllowEviction = "--allow-eviction";
+
+    private const int MaxReplicas = 4;
 
     public static readonly MachineCommand Command = new("scale", "", """
         Shows what fits, what is used, and the next step. With a size, it changes the cluster while clients work.
@@ -27,9 +31,25 @@ internal static class ScaleVerb
 
     private static int Run(CommandLine line)
     {
+        var request = new ResizeRequest(line.Value(NodeMemory) is { } size ? InitCommand.NodeBytesOf(size) : null,
+            line.Number(Replicas, 1, MaxReplicas), line.Number(Shards, 1, ClusterGoal.MaxNodes))
+        {
+            IsForced = line.Has(Force),
+            AllowsEviction = line.Has(AllowEviction),
+        };
         ScaleSurvey survey = ScaleSurvey.Take(line);
-        if (line.Has(Cancel)) return DivisionCommand.Cancel(line, survey);
-        return line.Number(Shards, 2, ClusterGoal.MaxNodes) is { } shardCount ? DivisionCommand.Run(line, survey, shardCount)
-            : ScaleOutput.Show(line, new ScaleProposal([ScaleSurvey.Describe(survey.Size)], []));
+        bool isDividing = survey.State.Goal.IsDividing;
+        if (line.Has(Cancel)) return isDividing ? DivisionCommand.Cancel(line, survey) : new ResizeCommand(line, survey).Cancel();
+        if (!((string[])[NodeMemory, Replicas, Shards]).Any(line.Has)) return ScaleOutput.Show(line, ScaleOverview.Of(survey));
+        if (request.Shards is > 1 and int shardCount && (isDividing || survey.State.Cluster.IsSingleShard))
+        {
+            if (line.Has(NodeMemory) || line.Has(Replicas))
+                throw new MachineException($"A division takes only {Shards}. Change the memory or the replicas before it, or afterwards.");
+            if (survey.State.Goal.IsResizing) return ScaleOutput.Show(line, new ScaleProposal([], [survey.Busy("Its size is changing.")]));
+            return DivisionCommand.Run(line, survey, shardCount);
+        }
+
+        return isDividing ? ScaleOutput.Show(line, new ScaleProposal([], [survey.Busy("Its shard is being divided.")]))
+            : new ResizeCommand(line, survey).Run(request);
     }
 }

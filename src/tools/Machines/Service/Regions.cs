@@ -41,11 +41,13 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         string baseline = new UserBaseline(machine.Settings.StandbyOf, Generation: 1, users).Encode();
         if (baseline.Length <= UserBaseline.MaxFirstLength) _nodes.Facts.Update(UserBaseline.Entry, _ => baseline);
         else log.Warn("The source has too many users for their changes to follow. Make each change in both regions.");
+        long sourceBytes = InfoText.Number(_nodes.Call(firstNode, "INFO", "memory").Text, "maxmemory");
         _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
         // A standby must hold all that its source holds, so its backlog is never the larger one.
         Reply backlog = _nodes.Call(machine.Nodes[0], "CONFIG", "GET", "repl-backlog-size");
-        if (machine.Settings.IsSingleShard
-            && InfoFields.NumberIn(backlog.Find("repl-backlog-size")?.Text ?? "") > machine.Settings.BacklogBytes)
+        long? backlogBytes = InfoFields.NumberIn(backlog.Find("repl-backlog-size")?.Text ?? "");
+        bool followsMemory = machine.Settings.IsSingleShard || backlogBytes == MachineSettings.BacklogBytesFor(sourceBytes);
+        if (followsMemory && backlogBytes > machine.Settings.BacklogBytes)
             _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{machine.Settings.BacklogBytes}");
         StandbyCommand command = Standby(log);
         command.Copying += whileCopying;

@@ -84,6 +84,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         (BackupRequests.Check, [var work]) => Backup.AnswerCheck(work),
         (BackupRequests.Backlog, [var digits]) when uint.TryParse(digits, out uint agoMs) => Backup.AnswerBacklog(agoMs),
         (StopIntent.Request, []) => AnswerStopIntent(),
+        (Succession.Request, [var address]) when JoinToken.IsAddress(address) => Succession.Answer(machine, address),
         (PortCheck.Request, _) => PortCheck.Answer(machine, arguments),
         ("STORE", _) => Store(SecretsIn(arguments)),
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {UnknownRequest}"),
@@ -113,6 +114,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         token.Verify(machine, Ambient.UnixMs);
         DamagedSecrets.RequireNone(machine);
         string services = string.Join(' ', membership.Services());
+        string memory = membership.State.Phase == MembershipPhase.Member ? CurrentMemory.LineOf(machine) : "";
         Dictionary<string, string> secrets;
         using (Secrets.Writing.Enter())
         {
@@ -123,7 +125,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 
         RevokedPasswords.NoteIn(secrets, machine);
         AuditLog.Write(machine, $"gave the secrets for {AuditLog.NameOf(token)}, to a caller", origin);
-        return [membership.SettingsToInherit().Format(), services, .. secrets.SelectMany(static it => new[] { it.Key, it.Value })];
+        return [membership.SettingsToInherit().Format() + memory, services, .. secrets.SelectMany(static it => new[] { it.Key, it.Value })];
     }
 
     private string[] Store(List<KeyValuePair<string, string>> secrets)

@@ -12,10 +12,10 @@ namespace Hexad.Machines;
 internal sealed class InitCommand(CommandLine line)
 {
     private const int MaxNodeCount = 32, MaxPort = 55_000;
-    private const long MinNodeBytes = 32L << 20, MaxNodeBytes = 1L << 50;
+    internal const long MinNodeBytes = 32L << 20, MaxNodeBytes = 1L << 50;
 
     // One thread loads a shard, and a new copy is sent as a whole.
-    private const long MaxAdvisedShardBytes = 25L << 30;
+    internal const long MaxAdvisedShardBytes = 25L << 30;
 
     public static readonly Flag[] Flags =
     [
@@ -152,16 +152,22 @@ internal sealed class InitCommand(CommandLine line)
         (string cluster, string address) = (Convert.ToHexStringLower(Ambient.RandomBytes(4)), line.Value("--address")
             ?? (source is null ? MachinePorts.OnlyAddress() : MachinePorts.AddressTowards(source.Services[0])));
         if (source is not null)
-            return source.Settings with { Cluster = cluster, Address = address, Zone = "", StandbyOf = source.Settings.Cluster };
+        {
+            MachineSettings standby =
+                source.Settings with { Cluster = cluster, Address = address, Zone = "", StandbyOf = source.Settings.Cluster };
+            // A machine that bears only the size of the source's set-up gets that, and status reports the difference.
+            MachineSettings current = standby with { NodeMemoryBytes = source.NodeMemoryBytes };
+            return NewMachine.HasMemoryFor(WithOptions(current)) ? current : standby;
+        }
+
         MachineSettings? former = backup?.ShapeFor(cluster, address);
         MachineSettings settings = former ?? new MachineSettings { Cluster = cluster, Address = address };
         bool isSingleShard = settings.IsUndivided || line.Has("--single-shard");
         if (isSingleShard) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1, HasSpares = true };
         if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;
-        long megabytes = (NewMachine.MemoryBytes >> 20) * 3 / 4 / (line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount);
-        // The backlog counts against maxmemory, and several shards have only a small one.
-        if (isSingleShard) megabytes = MachineSettings.MegabytesWithBacklog(megabytes);
-        return settings with { NodeMemoryBytes = Math.Max(MinNodeBytes, megabytes << 20) };
+        int nodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount;
+        long nodeBytes = NewMachine.DefaultNodeBytes(NewMachine.MemoryBytes, nodeCount, isSingleShard);
+        return settings with { NodeMemoryBytes = Math.Max(MinNodeBytes, nodeBytes) };
     }
 
     private MachineSettings WithOptions(MachineSettings settings) => _new.WithOwnOptions(settings) with
@@ -177,7 +183,7 @@ internal sealed class InitCommand(CommandLine line)
         RequiresClientTls = settings.RequiresClientTls && !line.Has("--no-client-tls"),
     };
 
-    private static long NodeBytesOf(string text) =>
+    internal static long NodeBytesOf(string text) =>
         OptionText.TryMemory(text, out ulong bytes) && bytes is >= MinNodeBytes and <= MaxNodeBytes ? (long)bytes
             : throw new MachineException($"--node-memory needs a size of at least 32mb, such as 4gb, not '{text}'.");
 

@@ -19,6 +19,9 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
     /// <summary>Trusts the cluster's authority.</summary>
     public required ClientTls Tls { get; init; }
 
+    /// <summary>See <see cref="CurrentMemory"/>.</summary>
+    public long NodeMemoryBytes { get => field > 0 ? field : Settings.NodeMemoryBytes; init; }
+
     /// <summary>Asks the token's machines in turn. The token is sent only to one that has a certificate of the token's authority.</summary>
     public static Invitation Fetch(JoinToken token)
     {
@@ -61,6 +64,7 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
                 named)
             {
                 Tls = tls,
+                NodeMemoryBytes = CurrentMemory.In(settings) ?? 0,
             };
         }
         finally

@@ -6,8 +6,14 @@ namespace Hexad.Machines;
 /// <summary><c>hexad join</c> sets a further machine up. Its service then enters the cluster (<see cref="Membership"/>).</summary>
 internal sealed class JoinCommand(CommandLine line)
 {
+    // Two copies of each, and a spare.
+    private const int MachinesOfTwoShards = 5;
+
     public static readonly Flag[] Flags =
-        [new("--token-file", "FILE", "Reads the token from a file, which hides it from the list of processes"), .. NewMachine.Flags];
+    [
+        new("--token-file", "FILE", "Reads the token from a file, which hides it from the list of processes"),
+        Succession.Flag, .. NewMachine.Flags,
+    ];
 
     private readonly NewMachine _new = new(line);
 
@@ -22,6 +28,7 @@ internal sealed class JoinCommand(CommandLine line)
             (null, { } file) => Files.ReadAllText(file),
             _ => throw new MachineException($"Give either a token or --token-file. {JoinToken.Advice}"),
         });
+        string? predecessor = Succession.NamedIn(line);
         if (Machine.Exists)
         {
             if (Machine.Settings.Cluster != token.Cluster)
@@ -31,16 +38,23 @@ internal sealed class JoinCommand(CommandLine line)
             }
 
             _new.RequireSame(_new.WithOwnOptions(Machine.Settings));
+            if (predecessor is not null && predecessor != Succession.Of(Machine))
+                throw new MachineException($"This machine is set up already. Use: {line.Typed($"drain {predecessor}")}");
             return;
         }
 
         _new.RequireUnusedDirectory();
         Invitation invitation = Invitation.Fetch(token);
-        MachineSettings settings =
-            _new.WithOwnOptions(invitation.Settings with { Address = MachinePorts.AddressTowards(invitation.Services[0]), Zone = "" });
+        MachineSettings settings = _new.WithOwnOptions(invitation.Settings with
+        {
+            Address = MachinePorts.AddressTowards(invitation.Services[0]),
+            Zone = "",
+            NodeMemoryBytes = invitation.NodeMemoryBytes,
+        });
         if (invitation.Settings.Zone.Length > 0 && settings.Zone.Length == 0)
             throw new MachineException($"The machines of this cluster have zones, such as {invitation.Settings.Zone}. Add --zone.");
-        using (MachinePorts ports = _new.Reserve(settings))
+        using (MachinePorts ports = _new.Reserve(settings,
+            static size => $"Take a larger one, or first run this in the cluster: hexad scale --node-memory {size}"))
         {
             string[] silentMachines = [.. ports.CheckWith(invitation)];
             foreach (string silent in silentMachines)
@@ -49,9 +63,11 @@ internal sealed class JoinCommand(CommandLine line)
                 line.Print("If they are lost, this join may have to wait until you have run 'hexad cli --cluster recover' on a member.");
         }
 
+        if (predecessor is not null) Succession.Check(invitation, predecessor);
         _new.Write(settings, invitation.Secrets, () =>
         {
             Membership.MarkJoining(Machine, invitation.Services);
+            if (predecessor is not null) Succession.Mark(Machine, predecessor);
             StartupOptions.Adopt(Machine);
             StartupOptions.Forget(Machine);
         });
@@ -62,8 +78,20 @@ internal sealed class JoinCommand(CommandLine line)
         bool isMember = state.Phase == MembershipPhase.Member;
         line.Print($"{Machine.Settings.Address} has joined. {state.Text}"
             + (isMember ? $" '{line.Typed("status")}' shows its machines and shards." : ""));
-        if (!isMember || !Machine.IsSingleShard || Peers.Of(Machine).Count <= ClusterGoal.FewestMachines) return;
+        if (isMember && Succession.NamedIn(line) is { } predecessor)
+        {
+            line.Print($"It takes the copies of {predecessor}, which then deletes its secrets and stops. Give clients the new address.\n"
+                + $"Before the next machine, wait for that: {line.Typed("status --wait")}");
+            return;
+        }
+
+        int machineCount = isMember && Machine.IsSingleShard ? Peers.Of(Machine).Count : 0;
+        if (machineCount <= ClusterGoal.FewestMachines) return;
         line.Print("The cluster stays a single shard, and holds as much as before. A machine without a copy is a spare: it serves\n"
             + $"clients, and takes the copy of one that is lost or drained. To take a machine out: {line.Typed("drain ADDRESS")}");
+        string trial = line.Typed("scale --shards 2 --dry-run");
+        line.Print(machineCount >= MachinesOfTwoShards ? $"For more room, see whether the shard can be divided: {trial}"
+            : $"For a copy on each machine: {line.Typed($"scale --replicas {machineCount - 1}")}\n"
+                + $"For more room, two shards need one more machine. To see whether your calls allow them: {trial}");
     }
 }

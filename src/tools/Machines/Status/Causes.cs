@@ -43,6 +43,7 @@ internal static class Causes
         new(MachineJoining, [.. OfMissingCopies, EmptyPrimary, UncoveredSlots], [DutyFailing]),
         new(MachineLeaving, [.. OfMissingCopies, EmptyPrimary, UncoveredSlots], [NodeAbsent, MachineAbsent]),
         new(ShardDividing, [.. OfMissingCopies, EmptyPrimary, UncoveredSlots], []),
+        new(Resizing, [.. OfMissingCopies, EmptyPrimary, UncoveredSlots], []),
         new(NotInSync, OfMissingCopies, []),
         new(FewCopies, OfMissingCopies, []),
     ];

@@ -71,11 +71,14 @@ internal static class StatusCommand
 
             StatusReport report = Observe(line, machine, node, goal);
             IEnumerable<Finding> losses = LostKeys.Findings(node.Known(KeyLoss.Entry), report.IsCache, commands);
-            List<Finding> ofRegions = RegionSurvey.FindingsBeside(report, machine, node);
+            var regions = RegionSurvey.IfAny(machine, node);
+            var size = new SizeFindings(new ScaleSurvey(report.State, report.Services, regions?.Sizes() ?? [], commands));
+            List<Finding> ofRegions = regions?.FindingsBeside(report) ?? [];
             Finding[] ofSecrets = [.. SecretFindings.OfCluster(machine, node, commands), .. OpenRotations(commands, machine)];
             IEnumerable<Finding> ofCluster = report.Problems().Select(found => StandbyUserFindings.InTermsOfRegions(found, node));
             if (report.Backup is null && Origin.Of(machine) is { } origin) ofCluster = ofCluster.Select(it => origin.Explain(it, commands));
             ofCluster = ofCluster.Concat(SavedSecrets.Findings(machine, report.Backup, commands));
+            ofCluster = ofCluster.Select(size.WithNextStep).Concat(size.All());
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             return new([.. report.Overview(), ""], [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets],
                 report.MayShowHandover);

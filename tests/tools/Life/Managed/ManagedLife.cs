@@ -22,6 +22,8 @@ internal enum ManagedEvent
     Joined,
     Drained,
     DrainCanceled,
+    Resized,
+    ResizeUndone,
     Retired,
     Repaired,
     LateStepRefused,

@@ -27,6 +27,8 @@ internal sealed class ManagerSteps
         };
     }
 
+    public int SentCount => _sent.Count;
+
     public int CopiesBegun(Region region) => _sent.Count(step => step.Action[0] == "REPLICATE" && region.Find(step.Node.Host) is not null);
 
     /// <summary>Holds the first attempt of each step back, until the result is disposed.</summary>

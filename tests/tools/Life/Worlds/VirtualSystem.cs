@@ -15,7 +15,7 @@ internal sealed class VirtualSystem(VirtualWorld world, VirtualTool tool) : IMac
 
     public string UserName => "root";
 
-    public long MemoryBytes => 4L << 30;
+    public long MemoryBytes => tool.Machine.MemoryBytes;
 
     public long MemoryLimitBytes => MemoryBytes;
 

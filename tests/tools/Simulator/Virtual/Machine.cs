@@ -58,6 +58,9 @@ public sealed class Machine
     /// <summary>Everything started on it that has not ended.</summary>
     public List<Process> Processes { get; } = [];
 
+    /// <summary>What it reports to its programs. Nothing enforces it.</summary>
+    public long MemoryBytes { get; set; } = 4L << 30;
+
     /// <summary>How many times longer than usual its computations take: 16 is a machine with about 6 % of a core.</summary>
     public int Slowness { get; set; } = 1;
 

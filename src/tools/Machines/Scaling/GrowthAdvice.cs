@@ -1,0 +1,66 @@
+using System;
+using System.Linq;
+
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>The cheapest way to more room: idle memory, then idle nodes, and only then other machines.</summary>
+internal sealed class GrowthAdvice(ScaleSurvey survey)
+{
+    // Less is not worth a command.
+    private const double LeastGain = 1.1;
+
+    private readonly ClusterSize _size = survey.Size;
+
+    public static Remedy LargerMachines => "Give each machine more memory, one at a time, or run '"
+        + CommandText.Plain.ForMachine("join", Placeholder.Token, Succession.Flag.Name, Placeholder.Ip).If(Precondition.Chosen)
+        + "' on a larger one for each";
+
+    public Remedy Join(int machineCount) =>
+        $"Let {(machineCount == 1 ? "another machine" : $"{machineCount} more machines")} join. To print a token for that: "
+        + survey.Commands.ForMachine("token").If(Precondition.Chosen);
+
+    public Remedy NextStep()
+    {
+        if (survey.AdvisedNodeBytes is { } bytes && bytes >= _size.NodeMemoryBytes * LeastGain) return UseMemory(bytes);
+        ObservedCluster cluster = survey.State.Cluster;
+        Remedy larger = LargerMachines + ". Then: " + (Remedy)survey.Scale(ScaleVerb.NodeMemory, Placeholder.Size);
+        if (cluster.Nodes.Where(static node => node.Serves).MaxBy(static node => node.UsedBytes) is { } fullest
+            && ClusterSize.IsFilledByGroup(fullest))
+            return "Most of the fullest shard is in one key group, which more shards do not divide. " + larger;
+        if (cluster.IsSingleShard) return OfSingleShard(larger);
+        int shardCount = survey.MostShards(_size.Replicas);
+        if (shardCount > _size.Shards)
+        {
+            return StandbysFirst(_size with { Shards = shardCount }) + "The machines have nodes for more shards: "
+                + (Remedy)survey.Scale(ScaleVerb.Shards, $"{shardCount}");
+        }
+
+        return Join(survey.MachinesFor(_size.Shards + 1, _size.Replicas) - survey.Staying.Length);
+    }
+
+    public Remedy UseMemory(long nodeBytes) => StandbysFirst(_size with { NodeMemoryBytes = nodeBytes })
+        + "To use the memory that the machines have: " + (Remedy)survey.Scale(ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(nodeBytes));
+
+    /// <summary>The command after which a standby holds as much as a source of this size.</summary>
+    public static Remedy Enlargement(RegionSize standby, ClusterSize source) =>
+        ScaleSurvey.ScaleOf(standby, NodeBytesLike(source.Shards, source.NodeMemoryBytes, standby.Shards));
+
+    /// <summary>The memory of each node with which <paramref name="ownShards"/> hold as much as some others, rounded up.</summary>
+    public static long NodeBytesLike(int shards, long nodeBytes, int ownShards) =>
+        long.CreateSaturating(Math.Ceiling((double)nodeBytes * shards / ownShards));
+
+    private Remedy OfSingleShard(Remedy larger)
+    {
+        int missingCount = survey.MachinesFor(shardCount: 2, replicas: 1) - survey.Staying.Length;
+        Remedy trial = survey.Scale(ScaleVerb.Shards, "2", ScaleVerb.DryRun);
+        if (missingCount <= 0) return "The machines suffice for two shards. To see whether your calls allow that: " + trial;
+        Remedy division = $"Two shards need {missingCount} more {(missingCount == 1 ? "machine" : "machines")}. "
+            + "To see whether your calls allow that: " + trial;
+        return _size.CapacityBytes < InitCommand.MaxAdvisedShardBytes ? larger + "\n    " + division : division + "\n    " + larger;
+    }
+
+    private Remedy StandbysFirst(ClusterSize next) => survey.Standbys.Where(standby => standby.IsKnown && standby.IsSmallerThan(next))
+        .Aggregate((Remedy)"", (all, standby) => all + "First run " + Enlargement(standby, next) + ". ");
+}

@@ -1,0 +1,86 @@
+using System.Linq;
+
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Stores a <see cref="Resize"/> in the goal, and watches the manager carry it out.</summary>
+internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
+{
+    private const int PatienceMs = 300_000;
+
+    private readonly ClusterLog _log = new(ScaleOutput.ConsoleOf(line), line.Commands with { IsOnMachine = true });
+
+    public int Run(ResizeRequest request)
+    {
+        var plan = new ResizePlan(survey, request);
+        return Carry(plan.Proposal(), plan.Change);
+    }
+
+    public int Cancel()
+    {
+        Resize resize = survey.State.Goal.Resize
+            ?? throw new MachineException("No change of size is under way. To go back after one, name the former size.");
+        if (!resize.IsUnderWay) return Carry(new ScaleProposal(["The change has been undone already."], []), null);
+        Resize undoing = (resize.State == ResizeState.Applying ? resize.Undo(UndoCause.Canceled) : resize) with
+        {
+            AllowsEviction = resize.AllowsEviction || line.Has(ScaleVerb.AllowEviction),
+        };
+        var back = new ResizeRequest(null, null, null) { AllowsEviction = undoing.AllowsEviction };
+        Finding[] refusals = [.. new SizeRefusals(survey, resize.From, back).OfData()];
+        return Carry(new ScaleProposal([$"Back to:  {ScaleSurvey.Describe(resize.From)}"], refusals)
+        {
+            Results = [ScaleOutput.ResultOf("present", survey.Size), ScaleOutput.ResultOf("target", resize.From)],
+        }, undoing);
+    }
+
+    private int Carry(ScaleProposal proposal, Resize? change)
+    {
+        if (proposal.Refusals.Count > 0 || line.Has(ScaleVerb.DryRun)) return ScaleOutput.Show(line, proposal);
+        bool mayAsk = !line.Has(ScaleVerb.Json);
+        ScaleOutput.Print(line, mayAsk ? proposal with { Warnings = [] } : proposal);
+        if (mayAsk) Consent.Require(line, proposal.Warnings);
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        node.RequireCluster();
+        var cluster = new ManagedCluster(node.Node, line.Machine.Login, _log);
+        if (cluster.Amend(goal => Amended(goal, change)))
+        {
+            if (change is null) _log.Line("There is nothing to change.");
+            else Await(cluster, node, change);
+        }
+
+        _log.Console.Flush();
+        return ScaleOutput.End(line, proposal, _log.Report);
+    }
+
+    private ClusterGoal? Amended(ClusterGoal goal, Resize? change)
+    {
+        ClusterGoal seen = survey.State.Goal;
+        // The first is an attempt whose reply was lost, and the second a command that only waits for an earlier one.
+        if (change is not null && (goal.Resize == change || seen.Resize == change)) return goal;
+        bool isAsSeen = goal.Resize == seen.Resize && (goal.IsResizing || goal.Replicas == seen.Replicas)
+            && goal.Addresses.SequenceEqual(seen.Addresses) && !goal.IsDividing;
+        if (isAsSeen) return goal with { Resize = change, FormerShards = change is { ChangesLayout: true } ? 0 : goal.FormerShards };
+        _log.Fail("The cluster has changed since it was examined. Repeat the command.");
+        return null;
+    }
+
+    private void Await(ManagedCluster cluster, NodeSession node, Resize change)
+    {
+        // Without a quorum, a node's copy of the goal may be from before the change.
+        ClusterGoal? committed = null;
+        bool HasEnded(ManagedState seen) =>
+            !seen.Goal.IsResizing && (committed = MachineFacts.TryRead(node.Facts.Read)?.Goal) is { IsResizing: false };
+
+        if (!cluster.Await(HasEnded, PatienceMs) || cluster.Read() is not { } state) return;
+        var size = ClusterSize.Of(committed!, state.Cluster);
+        bool isReached = (!change.ChangesLayout || size.HasLayoutOf(change.Target))
+            && (change.From.NodeMemoryBytes == change.To.NodeMemoryBytes || size.NodeMemoryBytes == change.Target.NodeMemoryBytes);
+        string outcome = $"The cluster has {ScaleSurvey.Describe(size)}.";
+        if (change.State == ResizeState.Applying && committed!.Resize is { } undone)
+            _log.Fail($"The change was undone, since {undone.CauseText}. {outcome}");
+        else if (isReached) _log.Line(outcome);
+        else _log.Fail($"Another command has canceled the change, or has come after it. {outcome}");
+    }
+}

@@ -1,0 +1,99 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>What the operator has asked for. Null leaves a part as it is.</summary>
+internal sealed record ResizeRequest(long? NodeMemoryBytes, int? Replicas, int? Shards)
+{
+    /// <summary>Whether the sizes of other regions do not count.</summary>
+    public bool IsForced { get; init; }
+
+    public bool AllowsEviction { get; init; }
+}
+
+/// <summary>Turns a request into a <see cref="Resize"/>, and describes it. It does no I/O.</summary>
+internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
+{
+    private const long DefaultBacklogBytes = 1 << 20;
+
+    private readonly ClusterSize _present = survey.Size;
+    private readonly Resize? _running = survey.State.Goal.IsResizing ? survey.State.Goal.Resize : null;
+
+    public ClusterSize Wanted => field ??= WantedSize();
+
+    /// <summary>What the goal is to have; null if the cluster has that size. A repeated command gets the change of the first.</summary>
+    public Resize? Change
+    {
+        get
+        {
+            if (_running is { State: ResizeState.Applying } && _running.To == Wanted)
+                return _running with { AllowsEviction = _running.AllowsEviction || request.AllowsEviction };
+            if (_running is null && Wanted == _present) return null;
+            // While slots move, the present layout is none to go back to.
+            ClusterSize former = _running is not { ChangesShards: true } ? _present
+                : Wanted.Shards == _running.From.Shards ? _running.To : _running.From;
+            return new Resize(_present with { Shards = former.Shards, Replicas = former.Replicas }, Wanted)
+            {
+                AllowsEviction = request.AllowsEviction,
+            };
+        }
+    }
+
+    public ScaleProposal Proposal()
+    {
+        bool isNew = Change != _running;
+        return new ScaleProposal([.. Lines()], isNew ? [.. new SizeRefusals(survey, Wanted, request).All()] : [])
+        {
+            Results = [ScaleOutput.ResultOf("present", _present), ScaleOutput.ResultOf("target", Wanted)],
+            Warnings = isNew ? [.. Warnings()] : [],
+        };
+    }
+
+    private ClusterSize WantedSize()
+    {
+        ClusterSize basis = _running?.Target ?? _present;
+        int replicas = request.Replicas ?? basis.Replicas;
+        // A machine keeps its number of nodes, so further copies may need those of a shard.
+        int shards = request.Shards ?? (replicas > basis.Replicas ? Math.Min(basis.Shards, survey.MostShards(replicas)) : basis.Shards);
+        ClusterSize wanted = basis with { Replicas = replicas, Shards = shards };
+        long bytes = request.NodeMemoryBytes ?? basis.NodeMemoryBytes;
+        ClusterSize withBacklog = wanted with { NodeMemoryBytes = bytes, BacklogBytes = MachineSettings.BacklogBytesFor(bytes) };
+        bool takesBacklog = wanted != basis && basis.BacklogBytes == DefaultBacklogBytes
+            && withBacklog.Holds(survey.State.Cluster, SizeRefusals.RoomyPercent);
+        return request.NodeMemoryBytes is not null || takesBacklog ? withBacklog : wanted;
+    }
+
+    private IEnumerable<string> Lines()
+    {
+        yield return $"Now:      {ScaleSurvey.Describe(_present)}, for {ScaleSurvey.CapacityText(_present.CapacityBytes)} of data";
+        if (Change is null) yield break;
+        yield return $"Then:     {ScaleSurvey.Describe(Wanted)}, for {ScaleSurvey.CapacityText(Wanted.CapacityBytes)} of data";
+        yield return $"Used:     {NewMachine.Size(survey.State.UsedBytes)}";
+        if (Wanted.BacklogBytes != _present.BacklogBytes)
+            yield return $"Backlog:  {NewMachine.Size(Wanted.BacklogBytes)} instead of {NewMachine.Size(_present.BacklogBytes)}";
+        if (Wanted.Shards == 1 && _present.Shards > 1) yield return "It does not become a single shard: scripts keep their limits.";
+        if (!Wanted.HasLayoutOf(_present) && survey.MostShards(Wanted.Replicas) > Wanted.Shards)
+            yield return $"The machines have nodes for {survey.MostShards(Wanted.Replicas)} shards, and the next join uses them.";
+    }
+
+    private IEnumerable<string> Warnings()
+    {
+        if (Wanted.Replicas < _present.Replicas)
+            yield return $"The data survives the loss of {Wanted.Replicas} of its machines at once, instead of {_present.Replicas}.";
+        if (request.Shards is null && request.Replicas is not null && Wanted.Shards < _present.Shards)
+        {
+            yield return $"The further copies take the nodes of shards, so less data fits. {_present.Shards} such shards need "
+                + $"{survey.MachinesFor(_present.Shards, Wanted.Replicas)} machines.";
+        }
+
+        var refusals = new SizeRefusals(survey, Wanted, request with { IsForced = false, AllowsEviction = false });
+        if (request.AllowsEviction && survey.CanEvict && refusals.OfData().Any()) yield return "The keys that do not fit are evicted.";
+        foreach (Finding overridden in request.IsForced ? refusals.OfRegions() : [])
+            yield return $"{overridden.Problem} {overridden.Reason}";
+    }
+}

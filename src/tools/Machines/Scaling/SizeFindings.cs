@@ -1,0 +1,110 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>What <c>hexad status</c> says about the size of a cluster.</summary>
+internal sealed class SizeFindings(ScaleSurvey survey)
+{
+    // From the second share on, memory-full is a risk.
+    private const double FillingShare = 0.75, NearlyFullShare = 0.9;
+
+    // In a container, the default of "hexad init" leaves room for a third more.
+    private const double NotedGain = 1.4;
+
+    private readonly ClusterSize _size = survey.Size;
+    private readonly GrowthAdvice _advice = new(survey);
+
+    private ManagedState State => survey.State;
+
+    private IEnumerable<ObservedNode> Primaries => State.Cluster.Nodes.Where(static node => node.Serves);
+
+    private bool IsChanging => State.Goal.IsResizing || State.Goal.IsDividing;
+
+    public IEnumerable<Finding> All() => [.. OfChange(), .. OfMemory(), .. OfRegions()];
+
+    /// <summary>Gives a full shard the advice that suits these machines.</summary>
+    public Finding WithNextStep(Finding found) => found.Code != FindingCode.MemoryFull || IsChanging ? found
+        : found with { Remedy = _advice.NextStep() + "\n    Or delete keys." };
+
+    public IEnumerable<Finding> OfChange()
+    {
+        if (State.Goal.Resize is not { } resize) yield break;
+        Remedy wait = "To wait for the manager: " + survey.Commands.ForMachine("status", "--wait");
+        Remedy cancel = survey.Scale(ScaleVerb.Cancel);
+        string wanted = ScaleSurvey.Describe(resize.To);
+        yield return resize.State switch
+        {
+            ResizeState.Applying => Finding.Risk(FindingCode.Resizing, "", $"The cluster changes to {wanted}.", Progress(resize),
+                wait + "\n    To undo the change: " + cancel),
+            ResizeState.Undoing => Finding.Risk(FindingCode.Resizing, "",
+                $"The cluster goes back to {ScaleSurvey.Describe(resize.From)}.",
+                $"Its change is undone, since {resize.CauseText}. {Progress(resize)}",
+                State.Status.Reason != WaitReason.NoRoom ? wait : "That size has no room either. To keep the present one: " + Keeping()),
+            _ => Finding.Note(FindingCode.ResizeUndone, "", $"The cluster has not changed to {wanted}.",
+                $"That was undone, since {resize.CauseText}.", "Mend that, and repeat the command. To end this note: " + cancel),
+        };
+    }
+
+    public IEnumerable<Finding> OfRegions()
+    {
+        foreach (RegionSize standby in survey.Standbys.Where(it => it.IsKnown && _size.NodeMemoryBytes > 0 && it.IsSmallerThan(_size)))
+        {
+            yield return TooSmall(standby.Name, $"The standby {standby.Name}", standby.CapacityBytes, _size.CapacityBytes,
+                "Run " + GrowthAdvice.Enlargement(standby, _size) + ".");
+        }
+
+        foreach (RegionSize source in survey.Sources.Where(it => it.TakesWrites && it.NodeMemoryBytes > 0 && it.IsLargerThan(_size)))
+        {
+            long nodeBytes = GrowthAdvice.NodeBytesLike(source.Shards, source.NodeMemoryBytes, _size.Shards);
+            yield return TooSmall("", "This standby", _size.CapacityBytes, source.CapacityBytes,
+                "To hold as much: " + survey.Scale(ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(nodeBytes)));
+        }
+    }
+
+    private Finding TooSmall(string subject, string standby, long standbyBytes, long sourceBytes, Remedy remedy) =>
+        new(State.UsedBytes >= standbyBytes * NearlyFullShare ? Severity.Risk : Severity.Note, FindingCode.StandbyTooSmall, subject,
+            $"{standby} holds {NewMachine.Size(standbyBytes)}, and its source {NewMachine.Size(sourceBytes)}.",
+            $"It stops when the data outgrows it, which takes {NewMachine.Size(State.UsedBytes)} now.", remedy);
+
+    private IEnumerable<Finding> OfMemory()
+    {
+        if (IsChanging || _size.NodeMemoryBytes == 0) yield break;
+        ObservedNode? fullest = Primaries.Where(static node => !ShardRoom.CanEvict(node)).MaxBy(static node => node.UsedBytes);
+        double share = (double)(fullest?.UsedBytes ?? 0) / _size.NodeMemoryBytes;
+        if (share >= NearlyFullShare) yield break;
+        if (fullest is not null && share >= FillingShare)
+        {
+            yield return Finding.Note(FindingCode.MemoryFilling, fullest.Address,
+                $"The shard of {fullest.Address} uses {(int)(share * 100)}% of its memory.", "At the limit, it refuses writes.",
+                _advice.NextStep());
+        }
+        else if (survey.AdvisedNodeBytes is { } bytes && bytes >= _size.NodeMemoryBytes * NotedGain
+            && State.Goal.Machines.All(static machine => machine.Stays))
+        {
+            yield return Finding.Note(FindingCode.MemoryUnused, "", $"The machines have memory for nodes of {NewMachine.Size(bytes)}.",
+                $"The limit is {NewMachine.Size(_size.NodeMemoryBytes)}.", _advice.UseMemory(bytes));
+        }
+    }
+
+    private AdvisedCommand Keeping() => survey.Scale(ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(_size.NodeMemoryBytes),
+        ScaleVerb.Replicas, $"{_size.Replicas}", ScaleVerb.Shards, $"{_size.Shards}");
+
+    private string Progress(Resize resize)
+    {
+        ClusterSize target = resize.Target;
+        List<string> left = [];
+        int share = Layout.SlotCount / target.Shards;
+        int placedCount = State.Cluster.Nodes[0].Views.Select(view => Math.Min(view.Slots.Count, share))
+            .OrderDescending().Take(target.Shards).Sum();
+        int slotCount = (share * target.Shards) - placedCount;
+        if (resize.ChangesShards && slotCount > 0) left.Add($"move {slotCount} slots");
+        int shardCount = Math.Min(target.Shards, Primaries.Count(node => node.Durability?.InSync.Count != target.Copies));
+        if (resize.ChangesLayout && shardCount > 0) left.Add($"bring {shardCount} of the shards to {target.Copies} copies");
+        if (!resize.From.HasMemoryOf(resize.To) && !_size.HasMemoryOf(target)) left.Add("set the memory");
+        return left.Count == 0 ? "It takes its last steps." : $"It has yet to {string.Join(", and to ", left)}.";
+    }
+}

@@ -1,0 +1,191 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Core;
+
+namespace Hexad.Machines;
+
+/// <summary>Why the cluster cannot take a size. Only what the change makes worse counts, so one in trouble can improve.</summary>
+internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, ResizeRequest request)
+{
+    /// <summary>What advice lets the data fill.</summary>
+    public const int RoomyPercent = 70;
+
+    // Beyond it, status would report memory-full at once.
+    private const int FullestPercent = 90;
+    private const string Quorum = ScaleSurvey.QuorumOption;
+
+    private readonly ClusterSize _present = survey.Size;
+
+    private ManagedState State => survey.State;
+
+    private ObservedCluster Cluster => State.Cluster;
+
+    private bool TakesRoom => wanted.NodeRoomBytes < _present.NodeRoomBytes || wanted.Shards < _present.Shards;
+
+    /// <summary>The figures count only if all machines have reported them.</summary>
+    public IEnumerable<Finding> All() => OfState().ToArray() is [_, ..] obstacles ? obstacles
+        : [.. OfMachineMemory(), .. OfMachineCount(), .. OfData(), .. OfDisks(), .. OfQuorum(), .. OfRegions()];
+
+    public IEnumerable<Finding> OfData()
+    {
+        if (!TakesRoom || wanted.Holds(Cluster, FullestPercent) || (request.AllowsEviction && survey.CanEvict)) yield break;
+        long dataBytes = wanted.FullestShardBytes(Cluster);
+        long roomyBytes = MachineSettings.MegabytesWithBacklog((dataBytes * 100 / RoomyPercent) >> 20) << 20;
+        int missingCount = survey.MachinesFor(_present.Shards, wanted.Replicas) - survey.Staying.Length;
+        Remedy remedy = roomyBytes <= survey.AdvisedNodeBytes ? "This size has room: " + WithMemory(roomyBytes)
+            : wanted.Replicas > _present.Replicas && missingCount > 0 ? new GrowthAdvice(survey).Join(missingCount)
+            : "Keep the present size, or delete keys first.";
+        yield return Finding.Risk(FindingCode.DataTooLarge, "", $"The data does not fit into {ScaleSurvey.Describe(wanted)}.",
+            $"The fullest shard would have {NewMachine.Size(dataBytes + wanted.BacklogBytes)} with its backlog, which is more than "
+            + $"{FullestPercent}%.",
+            remedy + (survey.CanEvict ? $"\n    Or add {ScaleVerb.AllowEviction}, and lose the keys that do not fit." : ""));
+    }
+
+    /// <summary>A standby grows before its source, and shrinks after it.</summary>
+    public IEnumerable<Finding> OfRegions()
+    {
+        if (request.IsForced || wanted.CapacityBytes == _present.CapacityBytes) yield break;
+        const string Anyway = $" To go on without that, add {ScaleVerb.Force}.", Stops = "A standby stops when the data outgrows it.";
+        bool grows = wanted.CapacityBytes > _present.CapacityBytes;
+        string capacity = ScaleSurvey.CapacityText(wanted.CapacityBytes);
+        foreach (RegionSize region in grows ? survey.Standbys : survey.Sources)
+        {
+            string theirs = ScaleSurvey.CapacityText(region.CapacityBytes);
+            if (!region.IsKnown)
+            {
+                yield return Finding.Risk(FindingCode.RegionAbsent, region.Name, $"The region {region.Name} does not report its size.",
+                    Stops, "Bring it back first." + Anyway);
+            }
+            else if (grows && region.IsSmallerThan(wanted))
+            {
+                yield return Finding.Risk(FindingCode.StandbyTooSmall, region.Name,
+                    $"The standby {region.Name} holds {theirs}, and this cluster would hold {capacity}.", Stops,
+                    "First run " + GrowthAdvice.Enlargement(region, wanted) + "." + Anyway);
+            }
+            else if (!grows && region.IsLargerThan(wanted))
+            {
+                long nodeBytes = GrowthAdvice.NodeBytesLike(wanted.Shards, wanted.NodeMemoryBytes, region.Shards) >> 20 << 20;
+                yield return Finding.Risk(FindingCode.StandbyTooSmall, "",
+                    $"This standby would hold {capacity}, and its source {region.Name} holds {theirs}.", Stops,
+                    "First run " + ScaleSurvey.ScaleOf(region, nodeBytes) + "." + Anyway);
+            }
+        }
+    }
+
+    private IEnumerable<Finding> OfState()
+    {
+        CommandText commands = survey.Commands;
+        Remedy status = "Mend that first. To see how: " + commands.ForMachine("status");
+        // This needs neither the manager nor all machines, and checks nothing.
+        Remedy byHand = wanted.NodeRoomBytes <= _present.NodeRoomBytes ? ""
+            : "\n    If it cannot wait, and all machines have the memory: " + ConfigSet("maxmemory", $"{wanted.NodeMemoryBytes}");
+        if (State.Goal.WhyNotUnderstood is { } reason) yield return Finding.Risk(FindingCode.UnknownGoal, "", reason, "", status);
+        foreach (ManagedMachine machine in State.Goal.Machines.Where(static machine => machine.State != MachineState.Lost))
+        {
+            if (!survey.Services[machine.Name].Answers || State.NodesOf(machine).Count() < machine.Addresses.Count)
+            {
+                yield return Finding.Risk(FindingCode.MachineAbsent, machine.Name, $"The machine {machine.Name} is not wholly up.",
+                    "So it is unknown what it can bear.", status + byHand);
+            }
+            else if (survey.MemoryOf(machine) is null || State.NodesOf(machine).Any(static node => node.Version != Versions.Hexad))
+            {
+                yield return Finding.Risk(FindingCode.MixedVersions, machine.Name, $"{machine.Name} does not run Hexad {Versions.Hexad}.",
+                    "", "Finish the upgrade first." + byHand);
+            }
+        }
+
+        if (State.Status.Phase is ManagerPhase.Paused or ManagerPhase.Absent)
+        {
+            yield return Finding.Risk(State.Status.Phase == ManagerPhase.Paused ? FindingCode.ManagerPaused : FindingCode.ManagerAbsent,
+                "", "No manager would make the change.", $"{State.Status.Text}.", status + byHand);
+        }
+
+        if (!wanted.HasMemoryOf(_present) && Cluster.Nodes.All(static node => node.Info["facts_shared_settings"] == "0"))
+        {
+            yield return Finding.Risk(FindingCode.WeakSetting, "shared-settings", "Shared settings are off.",
+                "So the cluster cannot store the memory of its nodes.",
+                "To switch them on: " + commands.ForCluster("shared-settings", Cluster.Any, "on").If(Precondition.Chosen));
+        }
+
+        if (OtherWork() is { } work) yield return survey.Busy(work);
+    }
+
+    // More memory disturbs nothing, and may be what the other work lacks.
+    private string? OtherWork()
+    {
+        // A join waits for the running change, which may wait for this command.
+        if (!State.Goal.IsResizing && (TakesRoom || !wanted.HasLayoutOf(_present))
+            && State.Goal.Machines.FirstOrDefault(static machine => machine.State != MachineState.Active) is { } unsettled)
+            return $"The machine {unsettled.Name} is {(unsettled.Stays ? "joining" : "leaving")}.";
+        if (!TakesRoom && wanted.Shards == _present.Shards) return null;
+        if (Cluster.Nodes.Any(static node => node.IsLoading) || Cluster.Nodes.Count(static node => node.Serves) < _present.Shards)
+            return "Not all shards have their data at hand.";
+        bool isFilled = Cluster.Nodes.Any(static node => node.Info["standby_state"] is "importing" or "copying");
+        return isFilled || (TakesRoom && State.Goal.WithoutExpiredHolds(Ambient.UnixMs).SlotHolds.Count > 0)
+            ? "An import, a restore, a backup or the first copy of a standby is under way." : null;
+    }
+
+    private IEnumerable<Finding> OfMachineMemory()
+    {
+        if (request.NodeMemoryBytes is not { } nodeBytes || nodeBytes <= _present.NodeMemoryBytes) yield break;
+        ManagedMachine[] small = [.. State.Goal.Machines.Where(machine => machine.State != MachineState.Lost
+            && survey.MemoryOf(machine) < NewMachine.NeededBytes(nodeBytes, machine.Addresses.Count))];
+        if (small is not [var first, ..]) yield break;
+        string names = string.Join(", ", small.Select(static machine => machine.Name));
+        Remedy remedy = small.All(static machine => !machine.Stays)
+            ? "Wait for the end of the drain: " + survey.Commands.ForMachine("status", "--wait")
+            : GrowthAdvice.LargerMachines + "." + (survey.AdvisedNodeBytes is { } fitting && fitting > _present.NodeMemoryBytes
+                ? "\n    This fits now: " + WithMemory(fitting) : "");
+        yield return Finding.Risk(FindingCode.MachineTooSmall, names, $"Nodes of {NewMachine.Size(nodeBytes)} do not fit on {names}.",
+            $"{first.Name} would need {NewMachine.Size(NewMachine.NeededBytes(nodeBytes, first.Addresses.Count))} of memory, and has "
+            + $"{NewMachine.Size(survey.MemoryOf(first) ?? 0)}.", remedy);
+    }
+
+    private IEnumerable<Finding> OfMachineCount()
+    {
+        int neededCount = survey.MachinesFor(wanted.Shards, wanted.Replicas), count = survey.Staying.Length;
+        if (neededCount <= count || (wanted.Shards <= _present.Shards && wanted.Replicas <= _present.Replicas)) yield break;
+        yield return Finding.Risk(FindingCode.TooFewMachines, "", $"That size needs {neededCount} machines, and the cluster has {count}.",
+            "Each copy of a shard is on another machine" + (State.Goal.KeepsSpares && wanted.Shards > 1
+                ? ", and the nodes of one machine are spares." : "."), new GrowthAdvice(survey).Join(neededCount - count));
+    }
+
+    // A rewrite stores the data once more. The manager checks each copy and each move again.
+    private IEnumerable<Finding> OfDisks()
+    {
+        if (wanted.Replicas <= _present.Replicas) yield break;
+        static long DataOf(IEnumerable<ObservedNode> nodes) => nodes.Sum(static node => node.Info.Number("used_memory_dataset") ?? 0);
+        long shareBytes = DataOf(Cluster.Nodes.Where(static node => node.Serves)) * wanted.Copies / survey.Staying.Length;
+        foreach (ManagedMachine machine in survey.Staying)
+        {
+            long presentBytes = DataOf(State.NodesOf(machine)), neededBytes = (2 * shareBytes) - presentBytes;
+            if (shareBytes <= presentBytes || survey.Services[machine.Name].Report?.Disk is not { TotalBytes: > 0 } disk
+                || disk.FreeBytes >= neededBytes) continue;
+            yield return Finding.Risk(FindingCode.DiskFull, machine.Name, $"The disk of {machine.Name} has no room for more copies.",
+                $"It needs about {NewMachine.Size(Math.Max(1 << 20, neededBytes))} free, and has {NewMachine.Size(disk.FreeBytes)}.",
+                "Enlarge the disk, or move other files off it.");
+        }
+    }
+
+    private IEnumerable<Finding> OfQuorum()
+    {
+        if (wanted.Replicas >= _present.Replicas || survey.WriteQuorum <= wanted.Replicas) yield break;
+        yield return Finding.Risk(FindingCode.WritesRefused, Quorum, "The shards would refuse writes.",
+            $"{Quorum} is {survey.WriteQuorum}.", "A shard waits for all its copies in sync without that option: " + ConfigSet(Quorum, "0"));
+    }
+
+    private AdvisedCommand ConfigSet(string option, string value) =>
+        survey.Commands.ForNode(Cluster.Nodes[0].Host, Cluster.Nodes[0].Port, "CONFIG", "SET", option, value).If(Precondition.Chosen);
+
+    private AdvisedCommand WithMemory(long nodeBytes)
+    {
+        List<Argument> arguments = [ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(nodeBytes)];
+        if (wanted.Replicas != _present.Replicas) arguments.AddRange([ScaleVerb.Replicas, $"{wanted.Replicas}"]);
+        if (wanted.Shards != _present.Shards) arguments.AddRange([ScaleVerb.Shards, $"{wanted.Shards}"]);
+        return survey.Scale([.. arguments]);
+    }
+}

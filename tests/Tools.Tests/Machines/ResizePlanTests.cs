@@ -1,0 +1,126 @@
+using System;
+using System.Linq;
+using Hexad.Control;
+using Hexad.Core;
+using Hexad.Machines;
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>Three shards with two copies of 1 GB, on three machines with two nodes and 4 GB each.</summary>
+public sealed class ResizePlanTests
+{
+    private const long Megabyte = 1 << 20;
+
+    [Theory]
+    [InlineData(1700, null, null, "", null)]
+    [InlineData(1800, null, null, "", FindingCode.MachineTooSmall)]
+    [InlineData(700, null, null, "", null)]
+    [InlineData(680, null, null, "", FindingCode.DataTooLarge)]
+    [InlineData(null, 2, null, "", FindingCode.DataTooLarge)]
+    [InlineData(1500, 2, null, "", null)]
+    [InlineData(1500, 2, null, "123456 used_memory_dataset:20000000000", FindingCode.DiskFull)]
+    [InlineData(null, 2, 3, "", FindingCode.TooFewMachines)]
+    [InlineData(null, null, 4, "", FindingCode.TooFewMachines)]
+    [InlineData(1500, null, null, "4 gone", FindingCode.MachineAbsent)]
+    [InlineData(1500, null, null, "4 hexad_version:0.5.0", FindingCode.MixedVersions)]
+    [InlineData(1500, null, null, "123456 facts_manager_phase:paused", FindingCode.ManagerPaused)]
+    [InlineData(1500, null, null, "123456 facts_shared_settings:0", FindingCode.WeakSetting)]
+    [InlineData(1500, null, null, "1 standby_state:importing", null)]
+    [InlineData(900, null, null, "1 standby_state:importing", FindingCode.ClusterBusy)]
+    [InlineData(1100, null, null, "1 used_memory:1073741824", null)]
+    public void A_size_is_refused_for(int? megabytes, int? replicas, int? shards, string change, FindingCode? code) =>
+        Assert.Equal(code, RefusalOf(Survey(change), new(megabytes * Megabyte, replicas, shards))?.Code);
+
+    [Theory]
+    [InlineData(4000, 1)]
+    [InlineData(100, 1)]
+    [InlineData(1024, 2)]
+    public void The_size_that_a_refusal_names_is_accepted(int megabytes, int replicas)
+    {
+        ScaleSurvey survey = Survey();
+        AdvisedCommand advised = RefusalOf(survey, new(megabytes * Megabyte, replicas, null))!.Remedy.Commands[^1];
+        Assert.Null(RefusalOf(survey, new(InitCommand.NodeBytesOf(advised.Arguments[1].Value), replicas, null)));
+    }
+
+    [Theory]
+    [InlineData("allkeys-lru", true)]
+    [InlineData("noeviction", false)]
+    public void Only_a_cache_evicts_and_only_when_asked(string policy, bool evicts)
+    {
+        ScaleSurvey survey = Survey($"123456 maxmemory_policy:{policy}");
+        var request = new ResizeRequest(100 * Megabyte, null, null) { IsForced = true };
+        Assert.Equal(evicts, RefusalOf(survey, request)!.Remedy.Text.Contains("--allow-eviction"));
+        Assert.Equal(evicts, RefusalOf(survey, request with { AllowsEviction = true }) is null);
+    }
+
+    [Fact]
+    public void Fewer_replicas_than_writes_need_are_refused()
+    {
+        ScaleSurvey survey = With(Survey(), static goal => goal with { Replicas = 2 });
+        Assert.Null(RefusalOf(survey with { WriteQuorum = 1 }, new(null, 1, null)));
+        Assert.Equal(FindingCode.WritesRefused, RefusalOf(survey with { WriteQuorum = 2 }, new(null, 1, null))?.Code);
+    }
+
+    [Fact]
+    public void A_silent_standby_keeps_its_source_from_growing_but_not_from_shrinking()
+    {
+        ScaleSurvey survey = Survey() with { Regions = [new RegionSize("west", "w1", TakesWrites: false, Shards: 0, NodeMemoryBytes: 0)] };
+        Assert.Equal(FindingCode.RegionAbsent, RefusalOf(survey, new(1500 * Megabyte, null, null))?.Code);
+        Assert.Null(RefusalOf(survey, new(900 * Megabyte, null, null)));
+    }
+
+    [Theory]
+    [InlineData(3072, null)]
+    [InlineData(2500, Severity.Note)]
+    [InlineData(2000, Severity.Risk)]
+    public void A_smaller_standby_is_a_risk_when_the_data_nears_its_limit(int megabytes, Severity? severity)
+    {
+        ScaleSurvey survey = Survey() with { Regions = [new RegionSize("west", "w1", TakesWrites: false, 1, megabytes * Megabyte)] };
+        Assert.Equal(severity, new SizeFindings(survey).OfRegions().SingleOrDefault()?.Severity);
+    }
+
+    [Theory]
+    [InlineData(1024, 1, "hexad scale --node-memory 1536mb")]
+    [InlineData(1536, 0, "hexad scale --shards 6")]
+    [InlineData(1536, 1, "hexad token")]
+    public void Before_memory_is_full_status_has_the_cheapest_step(int megabytes, int replicas, string command)
+    {
+        ScaleSurvey survey = Survey($"123456 maxmemory:{megabytes * Megabyte}", $"1 used_memory:{megabytes * Megabyte * 4 / 5}");
+        Finding found = Assert.Single(new SizeFindings(With(survey, goal => goal with { Replicas = replicas })).All());
+        Assert.Equal((FindingCode.MemoryFilling, Severity.Note, command), (found.Code, found.Severity, found.Remedy.Commands[0].Text));
+    }
+
+    [Fact]
+    public void A_repeated_command_waits_for_the_first_and_another_one_keeps_its_way_back()
+    {
+        var request = new ResizeRequest(1500 * Megabyte, 2, null);
+        Resize first = new ResizePlan(Survey(), request).Change!;
+        ScaleSurvey survey = With(Survey("4 gone"), goal => ClusterGoal.Parse((goal with { Resize = first }).Encode())!);
+        Assert.Equal(first, new ResizePlan(survey, request).Change);
+        Assert.Null(RefusalOf(survey, request));
+        Resize second = new ResizePlan(survey, new(1600 * Megabyte, null, null)).Change!;
+        Assert.Equal((first.From, 2, 2), (second.From, second.To.Shards, second.To.Replicas));
+    }
+
+    [Theory]
+    [InlineData("resize pondering none 1,1,1,1 2,1,1,1 keep")]
+    [InlineData("resize applying none 1,1,1,1 2,1,1,0 keep")]
+    [InlineData("resize applying none 1,1,1,1")]
+    public void A_line_that_is_not_understood_stops_the_manager(string line) =>
+        Assert.NotNull(ClusterGoal.Parse($"{Survey().State.Goal.Encode()}\n{line}")!.WhyNotUnderstood);
+
+    private static Finding? RefusalOf(ScaleSurvey survey, ResizeRequest request) =>
+        new ResizePlan(survey, request).Proposal().Refusals.DistinctBy(static found => found.Code).SingleOrDefault();
+
+    private static ScaleSurvey With(ScaleSurvey survey, Func<ClusterGoal, ClusterGoal> change) =>
+        survey with { State = survey.State with { Goal = change(survey.State.Goal) } };
+
+    private static ScaleSurvey Survey(params string[] changes)
+    {
+        StatusReport report = StatusReportTests.Report([
+            $"123456 hexad_version:{Versions.Hexad}", $"123456 maxmemory:{1024 * Megabyte}", $"123456 repl_backlog_size:{32 * Megabyte}",
+            $"123456 used_memory:{600 * Megabyte}", .. changes.Where(static change => change.Length > 0)]);
+        return new ScaleSurvey(report.State, report.Services, [], CommandText.Plain);
+    }
+}
