@@ -79,6 +79,8 @@ public sealed partial class AdviceTests
         ["tools/Machines/Configuration/EditFindings.cs"] = (1, "An_edit_is_named_until_its_remedy"),
         ["tools/Machines/Configuration/ConfigLayout.cs"] = (1, "An_unreadable_file_of_one_node_keeps_only_that_one_down"),
         ["tools/Machines/Status/CapacityFindings.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
+        ["tools/Machines/Scaling/SizeFindings.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
+        ["tools/Machines/Scaling/SizeRefusals.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["protocols/Control/Health/MachineRemedies.cs"] = (2, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/Machines/Draining/RetirementDuty.cs"] = (1, "Two_lost_machines_stop_when_they_are_reached"),
         ["tools/Machines/Identity/AddressCommand.cs"] = (1, "A_new_address_needs_a_new_certificate_of_the_operator"),
