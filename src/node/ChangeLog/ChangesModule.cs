@@ -66,7 +66,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         Reads = new ChangeReads(node, serving, calls);
         _scans = new PageScans(node, _files, new LargeChanges(node, calls));
         calls.Handle(PageScans.Topic, _scans.Add);
-        calls.Handle(Descriptions.Topic, rpc => Descriptions.Answer(rpc, node, Settings, _primary.Clock));
+        calls.Handle(Descriptions.Topic, rpc => Descriptions.Answer(rpc, node, _marks.State, _primary.Clock));
         _exports = new CopyExports(node, serving, storage, calls, crossShard, _primary);
         Links = new LinkCalls(node, serving, calls, this);
         var barriers = new GroupBarriers(node, serving, cluster, calls, this, _primary);

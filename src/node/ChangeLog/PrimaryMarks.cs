@@ -39,6 +39,13 @@ internal sealed class PrimaryMarks(
     public MonotonicMs NextWake => _log is not { OwesMarks: true } || !MayAppend ? ChangesModule.Never
         : _log.FollowUpAt > node.Now.Monotonic ? _log.FollowUpAt : node.Now.Monotonic + 2;
 
+    // The machines of "hexad init" keep their era through a conversion. Other shards may have members and readers of release 0.6.0.
+    private bool KeepsEra => node.Options.PrimaryPortShared;
+
+    // Until all members are converted, the next primary may write across slots again. One that has yet to hear of the end has its mark.
+    private bool CountsBySlot =>
+        node.Options.IsSharded && (!KeepsEra || cluster.Machine.Layout is null || marks.State is { IsOn: true, IsUndivided: false });
+
     private bool IsPrimary => !replication.IsReplica && !node.IsLoading;
 
     private (Term, long) Origin => (replication.History.Marker.Term, marks.ForeignCount);
@@ -50,6 +57,7 @@ internal sealed class PrimaryMarks(
     {
         if (!IsPrimary || !node.IsDurableMember) return _log = null;
         if (_log is null || _origin != Origin) (_log, _origin, _aligned) = (NewLog(), Origin, default);
+        if (KeepsEra && marks.State.IsUndivided && CountsBySlot && cluster.Shards!.Leading is not null) _log.Divide(node.Now);
         if (marks.State.IsOn && cluster.Shards!.Leading is { } record && !IsAlignedWith(record)) Align(_log, record);
         return _log;
     }
@@ -161,7 +169,7 @@ internal sealed class PrimaryMarks(
 
     // A takeover may lose writes, the files of another shard have another history, and a single shard counts its changes in another way.
     private string LineageOf(ShardRecord record) =>
-        $"{record.Shard}.{record.Term.TakeoverTime}{(node.Options.IsSharded ? ".s" : LogState.SingleShardSuffix)}";
+        $"{record.Shard}.{record.Term.TakeoverTime}{(CountsBySlot ? LogState.ShardedSuffix : LogState.SingleShardSuffix)}";
 
     private void Align(ShardLog log, ShardRecord record)
     {

@@ -77,7 +77,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             var order = new Order(kind, new StandbySource(address.Address, address.Port, it.Identity, new(it.Era), it.MaxAgeMs, it.MaxBytes)
             {
                 Reader = reader ?? 1 + node.SeededRandom.Below(uint.MaxValue),
-                IsUndivided = !it.IsSharded && node.Options.IsSharded,
+                IsUndivided = (!it.IsSharded && node.Options.IsSharded) || (goesOn && view.Source is { IsUndivided: true }),
             }, stamp);
             if (kind == OrderKind.Discard) Check(order, checkedView => Dismiss(checkedView, () => SealAndDiscard(order)));
             else CheckAndSend(order, _ => Ok());

@@ -34,6 +34,9 @@ internal sealed class SourceWatch(NodeState node, ServingModule serving, ShardSt
     private SourceDescription? _unstored;
     private MonotonicMs? _askedAt;
 
+    // A stamp of the source from which on its changes have their slots.
+    private ChangeStamp? _shardedAt;
+
     public MonotonicMs NextWake => _link?.NextWake ?? new MonotonicMs(long.MaxValue);
 
     /// <summary>
@@ -80,16 +83,20 @@ internal sealed class SourceWatch(NodeState node, ServingModule serving, ShardSt
     public void End()
     {
         _link?.Dispose();
-        (_link, _heard, _unstored, _askedAt) = (null, null, null, null);
+        (_link, _heard, _unstored, _askedAt, _shardedAt) = (null, null, null, null, null);
     }
 
     // A converted successor must know the source's shape even if it never reaches the source.
     private void NoteShape(StandbyShard rules)
     {
         StandbySource source = store.State.Source!;
-        bool isUndivided = !node.Options.IsSharded ? store.IsConverting
-            : _unstored is { } heard && heard.Pin == _link!.Pin ? !heard.IsSharded
-            : source.IsUndivided;
+        bool isUndivided = node.Options.IsSharded ? source.IsUndivided : store.IsConverting;
+        if (node.Options.IsSharded && _unstored is { } heard && heard.Pin == _link!.Pin)
+        {
+            _shardedAt = heard.IsSharded ? _shardedAt ?? new ChangeStamp(heard.Stamp) : null;
+            isUndivided = _shardedAt is not { } stamp || (isUndivided && rules.Report(store.Owned).Applied < stamp);
+        }
+
         if (isUndivided != source.IsUndivided) rules.Follow(source with { IsUndivided = isUndivided });
     }
 }

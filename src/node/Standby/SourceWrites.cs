@@ -33,6 +33,9 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     private readonly List<SlotIndex> _flushed = [];
     private SourceStream? _changes;
 
+    // Whether the stamp that is being applied counts as that of a single shard.
+    private bool _isStampUndivided;
+
     string ILongCall.Name => "(the writes of the standby's source)";
 
     bool ILongCall.IsFunction => false;
@@ -56,6 +59,8 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     {
         Arguments call = Parse(change.Command.Span);
         if (WhyUnfit(call, change.Database, out CommandRow row) is { } reason) return reason;
+        if (change.Slot != 0 && (!node.Options.IsSharded || store.IsConverting))
+            return "The source has been divided, and this single shard has yet to be converted";
         int slot = SlotOf(change, row, call);
         return slot == change.Slot ? null : $"The source has a key in hash slot {change.Slot} that belongs to slot {slot} here";
     }
@@ -72,6 +77,9 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     {
         string? fault = null;
         SlotRanges owned = store.Owned;
+
+        // A divided source sends a flush for each slot, and those of other slots are left out only up to the stamp of their copy.
+        _isStampUndivided = !HasSlotsOfSource && changes.All(change => change.Slot == 0 && change.Stamp > store.State.Reached);
         foreach (StoredChange change in changes)
         {
             if (!owned.Has(change.Slot)) continue;
@@ -80,6 +88,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
             if (serving.LongScripts.IsDue && serving.LongScripts.Interrupted() is not null) break;
         }
 
+        _isStampUndivided = false;
         EndFlush();
         return fault;
     }
@@ -92,7 +101,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     public ApplyOutcome Apply(in Arguments call, int database, int slot)
     {
         if (WhyUnfit(call, database, out CommandRow row) is { } reason) return ApplyOutcome.Of(reason);
-        if (!HasSlotsOfSource || !row.Has(Flushes)) return ApplyOutcome.Of(Run(row, call, database, slot));
+        if (!node.Options.IsSharded || _isStampUndivided || !row.Has(Flushes)) return ApplyOutcome.Of(Run(row, call, database, slot));
         Flush(new SlotIndex((ushort)slot), node.Databases[database], row);
         return ApplyOutcome.Applied;
     }

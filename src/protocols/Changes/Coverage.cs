@@ -56,8 +56,8 @@ public sealed class Coverage(ChangeRule disabled = ChangeRule.None)
         }
     }
 
-    /// <summary>Whether a single shard has written a run. During a conversion, this member may have the other shape.</summary>
-    public bool IsOfSingleShard(int run) => _runs[run].State.Lineage.EndsWith(LogState.SingleShardSuffix, StringComparison.Ordinal);
+    /// <summary>Below this stamp, all changes of a run count as those of slot 0, whatever shape this member has.</summary>
+    public long DivisionStampOf(int run) => _runs[run].State.IsUndivided ? long.MaxValue : _runs[run].DivisionStamp;
 
     private bool Obeys(ChangeRule rule) => (disabled & rule) == 0;
 
@@ -84,6 +84,7 @@ public sealed class Coverage(ChangeRule disabled = ChangeRule.None)
             Hold(run, move.Slots.Common(gained), after, move.Side == MoveSide.Target && Obeys(ChangeRule.FreshStart) ? stamp : after + 1);
         }
 
+        if (run.State.IsUndivided && !next.IsUndivided) run.DivisionStamp = stamp;
         run.State = next;
     }
 
@@ -100,6 +101,8 @@ public sealed class Coverage(ChangeRule disabled = ChangeRule.None)
         public required LogState State { get; set; }
 
         public long Closed { get; set; }
+
+        public long DivisionStamp { get; set; }
 
         public List<Cover> Spans { get; } = [];
     }

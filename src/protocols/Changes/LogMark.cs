@@ -82,9 +82,19 @@ public sealed record LogState(LogSettings Settings, long Since, string Lineage, 
     /// <summary>The end of the lineage of a single shard, all of whose changes count as those of slot 0.</summary>
     public const string SingleShardSuffix = ".1";
 
+    public const string ShardedSuffix = ".s";
+
     public static LogState Off { get; } = new(default, 0, "", SlotRanges.Empty, []);
 
     public bool IsOn => Settings.Era > 0;
+
+    public bool IsUndivided => IsOfSingleShard(Lineage);
+
+    public static bool IsOfSingleShard(string lineage) => lineage.EndsWith(SingleShardSuffix, StringComparison.Ordinal);
+
+    /// <summary>The lineage that a shard has after its conversion.</summary>
+    public static string Divided(string lineage) =>
+        IsOfSingleShard(lineage) ? lineage[..^SingleShardSuffix.Length] + ShardedSuffix : lineage;
 
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Settings};{Since};{Lineage};{TextOf(Held)};{string.Join('+', Moves)}");

@@ -158,6 +158,14 @@ public sealed class ShardLog
         Change(new LogState(settings, State.Since, lineage, served, MovesOf(slots => slots.Common(moving))), now);
     }
 
+    /// <summary>From a new stamp on, the changes of a former single shard have their own slots. The era goes on.</summary>
+    public void Divide(StepTime now)
+    {
+        Invariant.That(State.IsUndivided);
+        _clock.RaiseTo(_last.Stamp + 1, now);
+        Change(State with { Lineage = LogState.Divided(State.Lineage) }, now);
+    }
+
     /// <summary>Ends the history of slots that the shard stops serving, and returns its last stamp. No intent names them.</summary>
     public long Give(SlotRanges slots, StepTime now)
     {

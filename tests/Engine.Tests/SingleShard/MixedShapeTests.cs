@@ -114,6 +114,50 @@ public sealed class MixedShapeTests
         scene.Follow().AssertEqual();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void With_shared_ports_a_standby_that_is_behind_passes_the_division_without_a_copy(bool isConvertedFirst)
+    {
+        TwoRegions scene = new TwoRegions(sourceShards: 0, shards: 0, change: static options => options.PrimaryPortShared = true).Follow();
+        Region source = scene.Source;
+        if (isConvertedFirst)
+        {
+            ConvertStandby();
+            scene.Standby.Run("CLUSTER STANDBY STOP");
+        }
+
+        Assert.Equal(Ok, source.Run(Convert));
+        Restart(scene.Net, source[2], Sharded);
+        Assert.Equal(Ok, source.Ask(source[2], "CLUSTER FAILOVER"));
+        Restart(scene.Net, source[1], Sharded);
+        scene.Write(2);
+        Assert.Equal(Ok, source.Ask(source[0], "CLUSTER FAILOVER"));
+        scene.Net.Run(3000);
+        WriteAcrossSlots(source);
+        Restart(scene.Net, source[0], Sharded);
+
+        // The flush of each later slot must leave the key b, which is written under the same stamp.
+        NetClient client = source.Port();
+        Assert.All("SELECT 1; SET a 1; MULTI; FLUSHDB; SET b 1; EXEC".Split("; "),
+            call => Assert.DoesNotMatch("^-", source.Call(client, call.Split(' '))));
+        if (!isConvertedFirst)
+        {
+            scene.Standby.AwaitStatus("cause", "unsupported");
+            ConvertStandby();
+        }
+
+        scene.Follow().AssertEqual();
+        Assert.All(scene.Standby.Hosts, static host => Assert.Equal(0, host.Node.Standby!.TotalCopiedSlots));
+        source.Until(() => scene.Standby.Hosts.TrueForAll(static host => !host.Node.Standby!.State.Source!.IsUndivided));
+
+        void ConvertStandby()
+        {
+            Assert.Equal(Ok, scene.Standby.Run(Convert));
+            foreach (NetHost host in scene.Standby.Hosts) Restart(scene.Net, host, Sharded);
+        }
+    }
+
     private static void WriteAcrossSlots(Region source)
     {
         const string Calls = "FLUSHALL; MSET a 1 x 2 y 3; SWAPDB 0 3; MSET p 1 q 2; FLUSHDB; MULTI; SET a 1; RENAME a b; SET b 2; EXEC; "

@@ -146,8 +146,8 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
         return _coverage.CoversOf(era, from);
     }
 
-    /// <summary>Whether a single shard has written a run that <see cref="CoversOf"/> has just named.</summary>
-    public bool IsOfSingleShard(int run) => _coverage!.IsOfSingleShard(run);
+    /// <summary>See <see cref="Coverage.DivisionStampOf"/>, for a run that <see cref="CoversOf"/> has just named.</summary>
+    public long DivisionStampOf(int run) => _coverage!.DivisionStampOf(run);
 
     /// <summary>The files of a run from the one in which a read of a stamp begins, and its offset there.</summary>
     public (Queue<LogFile> Files, long Offset) Seek(int run, long stamp)

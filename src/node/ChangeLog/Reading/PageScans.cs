@@ -56,7 +56,11 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
             return;
         }
 
-        ChangePosition end = request.Page.End.Stamp > plan.Through ? ChangePosition.EndOf(plan.Through) : request.Page.End;
+        // No page has changes from both sides of a division.
+        long divisionStamp = files.DivisionStampOf(plan.Sources[0].Run);
+        bool isSingleShard = stamp < divisionStamp;
+        long through = isSingleShard ? Math.Min(plan.Through, divisionStamp - 1) : plan.Through;
+        ChangePosition end = request.Page.End.Stamp > through ? ChangePosition.EndOf(through) : request.Page.End;
         FetchRequest covered = request with { Page = request.Page with { Firsts = plan.Sources[0].Firsts, End = end } };
         if (Sorted.Take(covered) is var (page, store))
         {
@@ -65,7 +69,6 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
         }
 
         _running++;
-        bool isSingleShard = files.IsOfSingleShard(plan.Sources[0].Run);
         (Queue<LogFile> run, long offset) = files.Seek(plan.Sources[0].Run, stamp);
         Scan(covered, first =>
         {

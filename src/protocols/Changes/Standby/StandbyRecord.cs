@@ -48,7 +48,7 @@ public sealed record StandbySource(string Host, int Port, long Identity, ChangeE
     }
 
     /// <summary>
-    /// Whether it is a single shard, and this standby is sharded or being converted. All its changes have slot 0, whatever their keys.
+    /// Whether this standby is sharded or being converted, and may still get changes of a single shard. Those have slot 0 for all keys.
     /// </summary>
     public bool IsUndivided { get; init; }
 

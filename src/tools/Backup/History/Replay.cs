@@ -160,7 +160,16 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
         SlotSet slots = Slots.Where(slot => dump.Slots.Has(slot) && !Covered.Has(slot));
         if (slots.Count == 0) return;
         if (BackupFolder.FaultOf(dump) is { } fault) throw new InvalidDataException(fault);
-        long stamp = StampedSnapshot.MarkOf(dump.Fetch(), span.Era).Stamp;
+        (long stamp, _, string lineage, _) = StampedSnapshot.MarkOf(dump.Fetch(), span.Era);
+
+        // The changes of a single shard join any keys, so its dump cannot stand in for only some slots of a later snapshot.
+        if (LogState.IsOfSingleShard(lineage))
+        {
+            slots = dump.Slots;
+            _chosen.Clear();
+            Snapshots.Clear();
+        }
+
         _chosen.Add((dump with { Slots = slots, MayHaveOtherKeys = dump.MayHaveOtherKeys || slots.Count < dump.Slots.Count }, stamp));
         Covered.Set(Slots.Where(slot => Covered.Has(slot) || slots.Has(slot)).Bits);
     }

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.ChangeRules;
 using Hexad.Client;
 
 namespace Hexad.Backup;
@@ -52,7 +53,8 @@ public static class SpanEndings
         HashSet<string> serving = [.. next.Members.Where(static it => it.Primary is not null).Select(static it => it.Id)];
         bool lacksShard = ended.Members.Where(static it => it.Primary is not null).GroupBy(static it => it.Primary)
             .Any(shard => !shard.Any(member => serving.Contains(member.Id)));
-        return lacksShard || before.Lineages.Except(after.Lineages).Any() ? SpanEnding.LostShard : SpanEnding.NewEra;
+        bool lacksLineage = before.Lineages.Select(LogState.Divided).Except(after.Lineages.Select(LogState.Divided)).Any();
+        return lacksShard || lacksLineage ? SpanEnding.LostShard : SpanEnding.NewEra;
     }
 
     /// <summary>Whether two lists of members are both known, and have no node in common.</summary>

@@ -1,11 +1,117 @@
+using System.Collections.Generic;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
 namespace Hexad.Machines;
 
-/// <summary><c>hexad scale --shards</c> for a single shard.</summary>
+/// <summary><c>hexad scale --shards</c> for a single shard. It stores a <see cref="Division"/> in the goal, and watches.</summary>
 internal static class DivisionCommand
 {
-    public static int Run(CommandLine line, ScaleSurvey survey, int shardCount) =>
-        throw new MachineException($"This release cannot make {shardCount} shards of {survey.Size.Shards}. See '{line.Typed("scale")}'.");
+    private const int PatienceMs = 1_800_000;
 
-    public static int Cancel(CommandLine line, ScaleSurvey survey) =>
-        throw new MachineException($"The cluster keeps {ScaleSurvey.Describe(survey.Size)}. See '{line.Typed("scale")}'.");
+    private const string WayBack = "The way back is then a new cluster, from 'hexad init --single-shard --from-backup'.";
+
+    public static int Run(CommandLine line, ScaleSurvey survey, int shardCount)
+    {
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        node.RequireCluster();
+        if (survey.State.Goal.Division is { HasEnded: false } open) return Resume(line, node, survey, open, shardCount);
+
+        var plan = (Groups: new GroupState(survey.State.Cluster.Nodes[0].Info).Groups, Replicas: 1, Proposal: new ScaleProposal([], []));
+        var check = new DivisionCheck(line.Machine, node, survey, line.Has(ScaleVerb.Force));
+        ScaleProposal proposal = plan.Proposal with
+        {
+            Lines = [.. plan.Proposal.Lines, .. Steps(line, check.HasOtherRegions)],
+            Refusals = [.. check.Refusals(), .. plan.Proposal.Refusals],
+            Warnings = [.. plan.Proposal.Warnings, .. check.Warnings(shardCount)],
+        };
+        if (proposal.Refusals.Count > 0 || line.Has(ScaleVerb.DryRun)) return ScaleOutput.Show(line, proposal);
+        ScaleOutput.Print(line, proposal);
+        if (!line.Has(ScaleVerb.Json)) Consent.Require(line, ["Each restart closes the connections to its machine."]);
+
+        var division = new Division(Ambient.UnixMs, shardCount, plan.Replicas, plan.Groups)
+        {
+            Elsewhere = check.HasOtherRegions ? DivisionStage.Grouping : null,
+        };
+        ClusterLog log = LogOf(line);
+        var cluster = new ManagedCluster(node.Node, line.Machine.Login, log);
+        if (cluster.Amend(goal => Begin(goal, survey.State.Goal, division, log))) Await(cluster, division.Id, DivisionStage.Done, log);
+        return ScaleOutput.End(line, proposal, log.Report);
+    }
+
+    public static int Cancel(CommandLine line, ScaleSurvey survey)
+    {
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        node.RequireCluster();
+        Division known = survey.State.Goal.Division ?? throw new MachineException("No division is under way.");
+        ClusterLog log = LogOf(line);
+        var cluster = new ManagedCluster(node.Node, line.Machine.Login, log);
+        if (!line.Has(ScaleVerb.DryRun))
+        {
+            if (cluster.Amend(goal => CallOff(goal, known.Id, log))) Await(cluster, known.Id, DivisionStage.Undone, log);
+        }
+        else if (CallOff(survey.State.Goal, known.Id, log) is not null)
+        {
+            log.Line("The division can be called off. Nothing was changed.");
+        }
+
+        return ScaleOutput.End(line, new ScaleProposal([], []), log.Report);
+    }
+
+    private static ClusterLog LogOf(CommandLine line) => new(ScaleOutput.ConsoleOf(line), line.Commands with { IsOnMachine = true });
+
+    private static IEnumerable<string> Steps(CommandLine line, bool hasStandby) =>
+    [
+        "",
+        "1. The shard gets the key groups, while all keys are in place.",
+        $"2. All machines but one restart, one at a time{(hasStandby ? ", first in the standby and then here" : "")}.",
+        $"3. The primary hands over, and the last machine restarts{(hasStandby ? ", again first in the standby" : "")}.",
+        "4. Slots move to the new shards.",
+        $"Until step 3 begins, '{line.Typed("scale --cancel")}' or the loss of a machine undoes the restarts.",
+        $"From step 3 on, the division cannot be called off. {WayBack}",
+    ];
+
+    private static int Resume(CommandLine line, NodeSession node, ScaleSurvey survey, Division open, int shardCount)
+    {
+        if (open.Shards != shardCount || open.Stage == DivisionStage.Undoing)
+            return ScaleOutput.Show(line, new ScaleProposal([], [survey.Busy("Another division has yet to end.")]));
+        var proposal = new ScaleProposal([.. DivisionStatus.Lines(survey.State)], []);
+        ScaleOutput.Print(line, proposal);
+        ClusterLog log = LogOf(line);
+        if (!line.Has(ScaleVerb.DryRun)) Await(new ManagedCluster(node.Node, line.Machine.Login, log), open.Id, DivisionStage.Done, log);
+        return ScaleOutput.End(line, proposal, log.Report);
+    }
+
+    private static ClusterGoal? Begin(ClusterGoal goal, ClusterGoal planned, Division division, ClusterLog log)
+    {
+        // The reply to an earlier attempt may have been lost.
+        if (goal.Division?.Id == division.Id) return goal;
+        if (goal.Division == planned.Division && !goal.Has(MachineState.Draining)) return goal with { Division = division };
+        log.Fail("Another change of the cluster has begun meanwhile. Run this command again.");
+        return null;
+    }
+
+    private static ClusterGoal? CallOff(ClusterGoal goal, long id, ClusterLog log)
+    {
+        if (goal.Division is not { } division || division.Id != id) log.Fail("That division has ended. Run this command again.");
+        else if (Division.IsCalledOff(division.Stage)) return goal;
+        else if (!division.CanBeCalledOff) log.Fail($"The division has reached step 3, and cannot be called off. {WayBack}");
+        else if (!division.Leads) log.Fail("The other region has begun this division. Run this command there.");
+        else return goal with { Division = division.CallOff("the operator has canceled it") };
+        return null;
+    }
+
+    private static void Await(ManagedCluster cluster, long id, DivisionStage wanted, ClusterLog log)
+    {
+        ManagedState? last = null;
+        if (!cluster.Await(state => (last = state).Goal.Division is { HasEnded: true } it && it.Id == id, PatienceMs)) return;
+        Division ended = last!.Goal.Division!;
+        string outcome = ended.Stage == DivisionStage.Done
+            ? $"The shard is divided, and clients keep their settings. Shards: {last.ShardCount} of {ended.Shards}."
+            : $"The division is undone, since {ended.Reason}. The cluster is a single shard, in which the key groups have no effect.";
+        if (ended.Stage == wanted && (wanted == DivisionStage.Undone || last.ShardCount >= ended.Shards)) log.Line(outcome);
+        else log.Fail(outcome);
+    }
 }

@@ -94,7 +94,8 @@ internal sealed class CopyExports
         if (_node.Now.Monotonic < _batchAt || !IsOfThisTerm(export) || !_primary.MayAppend || !_calls.IsServing) return null;
         _serving.Dispatcher.PropagatePending();
         Databases data = _node.Databases;
-        bool isWhole = !_node.Options.IsSharded;
+        bool isWhole = export.Log.State.IsUndivided;
+        if (isWhole && _crossShard.Intents.Any()) return null;
         SlotRanges slots = !isWhole ? Choose(export.Log, missing)
             : data.CanStartWalk && _storage.ArrivingValues.Count == 0 ? missing : SlotRanges.Empty;
         if (slots.IsEmpty || export.Log.BeginCopy(slots.Ranges[0].First, _crossShard.Intents, _node.Now) is not { } stamp) return null;

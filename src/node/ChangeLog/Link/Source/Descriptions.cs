@@ -18,7 +18,7 @@ internal static class Descriptions
     public static RpcRequest Request(SlotRanges counted) =>
         new(Topic, new FieldWriter().Text($"{counted}").ToArray()) { IsRepeatable = true, AllowsMoving = true };
 
-    public static void Answer(IncomingRpc rpc, NodeState node, LogSettings settings, StampClock clock)
+    public static void Answer(IncomingRpc rpc, NodeState node, LogState log, StampClock clock)
     {
         var fields = new FieldReader(rpc.Body);
         SlotSet counted = fields.Ranges().ToSet();
@@ -39,8 +39,9 @@ internal static class Descriptions
         if (slots > 0 && !node.Options.IsSharded) bytes = Math.Max(0, node.Databases.UsedBytes - node.StartupBytes);
         // A shard without any of the slots has a byte, since 0 is no limit.
         long share = slots == 0 ? 1 : (long)Math.Min((double)node.Options.MaxMemoryBytes * slots / served.Count, ChangesModule.MaxStamp);
+        LogSettings settings = log.Settings;
         var description = new SourceDescription(
-            settings.Identity, settings.Era, node.Options.IsSharded, node.KeySlots.Groups, node.Databases.VisibleCount,
+            settings.Identity, settings.Era, node.Options.IsSharded && !log.IsUndivided, node.KeySlots.Groups, node.Databases.VisibleCount,
             clock.Read(node.Now), settings.MaxAgeMs, settings.MaxBytes, keys, bytes);
         bool isRegrouping = node.KeySlots.Rival is not null;
         rpc.Respond((description with { IsRegrouping = isRegrouping, IsStandby = node.IsStandby, MaxMemoryBytes = share }).Encode());
