@@ -106,10 +106,11 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
         return ApplyOutcome.Applied;
     }
 
-    /// <summary>Runs a command that shows a value or the functions, and adds its reply. Returns an error, or null.</summary>
+    /// <summary>Runs a command that shows keys, a value or definitions, and adds its reply. Returns an error, or null.</summary>
     public string? Read(in Arguments call, int database, FieldWriter replies, int maxBytes)
     {
-        if (call.Count == 0 || node.Commands.Find(call) is not { FullName: "dump" or "pexpiretime" or "function|list" } row
+        if (call.Count == 0
+            || node.Commands.Find(call) is not { FullName: "dump" or "pexpiretime" or "function|list" or "scan" or "ft._list" } row
             || !row.Accepts(call.Count))
             return "An import cannot read with this command";
         if (database >= node.Databases.VisibleCount) return $"The source uses database {database}, which this node lacks";
