@@ -38,6 +38,7 @@ internal static class Program
           backup DIRECTORY|URL|off           Lets the cluster keep a continuous backup
           restore [DIRECTORY|URL]            Copies the data of a backup into the cluster
           export URL|FILE.rdb                Copies all data to Redis or Valkey
+          import URL|FILE.rdb|--cut-over     Moves the data of Redis or Valkey into the cluster
           regions [option]…                  Lists, names or forgets regions, and lets users reach a standby
           token                              Prints a new token for join
           service start|stop|restart         Controls the service of this machine

@@ -251,7 +251,8 @@ public static class CliProgram
         return ClusterCommands.Run(request, console, CommandLineForm.RedisCli);
     }
 
-    private static string AskPassword(ToolConsole console, string prompt)
+    /// <summary>Reads a line, which a terminal does not show.</summary>
+    public static string AskPassword(ToolConsole console, string prompt)
     {
         if (!console.InputIsTerminal) return console.ReadLine() ?? "";
         return Prompt.ReadSecret(console, prompt);

@@ -102,6 +102,15 @@ public sealed class MachineAccess
     /// <summary>Adds TLS, and the machine's login unless the user has given one.</summary>
     public Credentials Complete(Credentials typed) => typed is { User: null, Password: null } ? _login : typed with { Tls = _login.Tls };
 
+    /// <summary>Sends a request to the service of this machine.</summary>
+    /// <exception cref="ConnectionException">It does not answer.</exception>
+    public Reply CallService(int timeoutMs, string request, string[] arguments)
+    {
+        var options = new ConnectOptions { ConnectTimeoutMs = ProofTimeoutMs, ReplyTimeoutMs = timeoutMs, Tls = _machine.ServiceTls };
+        using var connection = Connection.Open(_settings.ServiceAt(_settings.Address), options);
+        return connection.Call([request, _machine.Secret(MachineSecrets.ServiceKey), .. arguments]);
+    }
+
     private bool ProvesMembership(Endpoint server)
     {
         try

@@ -27,6 +27,9 @@ public sealed record ImportOptions
     /// <summary>Whether <c>hexad import</c> begins although its report has found an obstacle.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>Called when a scan or a file has made the cluster refuse writes, before anything is copied.</summary>
+    public Action? WhenClosed { get; init; }
+
     public string? AuthorityFile { get; init; }
 
     public string? CertificateFile { get; init; }

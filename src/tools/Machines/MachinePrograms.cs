@@ -32,7 +32,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             """, [StopCommands.Yes], ControlService),
         RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, RestoreVerb.Command,
         AddressCommand.Command, CertificateCommand.Command, ClientsCommand.Command, ConnectCommand.Command, RegionsCommand.Command,
-        MendCommand.Command, DiscardCommand.Command, UserCommand.Command, ExportVerb.Command, ScaleVerb.Command,
+        MendCommand.Command, DiscardCommand.Command, UserCommand.Command, ImportVerb.Command, ExportVerb.Command, ScaleVerb.Command,
     ];
 
     /// <summary>Tells the checks of configuration files what only the server knows. The program calls it before any command.</summary>
@@ -95,7 +95,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private int ControlService(CommandLine line)
     {
-        if (line.Argument is not ("start" or "stop" or "restart" or "check" or "run" or "wait" or "duties"))
+        if (line.Argument is not ("start" or "stop" or "restart" or "check" or "run" or "wait" or "duties" or ImportWorker.Verb))
             throw new MachineException("Name what to do: start, stop, restart, check, run or wait.");
         var control = new ServiceControl(line.Machine);
         var checks = new StopCommands(line);
@@ -107,6 +107,8 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
                 return new MachineService(line.Machine, openLauncher).Run();
             case "duties":
                 using (var duties = new DutyProcess(line.Machine, line.Console)) return duties.Run();
+            case ImportWorker.Verb:
+                using (var worker = new ImportWorker(line.Machine, line.Console)) return worker.Run();
             case "stop":
                 checks.Stop();
                 return 0;

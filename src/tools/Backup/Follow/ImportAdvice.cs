@@ -16,7 +16,11 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
 
     public ImportProgress Progress => request.Import.Progress;
 
-    public string OtherWay => $"To move without following, stop the writers and run: {WithSource("copy")}";
+    public string OtherWay =>
+        Verb(" URL --scan") is { } scan ? $"To move without following, cancel this import, stop the writers and run: {scan}" : DirectCopy;
+
+    /// <summary>The way into a cluster that has keys.</summary>
+    public string DirectCopy => $"To move without following, stop the writers and run: {WithSource("copy")}";
 
     private string? Verb(string flags) => request.Import.ChoosesWay ? log.Commands.MachineFrame.Around($"import{flags}") : null;
 

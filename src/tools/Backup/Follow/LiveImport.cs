@@ -63,7 +63,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (Array.Exists(target.Shards, static shard => !shard.IsImporting && !shard.Role.Role.AcceptsWrites()))
             return log.Fail("This cluster is a standby, or hands its role to one. Import into the side that accepts writes.");
         if (target.Shards.Where(static shard => !shard.IsImporting).Sum(static shard => shard.KeyCount) is > 0 and var count)
-            return log.Fail($"Only a cluster without keys can follow a server, and this one has {count}. {_advice.OtherWay}");
+            return log.Fail($"Only a cluster without keys can follow a server, and this one has {count}. {_advice.DirectCopy}");
         return new ImportPreparation(cluster, target, _advice, request, log).Run(from);
     }
 
@@ -95,6 +95,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (!hasImport && (request.DryRun || Array.Exists(target.Shards, static shard => shard.KeyCount > 0)))
             return log.Fail("This cluster imports nothing: the cut-over is done, or no import has begun.");
         if (request.DryRun) return ShowPlan("Make the source refuse writes, open the cluster, and disconnect the source's clients");
+        SourceAccess.Entrust(from!, request, log);
         new CutOver(entrance, target, store, new SourceServer(from!, request.FromCredentials), _advice, request, log).Run();
         return 0;
     }

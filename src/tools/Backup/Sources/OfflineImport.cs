@@ -77,6 +77,7 @@ internal sealed class OfflineImport(ImportTarget target, ImportAdvice advice, Cl
         log.Step($">>> Copying {keyCount} keys from {request.From}. The cluster refuses writes until it has all.");
         advice.Progress.Copying(0, keyCount);
         target.Claim(address);
+        request.Import.WhenClosed?.Invoke();
         target.Restart();
         // So that each shard has a batch, also one that gets no key.
         target.AddToAll(new SourceCommand(0, SourceCommand.Words("FUNCTION FLUSH")));

@@ -72,6 +72,8 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             backup.Duty,
             former.Duty,
             new TakeoverDuty(machine).Duty,
+            new ImportDuty(machine).Duty,
+            new SourceSecrets(machine, _secrets).Duty,
             new RegionNoteDuty(machine).Duty,
             new BlueprintDuty(machine, _secrets).Duty,
             new RetirementDuty(machine).Duty,

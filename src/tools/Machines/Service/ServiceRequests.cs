@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Backup;
 using Hexad.Client;
 using Hexad.Core;
 
@@ -86,6 +87,9 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         (StopIntent.Request, []) => AnswerStopIntent(),
         (Succession.Request, [var address]) when JoinToken.IsAddress(address) => Succession.Answer(machine, address),
         (PortCheck.Request, _) => PortCheck.Answer(machine, arguments),
+        (ImportRequests.Check, _) => ImportRequests.AnswerCheck(arguments),
+        (SourceAccess.WatchRequest, [var url, var authority, var certificate, var key]) =>
+            ImportRequests.AnswerWatch(machine, new SourceAccess(url, authority, certificate, key)),
         ("STORE", _) => Store(SecretsIn(arguments)),
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {UnknownRequest}"),
     };

@@ -79,8 +79,10 @@ internal static class StatusCommand
             if (report.Backup is null && Origin.Of(machine) is { } origin) ofCluster = ofCluster.Select(it => origin.Explain(it, commands));
             ofCluster = ofCluster.Concat(SavedSecrets.Findings(machine, report.Backup, commands));
             ofCluster = ofCluster.Select(size.WithNextStep).Concat(size.All());
+            var import = new ImportStatus(ImportSight.Known(node), commands, Ambient.UnixMs);
+            ofCluster = import.Amend(ofCluster);
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
-            return new([.. report.Overview(), ""], [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets],
+            return new([.. report.Overview(), .. import.Overview, ""], [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets],
                 report.MayShowHandover);
         }
         catch (MachineException e)

@@ -30,6 +30,9 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
                 + $"('{line.Typed("certificate --help")}'). If the nodes use them too, replace your authority, and run this command again.";
         }
 
+        if (SourceSecrets.NamesOn(line.Machine).Any())
+            yield return $"The stolen disk has the login of an import's source. Change it, and run '{line.Typed("import URL")}' again.";
+
         foreach (AccessEntry region in confirmed.Regions)
         {
             string name = QuotedText.Escape(LosslessUtf8.GetBytes(region.Value));

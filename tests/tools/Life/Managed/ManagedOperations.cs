@@ -55,6 +55,8 @@ internal static class ManagedOperations
         new(1, InterruptedKeyMoves.KillTerminalInKeyMove),
         new(2, InterruptedKeyMoves.LoseServerInKeyMove),
         new(1, InterruptedKeyMoves.CutPowerInKeyMove),
+        new(1, Imports.ImportFromServer),
+        new(1, Imports.ImportFromCluster),
         new(8, SwitchRegions, Features.Standby),
         new(3, RegionChanges.RevokeInBothRegions, Features.Standby),
         new(2, RegionChanges.PromoteByMistake, Features.Standby),

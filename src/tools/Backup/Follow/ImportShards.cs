@@ -1,0 +1,33 @@
+using System;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>What the primaries themselves say about an import.</summary>
+/// <param name="IsImporting">Whether any shard imports.</param>
+/// <param name="IsOpening">Whether the first has been opened, and others have not.</param>
+/// <param name="KeyCount">That of all shards.</param>
+public sealed record ImportShards(bool IsImporting, bool IsOpening, long KeyCount)
+{
+    /// <exception cref="IOException">A shard does not answer.</exception>
+    public static ImportShards Of(Endpoint node, Credentials login)
+    {
+        var log = ClusterLog.Quiet();
+        using ClusterNode entrance = ClusterNode.LoadAny(node, log, login) ?? throw new IOException(log.Report.ErrorLine);
+        using var target = new ImportTarget(entrance, new ClusterRequest { Command = "import", Credentials = login });
+        try
+        {
+            target.Survey();
+        }
+        catch (ImportException e)
+        {
+            throw new IOException(e.Message, e);
+        }
+
+        return new ImportShards(Array.Exists(target.Shards, static shard => shard.IsImporting), target.IsOpening,
+            target.Shards.Sum(static shard => shard.KeyCount));
+    }
+}

@@ -1,0 +1,49 @@
+using System.Collections.Generic;
+
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Machines;
+
+/// <summary>The entries of an import at one time.</summary>
+internal sealed class ImportSight(Dictionary<string, string> entries)
+{
+    public ImportGoal? Goal { get; } = ImportGoal.Parse(entries.GetValueOrDefault(ImportGoal.Entry));
+
+    /// <summary>That of the goal's present worker.</summary>
+    public WorkerReport? Report =>
+        WorkerReport.Parse(entries.GetValueOrDefault(WorkerReport.Entry)) is { } report && report.Worker == Goal?.Worker ? report : null;
+
+    /// <summary>Whether a cut-over may have closed the source, and is neither finished nor undone.</summary>
+    public bool HasOpenCutOver => entries.ContainsKey(CutOverRecord.Entry);
+
+    /// <summary>Whether that can no longer be undone.</summary>
+    public bool IsOpening => CutOverRecord.Parse(entries.GetValueOrDefault(CutOverRecord.Entry)) is { Phase: CutOverPhase.Opening };
+
+    private Dictionary<string, string?> SameGoal => new() { [ImportGoal.Entry] = entries.GetValueOrDefault(ImportGoal.Entry) };
+
+    /// <summary>The committed entries.</summary>
+    public static ImportSight Read(NodeSession node) => new(node.Facts.Read(MachineFacts.Prefix));
+
+    /// <summary>The node's copy, which needs no quorum.</summary>
+    public static ImportSight Known(NodeSession node) => new(node.Facts.ReadCopy(MachineFacts.Prefix));
+
+    /// <summary>Whether the node has heard that its cluster imports.</summary>
+    public static bool IsImporting(NodeSession node) => InfoText.Field(node.Call("INFO", "facts").Text, "facts_role") == "importing";
+
+    /// <summary>False if the goal has changed since it was read.</summary>
+    public bool TryStore(NodeSession node, ImportGoal next)
+    {
+        Dictionary<string, string?> values = new() { [ImportGoal.Entry] = next.Encode() };
+        // The silence of a new worker counts from now.
+        if (next.Worker != Goal?.Worker)
+            values[WorkerReport.Entry] = new WorkerReport(next.Worker, Ambient.UnixMs, new ImportReading(ImportPhase.Starting)).Encode();
+        if (!next.IsActive) values[WorkerReport.Entry] = null;
+        return node.Facts.TryAmend(values, SameGoal);
+    }
+
+    /// <inheritdoc cref="TryStore(NodeSession, ImportGoal)"/>
+    public bool TryStore(NodeSession node, WorkerReport report) =>
+        node.Facts.TryAmend(new Dictionary<string, string?> { [WorkerReport.Entry] = report.Encode() }, SameGoal);
+}

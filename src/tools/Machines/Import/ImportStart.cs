@@ -1,0 +1,122 @@
+using System;
+using System.IO;
+using System.Linq;
+
+using Hexad.Backup;
+using Hexad.Cli;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad import URL</c>: the report, the secrets, the goal. Run again, it gives an import a new address or login.</summary>
+internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog log)
+{
+    private MachineDirectory Machine => line.Machine;
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run()
+    {
+        (ClusterRequest request, SourceAccess access) = ReadSource();
+        SourceSecrets.RequireFit(access);
+        RequireReadyCluster();
+        ImportSight sight = ImportSight.Read(node);
+        ImportGoal? present = sight.Goal is { IsActive: true } active ? active : null;
+        var shards = ImportShards.Of(node.Node, Machine.Login);
+        bool isImporting = sight.HasOpenCutOver || shards.IsImporting;
+        if (present is { Stage: ImportStage.Cancelling } && !sight.HasOpenCutOver)
+            throw new MachineException($"An import is being cancelled. To wait for that: {line.Typed("import")}");
+
+        // An import that has been interrupted at its end copies nothing more, and only needs the login.
+        ImportMethod former = present?.Method ?? (access.Url is null ? ImportMethod.File : ImportMethod.Stream);
+        if ((sight.HasOpenCutOver || shards.IsOpening ? former : Report(request)) is not { } method) return 1;
+        if (isImporting && present is not null) RequireSameImport(present, access, method);
+        if (line.Has("--dry-run")) return 0;
+        bool replacesCopy = isImporting && present is null && !shards.IsOpening;
+        if (method != ImportMethod.Stream && !IsSingleCopyAccepted(method, replacesCopy)) return 1;
+        if (method == ImportMethod.File && !ImportRequests.CanServiceRead(Machine, access.Location)) return CopyHere(request, present);
+
+        ImportStage stage = present is { IsEnding: true } ? present.Stage : isImporting ? ImportStage.Running : ImportStage.Starting;
+        ImportGoal goal = ImportRequests.NewGoal(Machine, node, access, method, stage) with
+        {
+            CopiesSettings = request.WithSettings || present is { CopiesSettings: true },
+            AcceptsLoss = request.AcceptLoss && method == ImportMethod.Scan,
+        };
+        ImportVerb.Order(node, sight, goal);
+        log.Step($">>> The service imports from {goal.Source}. It goes on if this command is ended.");
+        if (goal.Home is not null) log.Note("*** Only this machine can read that source, so no other can take the import over.");
+        return new ImportWait(line, node, log).Run(goal);
+    }
+
+    private (ClusterRequest Request, SourceAccess Access) ReadSource()
+    {
+        ClusterRequest request = SourceSecrets.RequestWithoutSource(Machine);
+        request = request with
+        {
+            From = line.Argument,
+            FromCredentials = new Credentials(line.Value("--user"), ReadPassword()),
+            Follow = true,
+            Copy = line.Has("--scan"),
+            AcceptLoss = line.Has("--accept-loss"),
+            WithSettings = line.Has("--with-settings"),
+            Import = request.Import with
+            {
+                AuthorityFile = line.Value("--cacert"),
+                CertificateFile = line.Value("--cert"),
+                KeyFile = line.Value("--key"),
+                IsForced = line.Has("--force"),
+            },
+        };
+        if (Files.PathExists(line.Argument) && Path.GetFullPath(line.Argument) is var path)
+            return (request with { From = path }, new SourceAccess(path));
+        if (ImportOptions.ResolveSource(ref request) is { } error) throw new MachineException($"The URL is invalid: {error.TrimEnd('.')}.");
+        // The argument is not repeated, since it may have a password.
+        if (request.From!.Contains('@') || !Endpoint.TryParse(request.From, out Endpoint source))
+            throw new MachineException("The source is neither a file nor a URL such as redis://HOST:PORT. In a password, write @ as %40.");
+        return (request, SourceAccess.Of(source, request));
+    }
+
+    private string? ReadPassword() => line.Value("--password-file") switch
+    {
+        null => line.Has("--askpass") ? CliProgram.AskPassword(log.Console, "Password of the source: ") : null,
+        var file => LosslessUtf8.GetString(Files.ReadAllBytes(file)).TrimEnd('\r', '\n'),
+    };
+
+    private void RequireReadyCluster()
+    {
+        if (node.KnownGoal() is { IsDividing: true })
+            throw new MachineException($"The cluster is changing its shards. To wait for that: {line.Typed("status --wait")}");
+        ImportRequests.RequireKnownToAll(Machine);
+    }
+
+    // Null if the import cannot begin.
+    private ImportMethod? Report(ClusterRequest request) => new TransferCommands(request with { DryRun = true }, log).Import(node.Node) != 0
+        ? null
+        : Enum.Parse<ImportMethod>($"{log.Report.Results.SelectMany(static it => it).First(static it => it.Name == "method").Value}", true);
+
+    // The transfer knows a stream by its history, at any address.
+    private void RequireSameImport(ImportGoal present, SourceAccess access, ImportMethod method)
+    {
+        if (present.Method == method && (method == ImportMethod.Stream ? access.Url is not null : present.Source == $"{access}")) return;
+        throw new MachineException($"This cluster has an import from {present.Source} by {$"{present.Method}".ToLowerInvariant()}. "
+            + $"First give that up: {line.Typed("import --cancel")}");
+    }
+
+    private bool IsSingleCopyAccepted(ImportMethod method, bool replacesCopy)
+    {
+        if (line.Has("--yes")) return true;
+        if (replacesCopy) return Question.IsAccepted(log, "Give up the keys of the unfinished import? (type 'yes' to accept): ");
+        return method == ImportMethod.File || !log.Console.InputIsTerminal
+            || Question.IsAccepted(log, "The cluster opens after one copy. Have all writers stopped? (type 'yes' to accept): ");
+    }
+
+    // The package's service sees neither home directories nor /tmp. No source is closed meanwhile.
+    private int CopyHere(ClusterRequest request, ImportGoal? present)
+    {
+        if (present is not null)
+            throw new MachineException($"The service cannot read that file. First run: {line.Typed("import --cancel")}");
+        log.Note("*** The service cannot read that file, so this command copies it. If it is interrupted, run it again.");
+        return new TransferCommands(request with { Copy = true }, log).Import(node.Node);
+    }
+}

@@ -1,0 +1,120 @@
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Backup;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>What <c>hexad status</c> and <c>hexad import</c> say about an import. It does no I/O.</summary>
+internal sealed class ImportStatus(ImportSight sight, CommandText commands, long unixMs)
+{
+    private const int LagToleranceMs = 60_000;
+
+    /// <summary>Null unless the service has an import.</summary>
+    public string? Summary => sight.Goal is { IsActive: true } goal ? $"from {goal.Source} on {goal.Machine}: {ActivityOf(goal)}" : null;
+
+    public IEnumerable<string> Overview => Summary is null ? [] : [$"Import:   {Summary}"];
+
+    /// <summary>Null if the worker has not reported lately.</summary>
+    public ImportReading? Reading => IsSilent ? null : sight.Report?.Reading;
+
+    private bool IsSilent => unixMs - sight.Report?.UnixMs > WorkerReport.SilenceMs;
+
+    private Remedy GivingUp => "\n    To give the import up, with all keys that it has copied: " + Chosen("--cancel");
+
+    /// <summary>Puts these findings in the place of the one that advises the cluster tool.</summary>
+    public IEnumerable<Finding> Amend(IEnumerable<Finding> findings)
+    {
+        ILookup<bool, Finding> byImport = findings.ToLookup(static found => found.Code == FindingCode.Importing);
+        return [.. byImport[false], .. Findings(isImporting: byImport.Contains(true))];
+    }
+
+    /// <summary>At least one until the import is over, since the cluster refuses writes.</summary>
+    public IEnumerable<Finding> Findings(bool isImporting)
+    {
+        if (sight.HasOpenCutOver) yield return OfCutOver();
+        if (sight.Goal is { IsActive: true, Stage: not ImportStage.Watching } goal)
+        {
+            yield return Obstacle(goal) ?? OfProgress(goal);
+        }
+        else if (isImporting)
+        {
+            yield return Finding.Risk(FindingCode.Importing, "", "A command in a terminal imports, and the cluster refuses writes.",
+                "That goes on only while the command runs.",
+                "If it has ended, run it again. To let the service go on with it: " + Chosen(Placeholder.Url) + GivingUp);
+        }
+    }
+
+    /// <summary>What keeps the import from going on; null if nothing does.</summary>
+    public Finding? Obstacle(ImportGoal goal)
+    {
+        Finding Stuck(string reason, Remedy remedy) => Finding.Fault(FindingCode.ImportStuck, goal.Machine,
+            $"The import from {goal.Source} does not go on.", reason.TrimEnd('.') + ".", sight.IsOpening ? remedy : remedy + GivingUp);
+
+        if (goal.Stage == ImportStage.Unknown) return Stuck("Its goal is damaged, or of a later release", "Upgrade this machine.");
+        if (goal.Stage == ImportStage.Stopped) return Stuck(goal.Outcome, "When that is mended, copy again: " + Chosen());
+        if (goal.Home is { } home && (!goal.CanRunOn(goal.Machine) || IsSilent))
+        {
+            return Stuck($"Only {home} can read that source, and its service does not report",
+                "Start that machine, or name a source that this one can read: " + Chosen(Placeholder.Url) + WithoutSource(goal));
+        }
+
+        if (IsSilent)
+        {
+            return Stuck($"{goal.Machine} has stopped reporting",
+                "Another machine takes over within a minute, if the shards serve. The logs of the services have the details.");
+        }
+
+        return Reading switch
+        {
+            { Phase: ImportPhase.NeedsConsent } reading => Finding.Fault(FindingCode.ImportNeedsConsent, goal.Machine,
+                $"The cluster may have the only copy of the data of {goal.Source}.", reading.Reason,
+                (goal.Method != ImportMethod.Stream ? "Give the source its data back, and run: " + Chosen()
+                    : "To keep this copy, and open the cluster: " + Chosen("--cut-over", "--accept-loss"))
+                + "\n    To replace it by what the source has now: "
+                + commands.ForMachine("import", "--drop-copy").If(Precondition.DataUnneeded)),
+            { Phase: ImportPhase.Waiting } reading => Stuck(reading.Reason,
+                "The service keeps trying. If the source has another address or login: " + Chosen(Placeholder.Url) + WithoutSource(goal)),
+            _ => null,
+        };
+    }
+
+    public Finding OfCutOver() => Finding.Fault(FindingCode.CutOverUnfinished, "", "A cut-over is unfinished.",
+        sight.IsOpening ? "The source stays closed." : "The source may refuse writes, as the cluster does.",
+        sight.Goal is { NeedsWorker: true } goal
+            ? $"The service of {goal.Home ?? goal.Machine} finishes or undoes it. If that lasts, see its log, and check the source."
+            : "If its command has ended, give the service the source's login, so that it can go on: " + Chosen(Placeholder.Url));
+
+    private static string LagOf(ImportReading reading) =>
+        $"lag {(reading.LagMs is { } ms ? $"{ms} ms" : "unknown")}, {reading.LagBytes} bytes";
+
+    private string ActivityOf(ImportGoal goal) => (goal.Stage, Reading) switch
+    {
+        (ImportStage.Watching, _) => "run by a command in a terminal",
+        _ when Obstacle(goal) is not null => "held up",
+        (ImportStage.CuttingOver, _) => sight.HasOpenCutOver ? "cutting over" : "preparing the cut-over",
+        (ImportStage.Cancelling, _) => "cancelling",
+        (_, { Phase: ImportPhase.Following } now) => $"following, {now.KeyCount} keys, {LagOf(now)}",
+        (_, { Phase: ImportPhase.Copying } now) => $"copying, {now.KeyCount}{(now.TotalKeys > 0 ? $" of {now.TotalKeys}" : "")} keys",
+        _ => "starting",
+    };
+
+    private Finding OfProgress(ImportGoal goal)
+    {
+        bool isFollowing = !goal.IsEnding && Reading?.Phase == ImportPhase.Following;
+        string reason = isFollowing && Reading!.LagMs > LagToleranceMs
+            ? "It is far behind. If the lag does not fall, the source takes more writes than the import can apply." : "";
+        Remedy next = isFollowing ? "To close the source, and open the cluster: " + Chosen("--cut-over") : "To wait for it: " + Chosen();
+        return Finding.Risk(FindingCode.Importing, goal.Machine, $"The cluster imports from {goal.Source}, and refuses writes.", reason,
+            goal.IsEnding ? next : next + GivingUp);
+    }
+
+    private Remedy WithoutSource(ImportGoal goal) =>
+        goal is not { Method: ImportMethod.Stream, Stage: ImportStage.Running or ImportStage.CuttingOver } ? ""
+        : "\n    If the source is lost, open the cluster with what it has: "
+            + commands.ForMachine("import", "--cut-over", "--accept-loss").If(Precondition.GoneForGood, goal.Source);
+
+    private AdvisedCommand Chosen(params Argument[] arguments) => commands.ForMachine("import", arguments).If(Precondition.Chosen);
+}

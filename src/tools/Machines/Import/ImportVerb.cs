@@ -1,0 +1,186 @@
+using System;
+using System.Linq;
+
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad import</c> changes the <see cref="ImportGoal"/>, and shows what the service makes of it.</summary>
+internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog log)
+{
+    private static readonly Flag[] OfSource =
+    [
+        new("--user", "NAME", "The user at the source, if the URL has none"),
+        new("--password-file", "FILE", "Has the source's password"),
+        new("--askpass", "", "Asks for that password"),
+        new("--cacert", "FILE", "The authority that verifies a source at rediss://"),
+        new("--cert", "FILE", "A client certificate for the source"),
+        new("--key", "FILE", "Its private key"),
+        new("--with-settings", "", "Also copies the eviction policy, the notifications and the users"),
+        new("--scan", "", "Copies once by SCAN, as from a source that cannot be followed; stop the writers first"),
+        new("--force", "", "Begins although the report has found an obstacle"),
+    ];
+
+    private static readonly Flag[] Orders =
+    [
+        new("--cut-over", "", "Compares the data, makes the source refuse writes, and opens the cluster"),
+        new("--cancel", "", "Ends the import, empties the cluster, and opens it"),
+        new("--drop-copy", "", "Copies anew from a source that has lost the history of the present copy"),
+    ];
+
+    public static readonly MachineCommand Command = new("import", "[URL|FILE.rdb]", """
+        Checks a server, a sentinel, a cluster or a dump, copies it into this empty cluster, and follows its writes. The service does
+        the work, so this command can be ended at any time. Without arguments it shows the progress, and repeats a copy that has failed.
+          hexad import redis://10.0.0.9:6379 --password-file old-password
+          hexad import --cut-over
+        """,
+        [
+            .. OfSource, .. Orders,
+            new("--no-compare", "", "Cuts over without comparing the data"),
+            new("--accept-loss", "", "Cuts over although the source is lost or cannot be closed, or ends a scan although it changes"),
+            new("--dry-run", "", "Shows the report or the plan, and changes nothing"),
+            new("--yes", "", "Asks no questions"),
+            new("--json", "", "Writes the result as one JSON document; all other text goes to standard error"),
+        ], Run);
+
+    private string Address => line.Machine.Settings.Address;
+
+    /// <summary>Makes the messages of the transfer name the options of this verb.</summary>
+    public static CommandText AdviceBy(CommandText commands) => commands with { Form = CommandLineForm.RedisTrib, IsOnMachine = true };
+
+    /// <summary>Stores an order, unless the goal has changed since it was examined.</summary>
+    public static ImportGoal Order(NodeSession node, ImportSight sight, ImportGoal next) => sight.TryStore(node, next) ? next
+        : throw new MachineException("The import has changed meanwhile. Run this command again.");
+
+    private static int Run(CommandLine line)
+    {
+        var log = new ClusterLog(line.Has("--json") ? line.Console.OnStandardError() : line.Console, AdviceBy(line.Commands));
+        int exitCode = 1;
+        try
+        {
+            CheckFlags(line);
+            using NodeSession node = NodeSession.ToCluster(line.Machine);
+            node.RequireCluster();
+            exitCode = line.Argument is null ? new ImportVerb(line, node, log).Continue() : new ImportStart(line, node, log).Run();
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            log.Refuse($"hexad import: {e.Message}");
+        }
+
+        log.Console.Flush();
+        if (line.Has("--json")) line.Print(log.Report.Write(Command.Name, line.Has("--dry-run"), exitCode));
+        return exitCode;
+    }
+
+    private static void CheckFlags(CommandLine line)
+    {
+        string[] Given(Flag[] flags) => [.. flags.Select(static flag => flag.Name).Where(line.Has)];
+        if (Given(Orders) is [var first, var second, ..]) throw new MachineException($"{first} and {second} are separate commands.");
+        if (line.Argument is not null && Given(Orders) is [var order])
+            throw new MachineException($"{order} takes no source, since the cluster knows it. Run: {line.Typed($"import {order}")}");
+        if (line.Argument is null && Given(OfSource) is [var ofSource, ..]) throw new MachineException($"{ofSource} needs a URL.");
+        if (line.Has("--no-compare") && !line.Has("--cut-over")) throw new MachineException("--no-compare belongs to --cut-over.");
+    }
+
+    private int Continue()
+    {
+        ImportSight sight = ImportSight.Read(node);
+        if (line.Has("--cancel")) return Cancel(sight);
+        if (sight.Goal is not { IsActive: true } goal)
+        {
+            if (sight.HasOpenCutOver || Shards().IsImporting)
+                throw new MachineException($"A command in a terminal has begun this import. First run: {line.Typed("import URL")}");
+            if (sight.Goal is { Stage: ImportStage.Done } done && !line.Has("--drop-copy")) return Recall(done);
+            throw new MachineException($"This cluster imports nothing. To begin: {line.Typed("import redis://HOST:PORT")}");
+        }
+
+        return line.Has("--cut-over") ? CutOver(sight, goal) : line.Has("--drop-copy") ? DropCopy(sight, goal) : Retry(sight, goal);
+    }
+
+    private int Recall(ImportGoal over)
+    {
+        log.Line($"The import from {over.Source} is over, and this command changes nothing. It ended with:\n{over.Outcome}");
+        return 0;
+    }
+
+    private int Retry(ImportSight sight, ImportGoal goal)
+    {
+        if (line.Has("--dry-run") || goal.Stage == ImportStage.Watching)
+        {
+            log.Line($"Import {new ImportStatus(sight, line.Commands, Ambient.UnixMs).Summary}");
+            return 0;
+        }
+
+        if (goal.Stage == ImportStage.Stopped)
+        {
+            ImportGoal again = goal.In(ImportStage.Running).On(goal.Home ?? Address);
+            return Await(Order(node, sight, again with { AcceptsLoss = line.Has("--accept-loss") }));
+        }
+
+        return Await(sight.Report is { HasFailed: true } && !goal.IsEnding ? Order(node, sight, goal.On(goal.Machine)) : goal);
+    }
+
+    private int CutOver(ImportSight sight, ImportGoal goal)
+    {
+        string see = $"See: {line.Typed("import")}";
+        if (goal.Method != ImportMethod.Stream)
+            throw new MachineException($"This import has no cut-over: its end opens the cluster. {see}");
+        if (goal.Stage is not (ImportStage.Running or ImportStage.CuttingOver or ImportStage.Watching))
+            throw new MachineException($"The import has not begun to copy, or is being cancelled. {see}");
+        if (line.Has("--dry-run"))
+            return ShowPlan($"Make {goal.Source} refuse writes, open the cluster, and disconnect the source's clients");
+
+        ImportGoal next = goal.In(ImportStage.CuttingOver) with
+        {
+            AcceptsLoss = line.Has("--accept-loss"),
+            SkipsComparison = line.Has("--no-compare"),
+        };
+        // A worker that is busy with another order has to begin again.
+        if (next != goal) next = Order(node, sight, goal.Stage == ImportStage.Running ? next : next.On(goal.Machine));
+        log.Step(">>> Cutting over. The service finishes or undoes that, also if this command is ended.");
+        return Await(next);
+    }
+
+    private int DropCopy(ImportSight sight, ImportGoal goal)
+    {
+        if (goal.DropsCopy) return Await(goal);
+        if (goal.IsEnding || sight.Report?.Reading.Phase != ImportPhase.NeedsConsent)
+            throw new MachineException($"The import does not wait for that consent. See: {line.Typed("status")}");
+        return line.Has("--dry-run") ? ShowPlan($"Drop the imported keys whose history {goal.Source} has lost, and copy what it has now")
+            : Await(Order(node, sight, goal.On(goal.Machine) with { DropsCopy = true }));
+    }
+
+    private int Cancel(ImportSight sight)
+    {
+        ImportShards shards = Shards();
+        if (sight.Goal is not { IsActive: true } goal)
+        {
+            if (!shards.IsImporting && !sight.HasOpenCutOver && sight.Goal is { Stage: ImportStage.Cancelled } over) return Recall(over);
+            ClusterRequest request = SourceSecrets.RequestWithoutSource(line.Machine);
+            request = request with { Yes = line.Has("--yes"), DryRun = line.Has("--dry-run") };
+            return new TransferCommands(request with { Import = request.Import with { Cancels = true } }, log).Import(node.Node);
+        }
+
+        if (sight.IsOpening)
+            throw new MachineException($"The cluster may have taken writes already. To finish: {line.Typed("import --cut-over")}");
+        string plan = shards.IsImporting ? $"Delete the {shards.KeyCount} imported keys from the cluster, and open it" : "End the import";
+        if (line.Has("--dry-run")) return ShowPlan(plan);
+        if (goal.Stage == ImportStage.Cancelling) return Await(goal);
+        if (sight.Report?.Reading.Phase == ImportPhase.NeedsConsent)
+            log.Warn("*** The source has lost its history: this may be the only copy.");
+        if (!line.Has("--yes") && !Question.IsAccepted(log, $"{plan}? (type 'yes' to accept): ")) return 1;
+        // On the same machine, the worker that copies has ended before the next begins.
+        return Await(Order(node, sight, goal.In(ImportStage.Cancelling).On(goal.NeedsWorker ? goal.Machine : Address)));
+    }
+
+    private ImportShards Shards() => ImportShards.Of(node.Node, line.Machine.Login);
+
+    private int Await(ImportGoal ordered) => new ImportWait(line, node, log).Run(ordered);
+
+    private int ShowPlan(string text) => new PlanRun(SourceSecrets.RequestWithoutSource(line.Machine) with { DryRun = true }, log)
+        .Run(new Plan([new PlanStep("import", text, static () => true)]));
+}

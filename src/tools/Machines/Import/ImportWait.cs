@@ -1,0 +1,88 @@
+using System;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Shows the progress of an import until an order is carried out, or has been held up for a minute.</summary>
+internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog log)
+{
+    private const int LookMs = 250, PatienceMs = 60_000, LogLineMs = 10_000;
+
+    private long _printAtMs;
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run(ImportGoal ordered)
+    {
+        for (long wellAtMs = Ambient.NowMs; ; Ambient.Sleep(LookMs))
+        {
+            bool isPatient = Ambient.NowMs - wellAtMs < PatienceMs;
+            if (Look(isPatient) is not { } sight) continue;
+            if (sight.Goal is not { } goal || goal.Id != ordered.Id) return log.Fail("Another command has replaced this import.");
+            var status = new ImportStatus(sight, line.Commands, Ambient.UnixMs);
+            if (ResultOf(ordered.Stage, goal, sight.HasOpenCutOver ? null : status.Reading) is { } exitCode) return exitCode;
+
+            Finding? obstacle = status.Obstacle(goal) ?? (sight.HasOpenCutOver && !goal.IsEnding ? status.OfCutOver() : null);
+            if (obstacle is null) wellAtMs = Ambient.NowMs;
+            else if (!isPatient || !goal.NeedsWorker || (obstacle.Code == FindingCode.ImportNeedsConsent && !goal.IsEnding))
+                return GiveUp(goal, obstacle);
+            Show($"Import {status.Summary}. {obstacle?.Reason}".TrimEnd());
+        }
+    }
+
+    private ImportSight? Look(bool isPatient)
+    {
+        try
+        {
+            return ImportSight.Read(node);
+        }
+        catch (Exception e) when (e is MachineException or FactsException)
+        {
+            if (!isPatient) throw new MachineException($"{e.Message} The service keeps the order. See: {line.Typed("status")}");
+            Show($"Waiting for the cluster: {e.Message}");
+            return null;
+        }
+    }
+
+    private int? ResultOf(ImportStage ordered, ImportGoal goal, ImportReading? reading)
+    {
+        if (ordered == ImportStage.CuttingOver && goal.Stage == ImportStage.Running)
+        {
+            log.Line(goal.Outcome);
+            return log.Fail($"There was no cut-over, and the import goes on. See: {line.Typed("status")}");
+        }
+
+        if (!goal.IsActive)
+        {
+            log.Line(goal.Outcome);
+            log.Report.Results.Add([("state", $"{goal.Stage}".ToLowerInvariant()), ("text", goal.Outcome)]);
+            if (ordered == ImportStage.Cancelling)
+                return goal.Stage == ImportStage.Cancelled ? 0 : log.Fail("The cluster was open already, and keeps its keys.");
+            return goal.Stage == ImportStage.Done ? 0 : log.Fail("Another command has ended the import.");
+        }
+
+        if (ordered == ImportStage.Cancelling || goal.Stage != ImportStage.Running || reading?.Phase != ImportPhase.Following) return null;
+        log.Report.Results.Add(
+            [("state", "following"), ("keys", reading.KeyCount), ("lag_ms", reading.LagMs), ("lag_bytes", reading.LagBytes)]);
+        log.Good($"[OK] The cluster has {reading.KeyCount} keys, and follows {goal.Source}. '{line.Typed("status")}' shows the lag.");
+        log.Line($"It refuses writes until you run: {line.Typed("import --cut-over")}");
+        return 0;
+    }
+
+    private int GiveUp(ImportGoal goal, Finding obstacle)
+    {
+        log.Report.Findings = [obstacle];
+        log.Bad(Problem.TextOf(obstacle));
+        if (goal.IsEnding) log.Line($"The service keeps the order. To wait for its result: {line.Typed("import")}");
+        return 1;
+    }
+
+    private void Show(string text)
+    {
+        if (Ambient.NowMs < _printAtMs) return;
+        _printAtMs = Ambient.NowMs + (log.Console.OutputIsTerminal ? WorkerReport.EveryMs : LogLineMs);
+        log.Status(text);
+    }
+}

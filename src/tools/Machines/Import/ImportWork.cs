@@ -1,0 +1,92 @@
+using System;
+
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// Calls the transfer for a goal, as the cluster tool does for its options. Each call returns the stage that the shards are in afterwards,
+/// or null if it has failed and has to be repeated.
+/// </summary>
+internal sealed class ImportWork(MachineDirectory machine, Endpoint node, ImportGoal goal)
+{
+    private ImportShards Shards => ImportShards.Of(node, machine.Login);
+
+    private ClusterRequest Request => SourceSecrets.RequestFor(machine, goal)
+        ?? throw new MachineException($"{machine.Settings.Address} lacks the login of the source.");
+
+    /// <summary>Copies the source. If that has a stream, this returns only when the import is over.</summary>
+    public ImportStage? Copy(ImportProgress progress, Action whenClosed, ClusterLog log)
+    {
+        if (goal.Stage != ImportStage.Starting && !Shards.IsImporting) return Watch(log);
+        ClusterRequest request = Request;
+        bool isOnce = goal.Method != ImportMethod.Stream;
+        request = request with
+        {
+            Follow = true,
+            Copy = isOnce,
+            AcceptLoss = isOnce && goal.AcceptsLoss,
+            WithSettings = goal.CopiesSettings,
+            Import = request.Import with { Progress = progress, WhenClosed = whenClosed, DropsCopy = goal.DropsCopy },
+        };
+        return !Transfer(request, log) ? null : isOnce ? ImportStage.Done : Watch(log);
+    }
+
+    public ImportStage? End(ClusterLog log) => goal.Stage switch
+    {
+        ImportStage.CuttingOver => CutOver(log),
+        ImportStage.Cancelling => Cancel(log),
+        _ => Watch(log),
+    };
+
+    private ImportStage? CutOver(ClusterLog log)
+    {
+        if (StageIfOver(log) is { } over) return over;
+        ClusterRequest request = Request with { AcceptLoss = goal.AcceptsLoss };
+        if (Transfer(request with { Import = request.Import with { CutsOver = true, Compares = !goal.SkipsComparison } }, log))
+            return ImportStage.Done;
+        return Sight().IsOpening || Shards is not { IsImporting: true, IsOpening: false } ? null : ImportStage.Running;
+    }
+
+    private ImportStage? Cancel(ClusterLog log)
+    {
+        if (!goal.CanBeReadOn(goal.Machine) && Sight().HasOpenCutOver)
+            log.Warn($"*** A cut-over may have closed the source on {goal.Home}. Check its min-replicas-to-write there.");
+        if (StageIfOver(log) is { } over) return over;
+        ClusterRequest request = SourceSecrets.RequestFor(machine, goal) ?? SourceSecrets.RequestWithoutSource(machine);
+        if (Transfer(request with { Yes = true, Import = request.Import with { Cancels = true } }, log)) return ImportStage.Cancelled;
+        // The end of the import has come first, and has to be finished.
+        return Shards is { IsOpening: true, KeyCount: > 0 } or { IsImporting: false } ? ImportStage.Running : null;
+    }
+
+    // Returns Watching if the import is not over yet.
+    private ImportStage? Watch(ClusterLog log)
+    {
+        if (Sight().HasOpenCutOver) CutOverWatch.Recover(node, Request, log);
+        return StageIfOver(log) ?? (log.Errors == 0 ? ImportStage.Watching : null);
+    }
+
+    // An earlier worker or the cluster tool may have ended the import.
+    private ImportStage? StageIfOver(ClusterLog log)
+    {
+        if (Shards is not { IsImporting: false } shards || Sight().HasOpenCutOver) return null;
+        log.Line($"The cluster accepts writes, and has {shards.KeyCount} keys.");
+        return (goal, shards.KeyCount) switch
+        {
+            ({ Stage: ImportStage.Cancelling }, 0) => ImportStage.Cancelled,
+            ({ Stage: ImportStage.CuttingOver }, > 0) => ImportStage.Done,
+            ({ Stage: ImportStage.Running, Method: not ImportMethod.Stream }, > 0) => ImportStage.Done,
+            _ => ImportStage.Ended,
+        };
+    }
+
+    private bool Transfer(ClusterRequest request, ClusterLog log) => new TransferCommands(request, log).Import(node) == 0;
+
+    private ImportSight Sight()
+    {
+        using NodeSession session = NodeSession.ToCluster(machine);
+        return ImportSight.Read(session);
+    }
+}

@@ -1,0 +1,171 @@
+using System;
+using System.IO;
+using System.Threading.Tasks;
+
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// The process that carries an <see cref="ImportGoal"/> out, with one job for the copy and one for its end. The transfer survives a kill
+/// at any point, so the process simply exits when the goal names another worker, or its standard input ends.
+/// </summary>
+internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output) : IDisposable
+{
+    /// <summary>Its argument after <c>hexad service</c>.</summary>
+    public const string Verb = "import";
+
+    private const int LookMs = 300, EndAgainMs = 2000;
+
+    // Each try can make the source write a snapshot.
+    private const int FirstRetryMs = 4000, LongestRetryMs = 600_000;
+
+    // A large snapshot takes minutes to write.
+    private const int FollowStallMs = 30_000, CopyStallMs = 600_000;
+
+    // The path of a temporary server's socket has at most 107 bytes.
+    private const int MaxRootLength = 70;
+
+    private readonly NodeSession _node = NodeSession.ToCluster(machine);
+    private readonly string? _password = machine.Login.Password;
+
+    // A scan or a file waits for this. If it opened the cluster in the stage Starting, the next worker could not know that it is done.
+    private readonly TaskCompletionSource _isRunning = new();
+    private string? _name;
+    private ImportJob? _copy, _end;
+    private ImportProgress _progress = new();
+    private ImportReading _beforeProgress = new(ImportPhase.Starting);
+    private int _retryMs = FirstRetryMs;
+    private string? _endFailure;
+    private (ImportPhase? Phase, long AtMs) _reported;
+
+    public int Run()
+    {
+        output.OutlivesOutput = true;
+        UseOwnTemporaryFolder();
+        Task inputEnd = Ambient.Spawn(() => output.Input.CopyTo(Stream.Null));
+        using var journal = new DutyLog("import", output);
+        string? failure = null;
+        // The jobs keep the login with which they have begun, so a rotation needs a new worker.
+        for (; !inputEnd.IsCompleted && machine.Login.Password == _password; Ambient.Wait(inputEnd, LookMs))
+        {
+            try
+            {
+                if (!Advance(ImportSight.Read(_node))) break;
+                failure = null;
+            }
+            catch (Exception e) when (MachineException.IsExpected(e))
+            {
+                if (e.Message != failure) new ToolConsole(Stream.Null, journal, journal).WriteError($"{failure = e.Message}\n");
+            }
+        }
+
+        return 0;
+    }
+
+    public void Dispose() => _node.Dispose();
+
+    // The service's /tmp may be in memory.
+    private void UseOwnTemporaryFolder()
+    {
+        if (Ambient.Variable("TMPDIR") is not null || machine.Root.Length > MaxRootLength) return;
+        string folder = Files.CreateFolder(machine.PathOf("tmp"), isPrivate: true);
+        Array.ForEach(Files.ListFiles(folder), Files.Delete);
+        Ambient.SetVariable("TMPDIR", folder);
+    }
+
+    // False if this worker has nothing more to do.
+    private bool Advance(ImportSight sight)
+    {
+        if (sight.Goal is not { NeedsWorker: true } goal || goal.Machine != machine.Settings.Address) return false;
+        if ((_name ??= goal.Worker) != goal.Worker || !goal.CanRunOn(goal.Machine)) return false;
+        ImportGoal next = goal.Stage switch
+        {
+            ImportStage.Starting or ImportStage.Running => AdvanceCopy(goal, sight),
+            _ => AdvanceEnd(goal, sight),
+        };
+        if (next == goal) Report(goal, sight);
+        else if (sight.TryStore(_node, next)) (_end, _endFailure) = (null, null);
+        return true;
+    }
+
+    private ImportGoal AdvanceCopy(ImportGoal goal, ImportSight sight)
+    {
+        // The reply to the change of the stage may have been lost.
+        (_end, _endFailure) = (null, null);
+        ImportPhase? phase = _progress.Last?.Phase;
+        if (goal.CopiesSettings && phase is ImportPhase.Copying or ImportPhase.Following) return goal with { CopiesSettings = false };
+        if (goal.Stage == ImportStage.Starting && _copy is not null && ImportSight.IsImporting(_node)) return goal.In(ImportStage.Running);
+        if (goal.Stage == ImportStage.Running) _isRunning.TrySetResult();
+        bool isStream = goal.Method == ImportMethod.Stream;
+        if (goal.DropsCopy && phase == (isStream ? ImportPhase.Following : ImportPhase.Copying)) return goal with { DropsCopy = false };
+        if (_copy is { HasEnded: true } ended)
+        {
+            if (ended.Reached is { } stage and not ImportStage.Watching) return goal.In(stage, ended.Output);
+            // A scan that has noticed writers could pass by chance at a later try.
+            if (ended.Reached is null && !isStream && goal.Stage == ImportStage.Running && phase == ImportPhase.Copying)
+                return goal.In(ImportStage.Stopped, ended.Error);
+        }
+
+        KeepCopying(goal);
+        return goal;
+    }
+
+    private void KeepCopying(ImportGoal goal)
+    {
+        if (_copy is { HasEnded: false } || !goal.CanBeReadOn(goal.Machine)) return;
+        if (_copy is { Reached: null } failed)
+        {
+            if (Ambient.NowMs - failed.EndedAtMs < _retryMs) return;
+            bool hasLasted = failed.EndedAtMs - _beforeProgress.TakenAtMs > LongestRetryMs;
+            // Without any progress it has not got as far as a snapshot.
+            _retryMs = hasLasted || _progress.Last is null ? FirstRetryMs : Math.Min(2 * _retryMs, LongestRetryMs);
+        }
+
+        _beforeProgress = _copy is { Reached: null } ? CopyReading() with { TakenAtMs = Ambient.NowMs } : new(ImportPhase.Starting);
+        _progress = new ImportProgress();
+        var work = new ImportWork(machine, _node.Node, goal);
+        _copy = new ImportJob(output, log => work.Copy(_progress, whenClosed: () => Ambient.Wait(_isRunning.Task), log));
+    }
+
+    private ImportGoal AdvanceEnd(ImportGoal goal, ImportSight sight)
+    {
+        if (goal.Stage == ImportStage.CuttingOver && !sight.IsOpening && _copy is not { HasEnded: true, Reached: not null })
+            KeepCopying(goal);
+        if (_end is { HasEnded: true } ended)
+        {
+            if (ended.Reached is { } stage && stage != goal.Stage) return goal.In(stage, ended.Output);
+            _endFailure = ended.Reached is null ? ended.Error : null;
+            if (Ambient.NowMs - ended.EndedAtMs > EndAgainMs) _end = null;
+        }
+
+        _end ??= new ImportJob(output, new ImportWork(machine, _node.Node, goal).End);
+        return goal;
+    }
+
+    private void Report(ImportGoal goal, ImportSight sight)
+    {
+        ImportReading reading = _endFailure is not null ? Waiting(_endFailure) : CopyReading();
+        if (reading.Phase == _reported.Phase && Ambient.NowMs - _reported.AtMs < WorkerReport.EveryMs) return;
+        var report = new WorkerReport(goal.Worker, Ambient.UnixMs, reading)
+        {
+            HasFailed = _copy is { HasEnded: true, Reached: null },
+            IsCutOff = reading.Phase == ImportPhase.Waiting && !ImportDuty.ReachesSource(machine, goal),
+        };
+        if (sight.TryStore(_node, report)) _reported = (reading.Phase, Ambient.NowMs);
+    }
+
+    private ImportReading CopyReading()
+    {
+        ImportReading last = _progress.Last ?? _beforeProgress;
+        if (_copy is null || _progress.Last?.Phase == ImportPhase.NeedsConsent) return last;
+        if (_copy is { HasEnded: true, Reached: null }) return Waiting(_copy.Error);
+        long ageMs = Ambient.NowMs - last.TakenAtMs;
+        bool hasStalled = last.Phase != ImportPhase.Waiting && ageMs > (last.Phase == ImportPhase.Following ? FollowStallMs : CopyStallMs);
+        return hasStalled ? Waiting($"It has made no progress for {ageMs / 1000} s.") : last;
+    }
+
+    private static ImportReading Waiting(string reason) => new(ImportPhase.Waiting) { Reason = reason };
+}
