@@ -78,6 +78,7 @@ public sealed class DivisionTests
         machines.Type(away, "service start");
         machines.Type(1, "status --wait");
         Assert.All(Enumerable.Range(1, 5), number => Assert.True(IsSingleShard(machines, number)));
+        Assert.DoesNotContain("cluster_converting", machines.Type(away, "cli -e -p 6380 info cluster"));
 
         scale = machines.Begin(1, Divide);
         AwaitRestarts(machines, 5);

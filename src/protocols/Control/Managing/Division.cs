@@ -39,7 +39,7 @@ public enum DivisionStage
 }
 
 /// <summary>The part of the goal that divides a single shard.</summary>
-/// <param name="Id">Distinguishes it from earlier attempts.</param>
+/// <param name="Id">The Unix time of its command in milliseconds, which distinguishes it from earlier attempts.</param>
 /// <param name="Shards">Their number afterwards.</param>
 /// <param name="Replicas">For each of them.</param>
 /// <param name="Groups">All key groups that the cluster is to have.</param>

@@ -13,6 +13,9 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
     private const int MeasurementMs = 60_000, WatchEveryMs = 2_000;
     private const string CopierName = "hexad-manager";
 
+    // Only the nodes of a single shard read and write it.
+    private const string ObservedCallsEntry = "observed-calls";
+
     private readonly NodeWatch _watch = new(credentials);
     private readonly Dictionary<string, long[]?> _slotBytes = [];
     private long _measuredMs;
@@ -37,6 +40,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         if (decision is GoalChange change
             && GoalAmendment.Add(values, entries[ClusterGoal.Entry], change.Goal, credentials()) is { } refusal)
             decision = new Wait(WaitReason.RefusedGoal, refusal);
+        if (decision is GoalChange { Goal.Division.Stage: DivisionStage.Spreading }) values[ObservedCallsEntry] = null;
         ManagerStatus status = ManagerStatus.Of(decision, clock.UnixMs) with { LostIds = _manager.LostIds, Failure = _manager.Failure };
         if (decision is Done or Wait && stored is not null && (status with { UnixMs = stored.UnixMs }).Encode() == stored.Encode()
             && Math.Abs(status.UnixMs - stored.UnixMs) < ManagerStatus.RenewalMs) return decision;

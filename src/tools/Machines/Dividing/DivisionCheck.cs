@@ -20,13 +20,15 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
 
     public IEnumerable<Finding> Refusals()
     {
+        if (survey.State.Cluster.Nodes.Any(static each => each.Info["facts_role"] == "importing"))
+            return [survey.Busy("An import has yet to be cut over or canceled.")];
         if (StandbyStatus.Of(survey.State.Cluster) is { IsWritable: false })
         {
             return [Finding.Risk(FindingCode.WritesRefused, "", "This cluster takes no writes, so it cannot begin a division.",
                 "A standby is converted with its source.", "Run this command in the region that takes writes.")];
         }
 
-        Finding? own = WhyNotReady(survey.State) is not { } reason ? null : Finding.Risk(FindingCode.ManagerWaits, "",
+        Finding? own = WhyNotReady(survey.State) is not { } reason ? null : Finding.Risk(FindingCode.ClusterBusy, "",
             $"Each machine has to restart, but {reason}.", "", "To see what helps: " + Commands.ForMachine("status"));
         return _regions.Select(RefusalOf).Prepend(own).OfType<Finding>().Concat(isForced ? [] : UnmanagedStandbys());
     }
@@ -49,6 +51,7 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
         if (state.Cluster.Nodes.FirstOrDefault(static each => each.Version != Versions.Hexad) is { } other)
             return $"{other.Host} has Hexad {other.Version}, and this is {Versions.Hexad}";
         if (state.Status.Phase is ManagerPhase.Paused or ManagerPhase.Absent) return $"its manager is {Codes.Of(state.Status.Phase)}";
+        if (state.Goal.IsResizing) return "its size is changing";
         return state.Goal.IsDividing ? "an earlier division has yet to end" : null;
     }
 

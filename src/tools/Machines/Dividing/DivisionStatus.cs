@@ -8,17 +8,22 @@ namespace Hexad.Machines;
 /// <summary>What <c>hexad status</c> says about a <see cref="Division"/>.</summary>
 internal static class DivisionStatus
 {
+    // For one that was called off, which may have happened without a terminal.
+    private const long ShownMs = 7 * 86_400_000L;
+
     public static IEnumerable<string> Lines(ManagedState state)
     {
-        if (state.Goal.Division is { Stage: not DivisionStage.Done } division) yield return $"Division: {ProgressOf(division, state)}";
+        if (state.Goal.Division is not { Stage: not DivisionStage.Done } division) yield break;
+        if (!division.HasEnded || state.Status.UnixMs - division.Id < ShownMs) yield return $"Division: {ProgressOf(division, state)}";
     }
 
     public static IEnumerable<Finding> Findings(ManagedState state, CommandText commands)
     {
         if (state.Goal.Division is not { } division) yield break;
 
-        // A machine that was away may have yet to go back.
-        if (division.HasEnded && state.Cluster.Nodes.All(node => node.IsSingleShard != division.WantsShardedNodes)) yield break;
+        // The last steps back wait for the return of all machines.
+        bool hasStepsLeft = state.Cluster.Missing.Count == 0 && state.Cluster.Nodes.Any(Control.Membership.IsConverting);
+        if (division.HasEnded && !hasStepsLeft) yield break;
         Remedy remedy = "To wait for the manager: " + commands.ForMachine("status", "--wait");
         if (division.CanBeCalledOff) remedy += ". To call it off: " + commands.ForMachine("scale", "--cancel").If(Precondition.Chosen);
         yield return Finding.Risk(FindingCode.ShardDividing, "", "The division of the single shard has not ended.", "", remedy);

@@ -18,7 +18,7 @@ internal sealed record RegionShape(string Id, ClusterGoal Goal, bool IsSharded)
             ? new RegionShape(id, goal, IsShardedBy(node.Call("INFO", "cluster").Text))
             : null;
 
-    public static bool IsShardedBy(string info) =>
+    private static bool IsShardedBy(string info) =>
         InfoText.Number(info, "cluster_single_shard") == 0 && InfoText.Number(info, "cluster_converting") == 0;
 
     /// <summary>This region's division, with what the others have done. Each region writes only its own goal.</summary>
