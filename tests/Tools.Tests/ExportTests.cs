@@ -1,0 +1,155 @@
+using System;
+using System.Linq;
+using System.Text.Json;
+using System.Threading.Tasks;
+using Hexad.Client;
+using Hexad.Life;
+using Hexad.RandomCalls;
+using Xunit;
+using static Hexad.Tools.Tests.ImportScene;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>export, with the scene's single server as its target. The keys a, b and c are on three shards.</summary>
+public sealed class ExportTests
+{
+    private const string Url = "redis://10.0.1.1";
+
+    [Theory, Trait("length", "long")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void All_types_databases_functions_and_indexes_reach_a_server_and_a_file(bool isSingleShard) => Play(scene =>
+    {
+        string[] keys = [.. Enumerable.Range(0, SampleValues.Count).Select(static sample => $"sample:{sample}")];
+        Ask(scene.Cluster, [.. keys.SelectMany(static (key, i) => SampleValues.CallsOf(i, key)).Select(static it => string.Join(' ', it))]);
+        Ask(scene.Cluster, Library("one"), "HSET doc:1 title word", "FT.CREATE docs PREFIX 1 doc: SCHEMA title TEXT",
+            "FT.ALIASADD alias docs", "SET bull:q:1 job", $"SET large {Noise(600_000)}", "SELECT 15", "SET far 1 EX 9999");
+        Machine server = scene.Add("enable-debug-command yes\ntimeout 1"), loader = scene.Add("enable-debug-command yes");
+        scene.Until(() => server.Responds && loader.Responds);
+        Assert.Contains("of one moment", Export(scene, $"redis://{server}"));
+        Assert.Contains("needs Redis 8.8 or newer, with the modules", Export(scene, $"{scene.Folder}/all.rdb"));
+        loader.Write("dump.rdb", Files.ReadAllBytes($"{scene.Folder}/all.rdb"));
+        Assert.Equal("OK", Ask(loader.Endpoint, "DEBUG RELOAD NOSAVE"));
+        foreach (Endpoint copy in (Endpoint[])[server.Endpoint, loader.Endpoint])
+        {
+            Assert.Equal($"{keys.Length + 3}", Ask(copy, "DBSIZE"));
+            foreach (string question in keys.Append("large").Append("bull:q:1").Select(static key => $"DEBUG DIGEST-VALUE {key}"))
+                Assert.Contains(Ask(copy, question), scene.Nodes.Select(node => Ask(node.Endpoint, question)));
+            Assert.Equal(Ask(scene.Cluster, "SELECT 15", "PEXPIRETIME far"), Ask(copy, "SELECT 15", "PEXPIRETIME far"));
+            Assert.Equal("one", Ask(copy, "FCALL f 0"));
+            scene.Until(() => Ask(copy, "FT.SEARCH alias word NOCONTENT") == "1 doc:1");
+        }
+    }, replicas: isSingleShard ? 2 : 0, isSingleShard);
+
+    [Fact]
+    public void No_key_library_or_file_is_overwritten_without_the_flag() => Play(static scene =>
+    {
+        Ask(scene.Cluster, "MSET a new b new", Library("new"));
+        scene.Write("MSET a old own old", Library("old"));
+        Assert.Equal(["existing-keys", "existing-libraries"], Obstacles(scene, Url));
+        Assert.Equal(("old  old", "old"), (Ask(scene.Source.Endpoint, "MGET a b own"), Ask(scene.Source.Endpoint, "FCALL f 0")));
+        Export(scene, $"{Url} --cluster-replace");
+        Assert.Equal(("new new old", "new"), (Ask(scene.Source.Endpoint, "MGET a b own"), Ask(scene.Source.Endpoint, "FCALL f 0")));
+        foreach (Endpoint own in (Endpoint[])[scene.Cluster, scene.Nodes[1].Endpoint])
+            Assert.Contains("this cluster itself", Export(scene, $"redis://{own} --cluster-replace", exitCode: 1));
+
+        string file = $"{scene.Folder}/dump.rdb";
+        Files.WriteAllText(file, "precious");
+        Export(scene, file, exitCode: 1);
+        Export(scene, $"{file} --cluster-replace --cluster-dry-run");
+        Assert.Equal("precious", Files.ReadAllText(file));
+        Export(scene, $"{file} --cluster-replace");
+        Assert.StartsWith("REDIS0010", Files.ReadAllText(file));
+    });
+
+    [Fact, Trait("length", "long")]
+    public void What_the_target_cannot_hold_is_named_first_and_left_out_only_with_consent() => Play(static scene =>
+    {
+        Ask(scene.Cluster, "SET a 1", "ARSET b 0 x", "HSETEX c EX 9999 FIELDS 1 f v", $"SET large {Noise(1_200_000)}",
+            "FT.CREATE docs SCHEMA title TEXT", "SELECT 5", "SET far 1");
+        string file = $"{scene.Folder}/dump.rdb";
+        Assert.Equal(["arrays", "expiring-fields", "indexes"], Obstacles(scene, $"{file} --cluster-for redis-7.2"));
+        Assert.Equal(["arrays", "indexes"], Obstacles(scene, $"{file} --cluster-for valkey-9.1 --cluster-dry-run"));
+        Assert.False(Files.Exists(file));
+
+        Machine small = scene.Add("databases 2\nproto-max-bulk-len 1mb\nmaxmemory 1");
+        scene.Until(() => small.Responds);
+        Assert.Equal(["databases", "large-values", "memory"], Obstacles(scene, $"redis://{small}"));
+        Ask(small.Endpoint, "CONFIG SET maxmemory 0");
+        Export(scene, $"redis://{small} --cluster-accept-loss --cluster-dry-run");
+        Assert.Equal("0", Ask(small.Endpoint, "DBSIZE"));
+        Assert.Contains("without 2 other keys", Export(scene, $"redis://{small} --cluster-accept-loss"));
+        Assert.Equal(("3", "3"), (Ask(small.Endpoint, "EXISTS a b c"), Ask(small.Endpoint, "DBSIZE")));
+    });
+
+    [Theory, Trait("length", "long")]
+    [InlineData(100, true)]
+    [InlineData(500, false)]
+    public void Snapshots_that_begin_apart_are_of_one_moment_or_the_export_says_so(int apartMs, bool isOfOneMoment) => Play(scene =>
+    {
+        var tool = (VirtualTool)scene.Start($"export {scene.Cluster} {Url}");
+        int requestCount = 0;
+        tool.BeforeSend = (_, request) =>
+        {
+            if (request.AsSpan().IndexOf("PSYNC"u8) >= 0 && ++requestCount == 2) Ambient.Sleep(apartMs);
+        };
+        Task<string> writer = Ambient.Start(() =>
+        {
+            do Ask(scene.Cluster, "INCR a", "INCR b", "INCR c");
+            while (!tool.WaitForExit(5));
+            return Finish(tool);
+        });
+        Assert.Contains(isOfOneMoment ? "of one moment" : "stop them and export again", Ambient.ResultOf(writer));
+        long[] counts = [.. Ask(scene.Source.Endpoint, "MGET a b c").Split(' ').Select(static count => CNumber.Integer(count))];
+        Assert.Equal(isOfOneMoment, counts[0] >= counts[1] && counts[1] >= counts[2] && counts[2] >= counts[0] - 1);
+    });
+
+    [Fact, Trait("length", "long")]
+    public void A_cluster_that_imports_or_lacks_a_shard_is_not_exported() => Play(static scene =>
+    {
+        string file = $"{scene.Folder}/dump.rdb";
+        scene.Follow();
+        Assert.Contains("Finish the import", Export(scene, file, exitCode: 1));
+        scene.CutOver(copies: 1);
+        scene.Nodes[2].Send(NodeSignal.Kill);
+        Assert.Contains("slots are covered", Export(scene, file, exitCode: 1));
+        Assert.False(Files.Exists(file));
+    });
+
+    [Fact, Trait("length", "long")]
+    public void The_temporary_files_of_imports_and_exports_leave_a_reserve_of_their_disk() => Play(static scene =>
+    {
+        const int DiskBytes = 1 << 20;
+        scene.Write($"SET a {Noise(2_500_000)}");
+        scene.Follow();
+        scene.World.Desk.Disk.CapacityBytes = scene.World.Desk.Disk.UsedBytes + DiskBytes;
+        Array.ForEach(scene.Nodes, static node => Ask(node.Endpoint, "CONFIG SET maxmemory 1"));
+        scene.Write("SET c 1");
+        scene.AwaitOutput("above its maxmemory");
+        scene.Write($"SET b {Noise(2_500_000)}");
+        Assert.Contains("TMPDIR", Finish(scene.Follower, exitCode: 1));
+
+        scene.World.Desk.Disk.CapacityBytes = long.MaxValue;
+        Array.ForEach(scene.Nodes, static node => Ask(node.Endpoint, "CONFIG SET maxmemory 0"));
+        scene.Follow();
+        Finish(scene.Import("--cluster-cut-over"));
+        scene.World.Desk.Disk.CapacityBytes = scene.World.Desk.Disk.UsedBytes + (4 * DiskBytes);
+        Assert.Contains("stays free for others", Export(scene, $"{scene.Folder}/dump.rdb", exitCode: 1));
+    });
+
+    private static string Library(string result) =>
+        $"FUNCTION LOAD #!lua\tname=lib\nredis.register_function('f',function()return'{result}'end)";
+
+    private static string Noise(int length) => Convert.ToBase64String(Ambient.RandomBytes(length * 3 / 4));
+
+    private static string Export(ImportScene scene, string arguments, int exitCode = 0) =>
+        Finish(scene.Start($"export {scene.Cluster} {arguments}"), exitCode);
+
+    private static string[] Obstacles(ImportScene scene, string arguments)
+    {
+        using var report = JsonDocument.Parse(Export(scene, $"{arguments} --cluster-json", exitCode: 1).TrimEnd().Split('\n')[^1]);
+        return [.. report.RootElement.GetProperty("result").EnumerateArray().Skip(1)
+            .Where(static finding => finding.GetProperty("severity").GetString() == "obstacle")
+            .Select(static finding => finding.GetProperty("code").GetString()!).Order(StringComparer.Ordinal)];
+    }
+}
