@@ -26,6 +26,9 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     private Connection? _connection;
     private int _node;
 
+    // The batch that the shards apply while the next is gathered. Its reply is the next one on the connection.
+    private (ImportOrder[] Orders, byte[][] Command)? _inFlight;
+
     /// <summary>The last report of each shard, in the order of their slots.</summary>
     public ImportReport[] Shards { get; private set; } = [];
 
@@ -51,6 +54,8 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     /// <summary>Finds the shards and their states.</summary>
     public void Survey()
     {
+        // The reports below show what has become of that batch.
+        if (_inFlight is var (_, command)) Call(command);
         List<ImportReport> shards = [];
         Array.Fill(_shardOfSlot, -1);
         for (int slot; (slot = Array.IndexOf(_shardOfSlot, -1)) >= 0;)
@@ -87,12 +92,13 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     /// <summary>Queues a write whose first argument is its key.</summary>
     public void Add(SourceCommand write) => Add(SlotOf(write.KeyAt(1)), write);
 
-    public void Add(int slot, SourceCommand write)
+    public void Add(int slot, SourceCommand write) => Add(slot, write.Encode());
+
+    public void Add(int slot, ImportCommand command)
     {
-        ImportCommand command = write.Encode();
         _batches[_shardOfSlot[slot]].Add(command);
         _unsent = (_unsent.Bytes + command.Bytes.Length, _unsent.Commands + 1);
-        if (_unsent is { Bytes: >= BatchBytes } or { Commands: >= BatchCommands }) Flush();
+        if (_unsent is { Bytes: >= BatchBytes } or { Commands: >= BatchCommands }) BeginBatch();
     }
 
     public void AddToAll(SourceCommand write)
@@ -103,17 +109,8 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     /// <summary>Sends the queued writes, and waits for their commit. All shards store the position if one is given.</summary>
     public void Flush(SourcePosition? reached = null)
     {
-        Order([.. from i in Enumerable.Range(0, Shards.Length)
-            where reached is not null || _batches[i].Count > 0
-            let mark = Shards[i].Mark
-            select OrderFor(i, ImportStep.Write) with
-            {
-                Mark = new ImportMark(mark.Run, mark.Batches + 1, reached ?? mark.Position, IsExact: reached is not null),
-                Commands = _batches[i],
-                JsonVersion = JsonVersion,
-            }]);
-        Array.ForEach(_batches, static batch => batch.Clear());
-        _unsent = default;
+        AwaitBatch();
+        Order(TakeBatch(reached));
     }
 
     /// <summary>The values of keys after all queued writes, whether or not they have expired.</summary>
@@ -211,17 +208,67 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         }
     }
 
-    private void Order(ImportOrder[] orders)
+    private ImportOrder[] TakeBatch(SourcePosition? reached)
     {
-        foreach ((ImportOrder order, ImportReport report) in orders.Zip(Send(orders))) Shards[_shardOfSlot[order.Slot]] = report;
+        ImportOrder[] orders = [.. from i in Enumerable.Range(0, Shards.Length)
+            where reached is not null || _batches[i].Count > 0
+            let mark = Shards[i].Mark
+            select OrderFor(i, ImportStep.Write) with
+            {
+                Mark = new ImportMark(mark.Run, mark.Batches + 1, reached ?? mark.Position, IsExact: reached is not null),
+                Commands = _batches[i],
+                JsonVersion = JsonVersion,
+            }];
+        (_batches, _unsent) = (Array.ConvertAll(_batches, static batch => new List<ImportCommand>(batch.Count)), default);
+        return orders;
+    }
+
+    private void BeginBatch()
+    {
+        AwaitBatch();
+        ImportOrder[] orders = TakeBatch(reached: null);
+        byte[][] command = CommandFor(orders);
+        _inFlight = (orders, command);
+        try
+        {
+            _connection?.Write(command);
+            _connection?.Flush();
+        }
+        catch (ConnectionException)
+        {
+            // A new connection gets the batch again, and reports its own failure.
+            _connection!.Dispose();
+            _connection = null;
+        }
+    }
+
+    private void AwaitBatch()
+    {
+        if (_inFlight is var (orders, command)) Note(orders, Send(orders, command));
+    }
+
+    private void Order(ImportOrder[] orders) => Note(orders, Send(orders));
+
+    private void Note(ImportOrder[] orders, ImportReport[] reports)
+    {
+        foreach ((ImportOrder order, ImportReport report) in orders.Zip(reports)) Shards[_shardOfSlot[order.Slot]] = report;
     }
 
     private ImportReport[] Send(ImportOrder[] orders)
     {
-        if (orders.Length == 0) return [];
+        AwaitBatch();
+        return orders.Length == 0 ? [] : Send(orders, CommandFor(orders));
+    }
+
+    private static byte[][] CommandFor(ImportOrder[] orders)
+    {
         var fields = new FieldWriter();
         foreach (ImportOrder order in orders) fields.Number(order.Slot).Bytes(order.Encode());
-        byte[][] command = [.. SourceCommand.Words("CLUSTER STANDBY IMPORT"), .. fields.ToArray().Chunk(ValueParts.WholeBytes)];
+        return [.. SourceCommand.Words("CLUSTER STANDBY IMPORT"), .. fields.ToArray().Chunk(ValueParts.WholeBytes)];
+    }
+
+    private ImportReport[] Send(ImportOrder[] orders, byte[][] command)
+    {
         for (long beganMs = Ambient.NowMs; ;)
         {
             ImportReport[] reports = [.. Call(command).Elements.Select(static it => ImportReport.Decode(it.Bytes)).OfType<ImportReport>()];
@@ -262,6 +309,9 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     // A batch takes as long as its writes took at the source, so each timeout doubles the next.
     private Reply Exchange(byte[][] command, ref long timeoutMs)
     {
+        Invariant.That(_inFlight is null || _inFlight.Value.Command == command);
+        bool isSent = _inFlight is not null && _connection is not null;
+        _inFlight = null;
         if (_connection is null)
         {
             _connection = Connection.Open(_nodes[_node],
@@ -270,7 +320,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
             if (IsSingleShard && _connection.Call("CLIENT", "CAPA", "cluster") is { IsError: true } error) return error;
         }
 
-        _connection.Write(command);
+        if (!isSent) _connection.Write(command);
         _connection.Flush();
         for (long waitedMs = 0; waitedMs < timeoutMs; waitedMs += RetryMs)
         {
