@@ -14,6 +14,7 @@ namespace Hexad.Tools.Tests;
 public sealed class ExportTests
 {
     private const string Url = "redis://10.0.1.1";
+    private const int StartMs = 100;
 
     [Theory, Trait("length", "long")]
     [InlineData(false)]
@@ -25,7 +26,7 @@ public sealed class ExportTests
         Ask(scene.Cluster, Library("one"), "HSET doc:1 title word", "FT.CREATE docs PREFIX 1 doc: SCHEMA title TEXT",
             "FT.ALIASADD alias docs", "SET bull:q:1 job", $"SET large {Noise(600_000)}", "SELECT 15", "SET far 1 EX 9999");
         Machine server = scene.Add("enable-debug-command yes\ntimeout 1"), loader = scene.Add("enable-debug-command yes");
-        scene.Until(() => server.Responds && loader.Responds);
+        Ambient.Sleep(StartMs);
         Assert.Contains("of one moment", Export(scene, $"redis://{server}"));
         Assert.Contains("needs Redis 8.8 or newer, with the modules", Export(scene, $"{scene.Folder}/all.rdb"));
         loader.Write("dump.rdb", Files.ReadAllBytes($"{scene.Folder}/all.rdb"));
@@ -73,7 +74,7 @@ public sealed class ExportTests
         Assert.False(Files.Exists(file));
 
         Machine small = scene.Add("databases 2\nproto-max-bulk-len 1mb\nmaxmemory 1");
-        scene.Until(() => small.Responds);
+        Ambient.Sleep(StartMs);
         Assert.Equal(["databases", "large-values", "memory"], Obstacles(scene, $"redis://{small}"));
         Ask(small.Endpoint, "CONFIG SET maxmemory 0");
         Export(scene, $"redis://{small} --cluster-accept-loss --cluster-dry-run");
@@ -135,6 +136,35 @@ public sealed class ExportTests
         Finish(scene.Import("--cluster-cut-over"));
         scene.World.Desk.Disk.CapacityBytes = scene.World.Desk.Disk.UsedBytes + (4 * DiskBytes);
         Assert.Contains("stays free for others", Export(scene, $"{scene.Folder}/dump.rdb", exitCode: 1));
+    });
+
+    [Fact]
+    public void A_pause_of_the_operator_outlasts_the_export() => Play(static scene =>
+    {
+        Array.ForEach(scene.Nodes, static node => Ask(node.Endpoint, "CLIENT PAUSE 60000 WRITE"));
+        Task<string> write = Ambient.Start(() => Ask(scene.Cluster, "SET a 1"));
+        Export(scene, Url);
+        Assert.False(Ambient.Wait(write, 1000));
+    });
+
+    [Theory, Trait("length", "long")]
+    [InlineData("init")]
+    [InlineData("init --single-shard")]
+    public void The_verb_exports_with_the_login_of_its_machine(string init) => SimulatedMachines.Play(machines =>
+    {
+        Machine target = machines.World.AddMachine("10.0.1.1", balancer: "");
+        target.Install("requirepass secret");
+        machines.Type(1, init);
+        machines.Join(2);
+        machines.Join(3);
+        machines.Type(1, "status --wait");
+        machines.Type(1, "cli MSET a 1 b 2 bull:q:1 3");
+        Assert.Contains("NOAUTH", machines.Type(2, $"export {Url}", exitCode: 1));
+        Assert.Contains("of one moment", machines.Type(2, "export redis://:secret@10.0.1.1"));
+        Assert.Equal("1 2 3", Ask(target.Endpoint, "AUTH secret", "MGET a b bull:q:1"));
+        Assert.Contains(" --replace overwrites", machines.Type(2, "export redis://:secret@10.0.1.1", exitCode: 1));
+        const string Login = $"--password-file {SimulatedMachines.Root}/secrets/password --cacert {SimulatedMachines.Root}/ca.crt";
+        Assert.Contains("this cluster itself", machines.Type(2, $"export rediss://10.1.0.3 --replace {Login}", exitCode: 1));
     });
 
     private static string Library(string result) =>

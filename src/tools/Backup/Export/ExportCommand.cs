@@ -52,13 +52,9 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
     // Replacing its own keys would undo the writes since the snapshot.
     private void RequireOther(Endpoint cluster, TargetServer server)
     {
-        using ClusterMap? map = ClusterMap.LoadLiving(cluster, ClusterLog.Quiet(), request.Credentials);
-        foreach (ClusterNode node in map?.Nodes ?? [])
-        {
-            if (node.Ask(out Reply info, "INFO", "server")
-                && server.Primaries.Any(primary => InfoText.Field(primary.Info, "run_id") == InfoText.Field(info.Text, "run_id")))
-                throw new ImportException($"{server.Address} is this cluster itself.");
-        }
+        using ClusterNode node = ClusterNode.LoadAny(cluster, log, request.Credentials)
+            ?? throw new ImportException("The cluster cannot be read.");
+        if (server.HasNode(node.Id)) throw new ImportException($"{server.Address} is this cluster itself.");
     }
 
     private int Export(ClusterSnapshot snapshot, ExportTarget target)

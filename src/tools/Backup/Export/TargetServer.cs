@@ -16,16 +16,17 @@ internal sealed class TargetServer : IDisposable
     // The query buffer also has the beginning of the next command.
     private const int QuerySlackBytes = 64 << 10;
 
+    private readonly Credentials _login;
     private readonly List<TargetPrimary> _primaries = [];
     private readonly TargetPrimary?[] _owners = new TargetPrimary?[SlotIndex.Count];
     private readonly Dictionary<int, bool> _hasDatabase = [];
 
     public TargetServer(Endpoint address, Credentials login)
     {
-        Address = address;
+        (Address, _login) = (address, login);
         try
         {
-            FindPrimaries(login);
+            FindPrimaries();
             // The nodes of a cluster differ during an upgrade.
             Software = _primaries.Select(SoftwareOf).MinBy(static software => software.Release)!;
             MaxValueBytes = _primaries.Min(static primary => Math.Min(Option(primary, "proto-max-bulk-len") ?? DefaultBulkBytes,
@@ -61,6 +62,15 @@ internal sealed class TargetServer : IDisposable
     public bool HasDatabase(int database) => _hasDatabase.TryGetValue(database, out bool isKnown) ? isKnown
         : _hasDatabase[database] = _primaries.TrueForAll(primary => primary.TrySelect(database));
 
+    /// <summary>Whether it is a cluster of Hexad with this node, behind whichever port.</summary>
+    public bool HasNode(string id)
+    {
+        using var entrance = new TargetPrimary(Address, _login);
+        // A single shard shows its nodes only to such a client.
+        entrance.Call("CLIENT CAPA cluster");
+        return entrance.Call("CLUSTER NODES").Text.Contains(id, StringComparison.Ordinal);
+    }
+
     /// <summary>The number of keys that it has evicted since the export began.</summary>
     public long CountEvictions() => _primaries.Sum(static primary =>
         Math.Max(0, InfoText.Number(primary.Call("INFO stats").Text, "evicted_keys") - InfoText.Number(primary.Info, "evicted_keys")));
@@ -75,15 +85,15 @@ internal sealed class TargetServer : IDisposable
     private static long? Option(TargetPrimary primary, string name) =>
         primary.Call($"CONFIG GET {name}").Elements is [_, var value] ? CNumber.Integer(value.Text) : null;
 
-    private void FindPrimaries(Credentials login)
+    private void FindPrimaries()
     {
-        using var entrance = new TargetPrimary(Address, login);
+        using var entrance = new TargetPrimary(Address, _login);
         IsCluster = InfoText.Number(entrance.Info, "cluster_enabled") == 1;
         if (!IsCluster)
         {
             if (InfoText.Field(entrance.Info, "role") != "master")
                 throw new ImportException($"{Address} is a replica or a sentinel. Name the primary.");
-            _primaries.Add(new TargetPrimary(Address, login));
+            _primaries.Add(new TargetPrimary(Address, _login));
             return;
         }
 
@@ -97,7 +107,7 @@ internal sealed class TargetServer : IDisposable
             string host = node.Elements[0].Text;
             var address = new Endpoint(host is "" or "?" ? Address.Host : host, (int)node.Elements[1].Integer);
             TargetPrimary? owner = _primaries.Find(known => known.Address == address);
-            if (owner is null) _primaries.Add(owner = new TargetPrimary(address, login));
+            if (owner is null) _primaries.Add(owner = new TargetPrimary(address, _login));
             for (long slot = first.Integer; slot <= last.Integer; slot++) _owners[slot] = owner;
         }
 

@@ -141,7 +141,8 @@ internal sealed class ManagedLife : ClusterLife
     }
 
     public override Login LoginFor(Role role, Endpoint endpoint) =>
-        new("default", Password, _tls) { SeesCluster = IsSingleShard && endpoint.Port != MachineSettings.DefaultPort };
+        endpoint.Host.StartsWith(Exports.Network, StringComparison.Ordinal) ? new("default", Password, null)
+        : new("default", Password, _tls) { SeesCluster = IsSingleShard && endpoint.Port != MachineSettings.DefaultPort };
 
     public override void Mend() => Operator.Mend();
 
