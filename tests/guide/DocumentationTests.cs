@@ -27,6 +27,7 @@ public sealed partial class DocumentationTests : PageScene
 
     [Theory]
     [InlineData("docs/operations/single-shard.md")]
+    [InlineData("docs/start/export.md")]
     [InlineData("docs/start/migrate.md")]
     [InlineData("docs/operations/dashboard.md")]
     public void The_commands_of_the_page_work(string page) => Run(Commands(Read(page)));
