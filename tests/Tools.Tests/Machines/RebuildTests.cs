@@ -85,6 +85,17 @@ public sealed class RebuildTests
     });
 
     [Fact]
+    public void It_has_the_latest_size_unless_its_machine_is_too_small() => Play(static machines =>
+    {
+        Form(machines, "--single-shard --node-memory 64mb");
+        machines.Type(1, "scale --node-memory 2gb");
+        Lose(machines);
+        machines[7].MemoryBytes = 1L << 30;
+        Assert.Contains("runs 1 node of 2 GB", machines.Type(4, Init));
+        Assert.Matches("(?s)runs 1 node of 793 MB.*had 1 node of 2 GB", machines.Type(7, Init));
+    });
+
+    [Fact]
     public void No_client_is_admitted_until_an_interrupted_rebuild_is_whole() => Play(static machines =>
     {
         VirtualBucket bucket = Form(machines, "--nodes 2");

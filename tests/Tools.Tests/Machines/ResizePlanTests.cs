@@ -54,6 +54,22 @@ public sealed class ResizePlanTests
         Assert.Equal(evicts, RefusalOf(survey, request with { AllowsEviction = true }) is null);
     }
 
+    [Theory]
+    [InlineData(1500, true)]
+    [InlineData(800, true)]
+    [InlineData(500, false)]
+    public void With_a_dead_node_a_size_that_holds_the_data_can_be_set_by_hand(int megabytes, bool isAdvised) =>
+        Assert.Equal(isAdvised, RefusalOf(Survey("4 gone"), new(megabytes * Megabyte, null, null))!.Remedy.Advises("CONFIG"));
+
+    [Fact]
+    public void A_second_change_of_the_memory_keeps_the_shard_that_a_join_has_added_meanwhile()
+    {
+        ClusterSize former = Survey().Size with { Shards = 2 };
+        var first = new Resize(former, former with { NodeMemoryBytes = 1500 * Megabyte });
+        ScaleSurvey survey = With(Survey(), goal => goal with { Resize = first });
+        Assert.False(new ResizePlan(survey, new(1600 * Megabyte, null, null)).Change!.ChangesLayout);
+    }
+
     [Fact]
     public void Fewer_replicas_than_writes_need_are_refused()
     {

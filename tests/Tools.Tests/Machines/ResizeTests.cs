@@ -92,9 +92,17 @@ public sealed class ResizeTests
         Assert.Equal((2, 3172 * Megabyte), (GoalOf(machines).Replicas, MemoryOf(machines, 1).Limit));
         machines.Type(1, "cli -e del large");
 
-        beforeCopy = null;
         machines.Type(1, Advised(machines.Type(1, "status --wait")));
         Assert.Null(GoalOf(machines).Resize);
+
+        int spare = Enumerable.Range(2, 3).Single(number => !machines.Type(number, "cli -p 6380 info").Contains("role:slave"));
+        beforeCopy = () =>
+        {
+            beforeCopy = null;
+            machines[spare].PowerFailure();
+        };
+        Assert.Contains("undone, since too few machines", machines.Type(1, "scale --replicas 3", exitCode: 1));
+        Assert.Equal(2, GoalOf(machines).Replicas);
     });
 
     [Fact]
@@ -174,7 +182,7 @@ public sealed class ResizeTests
     /// <summary>Writes new keys through one machine, and connects again after a failure. Its times are simulated.</summary>
     private sealed class Load
     {
-        private const int PauseMs = 50, LongestWaitMs = 3000;
+        private const int PauseMs = 400, LongestWaitMs = 3000;
 
         private readonly Task _writer;
         private bool _isStopping;

@@ -146,7 +146,9 @@ internal sealed class ManagerRound(
     {
         ManagedMachine[] staying = [.. _goal.Machines.Where(static machine => machine.Stays)];
         (bool drains, bool joins) = (_goal.Has(MachineState.Draining), _goal.Has(MachineState.Joining));
-        int shards = drains ? Math.Min(ShardCount, _goal.ShardsFor(staying)) : ShardCount;
+        bool shrinks = _goal.Machines.Any(machine => machine.State == MachineState.Draining
+            && !staying.Any(other => other.Name == machine.Successor));
+        int shards = shrinks ? Math.Min(ShardCount, _goal.ShardsFor(staying)) : ShardCount;
         if (joins && !_cluster.IsSingleShard) shards = Math.Max(shards, _goal.ShardsFor(staying.Where(IsWhole)));
         // The empty nodes of a draining machine go last, since its clients are connected to all of them.
         // Among equal places, the plan takes the first.
@@ -160,7 +162,7 @@ internal sealed class ManagerRound(
         // Machines that have been taken out meanwhile may leave room for fewer.
         if (divides && !drains) shards = Math.Max(shards, Math.Min(_goal.Division!.Shards, staying.Length / ShardSize));
         shards = _resize?.ShardCount ?? shards;
-        bool evensSlots = drains || joins || regrows || divides || _resize is { MovesSlots: true };
+        bool evensSlots = shrinks || joins || regrows || divides || _resize is { MovesSlots: true };
         var plan = new ScalePlan(copies, shards, ShardSize) { EvensSlots = evensSlots, KeepsCopies = true };
         if (plan.MissingNodes > 0)
             return new Wait(WaitReason.NoSpare, $"{shards} shards need {plan.MissingNodes} more nodes. Let another machine join");

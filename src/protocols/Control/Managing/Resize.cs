@@ -54,6 +54,13 @@ public sealed record Resize(ClusterSize From, ClusterSize To)
         _ => "it was canceled",
     };
 
+    /// <summary>The target, with the present values of what this change leaves to others.</summary>
+    public ClusterSize AppliedTo(ClusterSize present) => (ChangesLayout ? Target : present) with
+    {
+        NodeMemoryBytes = (From.NodeMemoryBytes == To.NodeMemoryBytes ? present : Target).NodeMemoryBytes,
+        BacklogBytes = (From.BacklogBytes == To.BacklogBytes ? present : Target).BacklogBytes,
+    };
+
     public Resize Undo(UndoCause cause)
     {
         Invariant.That(State == ResizeState.Applying);

@@ -24,12 +24,7 @@ internal sealed class ResizeSteps(
 
     public bool AllowsEviction => resize.AllowsEviction;
 
-    // An operator may set the option that this change leaves alone.
-    private ClusterSize WantedMemory => _present with
-    {
-        NodeMemoryBytes = (resize.From.NodeMemoryBytes == resize.To.NodeMemoryBytes ? _present : resize.Target).NodeMemoryBytes,
-        BacklogBytes = (resize.From.BacklogBytes == resize.To.BacklogBytes ? _present : resize.Target).BacklogBytes,
-    };
+    private ClusterSize WantedMemory => resize.AppliedTo(_present);
 
     /// <summary>What does not wait until the cluster is at rest. All slots must be served.</summary>
     public IEnumerable<Decision> Urgent()

@@ -191,6 +191,9 @@ internal sealed class RebuildSource
         if (_blueprint is null) yield break;
         if (_blueprint.HostNames.Count > 0) yield return $"It keeps the host names {string.Join(", ", _blueprint.HostNames)}";
         if (_blueprint.MachineCount > machineCount) yield return $"It had {_blueprint.MachineCount} machines. More can join afterwards.";
+        if (ShapeFor(settings.Cluster, settings.Address) is { } former
+            && former.NodeMemoryBytes * former.NodeCount > settings.NodeMemoryBytes * settings.NodeCount)
+            yield return $"Its machines had {NewMachine.Nodes(former)}, which is more. '{_line.Typed("scale")}' will show how to grow.";
         if (CapacityOf(settings, machineCount) is var capacity && capacity < _blueprint.DataBytes)
         {
             yield return $"Warning: The latest data takes {NewMachine.Size(_blueprint.DataBytes)}, and {machineCount} such machines are "

@@ -28,7 +28,7 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
             AllowsEviction = resize.AllowsEviction || line.Has(ScaleVerb.AllowEviction),
         };
         var back = new ResizeRequest(null, null, null) { AllowsEviction = undoing.AllowsEviction };
-        Finding[] refusals = [.. new SizeRefusals(survey, resize.From, back).OfData()];
+        Finding[] refusals = [.. new SizeRefusals(survey, undoing.AppliedTo(survey.Size), back).OfData()];
         return Carry(new ScaleProposal([$"Back to:  {ScaleSurvey.Describe(resize.From)}"], refusals)
         {
             Results = [ScaleOutput.ResultOf("present", survey.Size), ScaleOutput.ResultOf("target", resize.From)],
@@ -75,12 +75,10 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
 
         if (!cluster.Await(HasEnded, PatienceMs) || cluster.Read() is not { } state) return;
         var size = ClusterSize.Of(committed!, state.Cluster);
-        bool isReached = (!change.ChangesLayout || size.HasLayoutOf(change.Target))
-            && (change.From.NodeMemoryBytes == change.To.NodeMemoryBytes || size.NodeMemoryBytes == change.Target.NodeMemoryBytes);
         string outcome = $"The cluster has {ScaleSurvey.Describe(size)}.";
         if (change.State == ResizeState.Applying && committed!.Resize is { } undone)
             _log.Fail($"The change was undone, since {undone.CauseText}. {outcome}");
-        else if (isReached) _log.Line(outcome);
+        else if (size == change.AppliedTo(size)) _log.Line(outcome);
         else _log.Fail($"Another command has canceled the change, or has come after it. {outcome}");
     }
 }

@@ -31,7 +31,7 @@ internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
     {
         get
         {
-            if (_running is { State: ResizeState.Applying } && _running.To == Wanted)
+            if (_running is { State: ResizeState.Applying } && _running.AppliedTo(_present) == Wanted)
                 return _running with { AllowsEviction = _running.AllowsEviction || request.AllowsEviction };
             if (_running is null && Wanted == _present) return null;
             // While slots move, the present layout is none to go back to.
@@ -56,7 +56,7 @@ internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
 
     private ClusterSize WantedSize()
     {
-        ClusterSize basis = _running?.Target ?? _present;
+        ClusterSize basis = _running?.AppliedTo(_present) ?? _present;
         int replicas = request.Replicas ?? basis.Replicas;
         // A machine keeps its number of nodes, so further copies may need those of a shard.
         int shards = request.Shards ?? (replicas > basis.Replicas ? Math.Min(basis.Shards, survey.MostShards(replicas)) : basis.Shards);

@@ -26,9 +26,14 @@ internal sealed class SizeFindings(ScaleSurvey survey)
 
     public IEnumerable<Finding> All() => [.. OfChange(), .. OfMemory(), .. OfRegions()];
 
-    /// <summary>Gives a full shard the advice that suits these machines.</summary>
-    public Finding WithNextStep(Finding found) => found.Code != FindingCode.MemoryFull || IsChanging ? found
-        : found with { Remedy = _advice.NextStep() + "\n    Or delete keys." };
+    /// <summary>Gives a full shard the advice that suits these machines. One that a key group fills keeps its own.</summary>
+    public Finding WithNextStep(Finding found)
+    {
+        if (found.Code != FindingCode.MemoryFull || IsChanging) return found;
+        bool namesGroup = !State.Cluster.IsSingleShard
+            && Primaries.Any(node => node.Address == found.Subject && ClusterSize.IsFilledByGroup(node));
+        return namesGroup ? found : found with { Remedy = _advice.NextStep() + "\n    Or delete keys." };
+    }
 
     public IEnumerable<Finding> OfChange()
     {
@@ -43,7 +48,8 @@ internal sealed class SizeFindings(ScaleSurvey survey)
             ResizeState.Undoing => Finding.Risk(FindingCode.Resizing, "",
                 $"The cluster goes back to {ScaleSurvey.Describe(resize.From)}.",
                 $"Its change is undone, since {resize.CauseText}. {Progress(resize)}",
-                State.Status.Reason != WaitReason.NoRoom ? wait : "That size has no room either. To keep the present one: " + Keeping()),
+                State.Status.Reason != WaitReason.NoRoom ? wait
+                    : "That size has no room either. To keep the present one: " + Keeping(resize)),
             _ => Finding.Note(FindingCode.ResizeUndone, "", $"The cluster has not changed to {wanted}.",
                 $"That was undone, since {resize.CauseText}.", "Mend that, and repeat the command. To end this note: " + cancel),
         };
@@ -54,11 +60,13 @@ internal sealed class SizeFindings(ScaleSurvey survey)
         foreach (RegionSize standby in survey.Standbys.Where(it => it.IsKnown && _size.NodeMemoryBytes > 0 && it.IsSmallerThan(_size)))
         {
             yield return TooSmall(standby.Name, $"The standby {standby.Name}", standby.CapacityBytes, _size.CapacityBytes,
-                "Run " + GrowthAdvice.Enlargement(standby, _size) + ".");
+                "Run " + GrowthAdvice.Enlargement(standby, _size)
+                + (standby.Shards < _size.Shards ? ", or let more machines join there." : "."));
         }
 
-        foreach (RegionSize source in survey.Sources.Where(it => it.TakesWrites && it.NodeMemoryBytes > 0 && it.IsLargerThan(_size)))
+        foreach (RegionSize source in survey.Sources.Where(static it => it is { TakesWrites: true, NodeMemoryBytes: > 0 }))
         {
+            if (!source.IsLargerThan(_size)) continue;
             long nodeBytes = GrowthAdvice.NodeBytesLike(source.Shards, source.NodeMemoryBytes, _size.Shards);
             yield return TooSmall("", "This standby", _size.CapacityBytes, source.CapacityBytes,
                 "To hold as much: " + survey.Scale(ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(nodeBytes)));
@@ -90,8 +98,13 @@ internal sealed class SizeFindings(ScaleSurvey survey)
         }
     }
 
-    private AdvisedCommand Keeping() => survey.Scale(ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(_size.NodeMemoryBytes),
-        ScaleVerb.Replicas, $"{_size.Replicas}", ScaleVerb.Shards, $"{_size.Shards}");
+    private AdvisedCommand Keeping(Resize resize)
+    {
+        List<Argument> arguments = [ScaleVerb.Replicas, $"{_size.Replicas}", ScaleVerb.Shards, $"{_size.Shards}"];
+        if (resize.AppliedTo(_size).NodeMemoryBytes != _size.NodeMemoryBytes)
+            arguments.AddRange([ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(_size.NodeMemoryBytes)]);
+        return survey.Scale([.. arguments]);
+    }
 
     private string Progress(Resize resize)
     {
