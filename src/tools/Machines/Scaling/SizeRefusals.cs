@@ -26,6 +26,8 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
 
     private bool TakesRoom => wanted.NodeRoomBytes < _present.NodeRoomBytes || wanted.Shards < _present.Shards;
 
+    private bool KnowsAllData => Cluster.Nodes.Count(static node => node is { Serves: true, IsLoading: false }) >= _present.Shards;
+
     /// <summary>The figures count only if all machines have reported them.</summary>
     public IEnumerable<Finding> All() => OfState().ToArray() is [_, ..] obstacles ? obstacles
         : [.. OfMachineMemory(), .. OfMachineCount(), .. OfData(), .. OfDisks(), .. OfQuorum(), .. OfRegions()];
@@ -80,9 +82,7 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
     {
         CommandText commands = survey.Commands;
         Remedy status = "Mend that first. To see how: " + commands.ForMachine("status");
-        // This needs neither the manager nor all machines, and checks nothing.
-        Remedy byHand = wanted.NodeRoomBytes <= _present.NodeRoomBytes ? ""
-            : "\n    If it cannot wait, and all machines have the memory: " + ConfigSet("maxmemory", $"{wanted.NodeMemoryBytes}");
+        Remedy byHand = MemoryByHand();
         if (State.Goal.WhyNotUnderstood is { } reason) yield return Finding.Risk(FindingCode.UnknownGoal, "", reason, "", status);
         foreach (ManagedMachine machine in State.Goal.Machines.Where(static machine => machine.State != MachineState.Lost))
         {
@@ -114,6 +114,16 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
         if (OtherWork() is { } work) yield return survey.Busy(work);
     }
 
+    // It needs neither the manager nor all machines. So a dead machine can be replaced by a smaller one.
+    private Remedy MemoryByHand()
+    {
+        ClusterSize resized = wanted with { Shards = _present.Shards };
+        bool hasRoom = resized.NodeRoomBytes > _present.NodeRoomBytes || (KnowsAllData && resized.Holds(Cluster, FullestPercent));
+        return !hasRoom || wanted.NodeMemoryBytes == _present.NodeMemoryBytes ? ""
+            : "\n    If it cannot wait, this sets the memory, and checks neither the machines nor a standby: "
+                + ConfigSet("maxmemory", $"{wanted.NodeMemoryBytes}", "repl-backlog-size", $"{wanted.BacklogBytes}");
+    }
+
     // More memory disturbs nothing, and may be what the other work lacks.
     private string? OtherWork()
     {
@@ -122,8 +132,7 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
             && State.Goal.Machines.FirstOrDefault(static machine => machine.State != MachineState.Active) is { } unsettled)
             return $"The machine {unsettled.Name} is {(unsettled.Stays ? "joining" : "leaving")}.";
         if (!TakesRoom && wanted.Shards == _present.Shards) return null;
-        if (Cluster.Nodes.Any(static node => node.IsLoading) || Cluster.Nodes.Count(static node => node.Serves) < _present.Shards)
-            return "Not all shards have their data at hand.";
+        if (!KnowsAllData) return "Not all shards have their data at hand.";
         bool isFilled = Cluster.Nodes.Any(static node => node.Info["standby_state"] is "importing" or "copying");
         return isFilled || (TakesRoom && State.Goal.WithoutExpiredHolds(Ambient.UnixMs).SlotHolds.Count > 0)
             ? "An import, a restore, a backup or the first copy of a standby is under way." : null;
@@ -178,8 +187,8 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
             $"{Quorum} is {survey.WriteQuorum}.", "A shard waits for all its copies in sync without that option: " + ConfigSet(Quorum, "0"));
     }
 
-    private AdvisedCommand ConfigSet(string option, string value) =>
-        survey.Commands.ForNode(Cluster.Nodes[0].Host, Cluster.Nodes[0].Port, "CONFIG", "SET", option, value).If(Precondition.Chosen);
+    private AdvisedCommand ConfigSet(params Argument[] options) =>
+        survey.Commands.ForNode(Cluster.Nodes[0].Host, Cluster.Nodes[0].Port, "CONFIG", ["SET", .. options]).If(Precondition.Chosen);
 
     private AdvisedCommand WithMemory(long nodeBytes)
     {
