@@ -46,9 +46,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         {
             using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
             var source = new DumpSource(path);
+            if (map is null || !new ImportCheck(map, request, log).Of(source).PrintAndAsk(request, log)) return 1;
+            new ImportedGroups(source.Groups, map, request, log).CopyIfWanted();
             ClusterRequest restore = request with { Command = "restore", WithSettings = false };
-            return map is not null && new ImportCheck(map, request, log).Of(source).PrintAndAsk(request, log)
-                && source.Dumps.All(dump => new RestoreCommand(restore, log).Run(endpoint, dump) == 0) ? 0 : 1;
+            return source.Dumps.All(dump => new RestoreCommand(restore, log).Run(endpoint, dump) == 0) ? 0 : 1;
         }
         catch (ImportException e)
         {

@@ -77,7 +77,8 @@ internal sealed class DataEstimate(KeyGroups groups)
     {
         foreach (ClusterNode primary in map.Masters.Where(static node => node.Slots.Count > 0))
         {
-            double needed = _bytes.Where((_, slot) => primary.Slots.Has(slot)).Sum() + _unplacedBytes * primary.Slots.Count / _bytes.Length;
+            double placed = _bytes.Where((_, slot) => primary.Slots.Has(slot)).Sum();
+            double needed = placed + _unplacedBytes * primary.Slots.Count / _bytes.Length;
             string info = primary.TryRequest(out Reply reply, out _, "INFO", "memory") ? reply.Text : "";
             long maxMemory = InfoText.Number(info, "maxmemory");
             long limit = maxMemory > 0 ? maxMemory : InfoText.Number(info, "total_system_memory");
@@ -92,6 +93,8 @@ internal sealed class DataEstimate(KeyGroups groups)
                 findings.Add("room-unknown", ImportSeverity.Unknown, $"whether the data fits {need}, and shows no maxmemory.");
             else if (needed > free * SafeShare)
                 findings.Add("may-not-fit", ImportSeverity.Warning, $"The data may not fit {room} {remedy}");
+            else if (placed + _unplacedBytes > free)
+                findings.Add("room-unknown", ImportSeverity.Unknown, $"whether the data fits {room} It may get more of what was missed.");
             else
                 findings.Add("fits", ImportSeverity.Note, $"The data fits {room}");
         }

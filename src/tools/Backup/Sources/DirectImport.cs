@@ -30,9 +30,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         log.Step($">>> Importing data from {from.Host}:{from.Port} to cluster {endpoint.Host}:{endpoint.Port}");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: false)) return 1;
-        using ClusterNode? named = ClusterNode.Connect(from, log, request.FromCredentials);
-        if (named is null || !named.Ask(out Reply info, "INFO")) return 1;
-        bool leadsToOthers = InfoText.Number(info.Text, "cluster_enabled") == 1 || new SourceInfo(from, info.Text).IsSentinel;
+        if (LeadsToOthers(from, request.FromCredentials, log) is not { } leadsToOthers) return 1;
         if (leadsToOthers && !request.Copy)
             return log.Fail($"The source node should not be a cluster node. To copy its keys, add {log.Option("copy")}.");
         try
@@ -45,6 +43,21 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         catch (ImportException e)
         {
             return log.Fail(e.Message);
+        }
+    }
+
+    // Null after an error, which is printed.
+    private static bool? LeadsToOthers(Endpoint from, Credentials login, ClusterLog log)
+    {
+        try
+        {
+            var server = new SourceInfo(from, new SourceServer(from, login).Call(from, "INFO").Text);
+            return server.IsSentinel || InfoText.Number(server.Text, "cluster_enabled") == 1;
+        }
+        catch (ConnectionException e)
+        {
+            log.Refuse($"Could not connect to Redis at {from}: {e.Message}");
+            return null;
         }
     }
 

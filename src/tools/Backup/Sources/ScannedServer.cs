@@ -45,8 +45,7 @@ internal sealed class ScannedServer : IDisposable
     public Reply Ask(params string[] command) => Node.Ask(out Reply reply, command) ? reply : throw Failure();
 
     /// <summary>Null if the server does not have the command, or refuses it to this user.</summary>
-    public Reply? AskIfAllowed(params string[] command) => Node.TryRequest(out Reply reply, out string fault, command) ? reply
-        : Node.MissingAnswer == fault ? throw new ImportException($"The source cannot be read. {Node.Address}: {fault}") : null;
+    public Reply? AskIfAllowed(params string[] command) => Call(command) is { IsError: false } reply ? reply : null;
 
     /// <summary>Sends commands in a pipeline. The replies may be errors.</summary>
     public List<Reply> CallAll(IEnumerable<byte[][]> commands) => Node.CallAll([.. commands], static _ => true) ?? throw Failure();
@@ -100,15 +99,34 @@ internal sealed class ScannedServer : IDisposable
         if (IsHexad && InfoText.Number(Info, "cluster_enabled") == 0 && AskIfAllowed("CLUSTER", "NODES") is not null
             && InfoText.Number(Info, "cluster_single_shard") == 0)
             return "only its primary-port can be reached";
-        // Servers check the number of arguments before the rights. Only since Redis 7.0, a malformed offset starts no snapshot.
-        Node.TryRequest(out _, out string fault, "PSYNC");
-        if (ForeignText.ErrorOf(fault) != KnownError.WrongArity) return "it does not offer PSYNC";
-        if (InfoText.Number(Info, "redis_version") < 7) return null;
-        Node.TryRequest(out Reply reply, out _, "PSYNC", "?", "none");
-        return reply.StartsWith("NOPERM "u8) ? "this user may not run PSYNC" : null;
+        // Servers check the number of arguments before the rights.
+        if (ForeignText.ErrorOf(Call("PSYNC").Text) != KnownError.WrongArity) return "it does not offer PSYNC";
+        return ForbidsPsync() ? "this user may not run PSYNC" : null;
     }
 
     public void Dispose() => Node.Dispose();
 
-    private ImportException Failure() => new($"The source cannot be read. {_errors.Report.ErrorLine}");
+    private static bool IsForbidden(Reply reply) => reply.StartsWith("NOPERM "u8);
+
+    // Before Redis 7.0, even a malformed offset starts a snapshot. But there, a transaction can queue the command.
+    private bool ForbidsPsync()
+    {
+        if (InfoText.Number(Info, "redis_version") >= 7) return IsForbidden(Call("PSYNC", "?", "none"));
+        if (IsForbidden(Call("DISCARD")) || Call("MULTI").IsError) return false;
+        Reply queued = Call("PSYNC", "?", "-1");
+        Ask("DISCARD");
+        return IsForbidden(queued);
+    }
+
+    // An error reply is returned. A lost connection or a busy server must not pass for a refusal.
+    private Reply Call(params string[] command) =>
+        Node.TryRequest(out Reply reply, out string fault, command) || Node.MissingAnswer != fault ? reply
+            : throw new ImportException($"The source cannot be read. {Node.Address}: {fault}");
+
+    private ImportException Failure()
+    {
+        string reason = _errors.Report.ErrorLine;
+        _errors.Report.Errors.Clear();
+        return new ImportException($"The source cannot be read. {reason}");
+    }
 }
