@@ -78,7 +78,7 @@ public sealed class ManagedImportTests
         Form(machines, 1, "init --single-shard");
         foreach (int number in (int[])[1, 2, 3])
         {
-            new VirtualMachine(machines[number]).Install("port 7000\nbind 127.0.0.1\nrepl-diskless-sync-delay 0");
+            new VirtualMachine(machines[number]).Install("port 7000\nbind 127.0.0.1\nprotected-mode no\nrepl-diskless-sync-delay 0");
             machines.Type(number, $"cli -h 127.0.0.1 -p 7000 --wait 5 set a {number}");
         }
 

@@ -26,8 +26,20 @@ internal sealed class ImportSight(Dictionary<string, string> entries)
     /// <summary>The committed entries.</summary>
     public static ImportSight Read(NodeSession node) => new(node.Facts.Read(MachineFacts.Prefix));
 
-    /// <summary>The node's copy, which needs no quorum.</summary>
-    public static ImportSight Known(NodeSession node) => new(node.Facts.ReadCopy(MachineFacts.Prefix));
+    /// <summary>The node's copy, which needs no quorum. An unfinished import is confirmed if possible: it may just have ended.</summary>
+    public static ImportSight Known(NodeSession node)
+    {
+        var copy = new ImportSight(node.Facts.ReadCopy(MachineFacts.Prefix));
+        try
+        {
+            return copy is { Goal.IsActive: true } or { HasOpenCutOver: true } ? Read(node) : copy;
+        }
+        catch (MachineException)
+        {
+            // A shard that does not serve is a finding of its own.
+            return copy;
+        }
+    }
 
     /// <summary>Whether the node has heard that its cluster imports.</summary>
     public static bool IsImporting(NodeSession node) => InfoText.Field(node.Call("INFO", "facts").Text, "facts_role") == "importing";

@@ -85,7 +85,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
 
     private void RequireReadyCluster()
     {
-        if (node.KnownGoal() is { IsDividing: true })
+        if (node.KnownGoal() is { IsDividing: true } or { Resize: { IsUnderWay: true, ChangesShards: true } })
             throw new MachineException($"The cluster is changing its shards. To wait for that: {line.Typed("status --wait")}");
         ImportRequests.RequireKnownToAll(Machine);
     }

@@ -86,7 +86,8 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
     {
         if (RetirementDuty.HasRetired(machine)) return;
         _firstSeenAtMs = NamesOn(machine).ToDictionary(static name => name, name => _firstSeenAtMs.GetValueOrDefault(name, Ambient.NowMs));
-        if (_firstSeenAtMs.Count == 0 || _node.KnownGoal() is null || Unused(ImportSight.Known(_node).Goal) is []) return;
+        if (_firstSeenAtMs.Count == 0 || _node.KnownGoal() is null) return;
+        if (Unused(ImportGoal.Parse(_node.Known(ImportGoal.Entry))) is []) return;
 
         string[] unused = Unused(ImportSight.Read(_node).Goal);
         store.Update(ledger => ledger.WithValues(secret => unused.Contains(secret.Name) ? secret with { Used = "" } : secret));

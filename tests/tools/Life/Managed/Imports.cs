@@ -13,10 +13,11 @@ namespace Hexad.Life;
 /// </summary>
 internal sealed class Imports(ManagedLife life) : IDisposable
 {
-    private const int FirstNetwork = 100, Rounds = 2, MaxCutOvers = 3;
+    private const int FirstNetwork = 100, Rounds = 3, FillMs = 1000, MaxCutOvers = 3;
 
     // A part of the requests of each step, and about how many of them it sends for each server.
     private static readonly (string Text, int Count)[] StepsOfCopy = [("PSYNC", 1), ("RESTORE", 1), ("IMPORT", 12), ("Running", 1)];
+    private static readonly (string Text, int Count)[] StepsOfScan = [("Running", 1), ("DUMP", 1), ("RESTORE", 1), ("Done", 1)];
     private static readonly (string Text, int Count)[] StepsOfCancel = [("IMPORT", 6), ("Cancelled", 1)];
     private static readonly (string Text, int Count)[] StepsOfCutOver =
         [("SCAN", 1), ("closing", 1), ("min-replicas-to-write", 2), ("EVAL", 1), ("opening", 1), ("KILL", 2), ("REWRITE", 1), ("Done", 1)];
@@ -62,18 +63,36 @@ internal sealed class Imports(ManagedLife life) : IDisposable
     {
         var source = new OldServers(life.Simulator, [.. Enumerable.Range(0, serverCount).Select(_ => _region.NewAddress())]);
         var clients = new MovingClients(source, CallCluster);
-        Interrupt($"import {source.Url}", StepsOfCopy, source);
-        Require(_region.Any, "import");
-        ClusterLife.Require(!life.Operator.Type(_region.Any, "status").IsOk, Rule.NoFalseOk, "status says OK during an import");
-        EndFault();
-        if (life.Dice.OneIn(6)) Cancel(source, clients);
-        else CutOver(source, clients);
+        Ambient.Sleep(FillMs);
+        if (life.Dice.OneIn(6)) Scan(source, clients);
+        else Follow(source, clients);
 
         Require(_region.Any, "status --wait 120");
         ManagedLife.AwaitRepair(() => _region.All.Where(static it => it.Read("secrets/.ledger")!.Contains(OldServers.Password))
             .Select(static server => $"{server} keeps the password of the source").FirstOrDefault());
         Require(_region.Any, "cli -e flushall");
         foreach (Machine machine in source.Machines) machine.Disable();
+    }
+
+    private void Scan(OldServers source, MovingClients clients)
+    {
+        clients.Stop();
+        Interrupt($"import {source.Url} --scan", StepsOfScan, source);
+        // A scan whose source has not answered waits for this command, and the first may just see it fail.
+        if (!life.Operator.Type(_region.Any, "import").IsOk) Require(_region.Any, "import");
+        EndFault();
+        ManagedLife.AwaitRepair(() => ClusterRefusal() ?? source.Refusal());
+        clients.RequireSameData();
+    }
+
+    private void Follow(OldServers source, MovingClients clients)
+    {
+        Interrupt($"import {source.Url}", StepsOfCopy, source);
+        Require(_region.Any, "import");
+        ClusterLife.Require(!life.Operator.Type(_region.Any, "status").IsOk, Rule.NoFalseOk, "status says OK during an import");
+        EndFault();
+        if (life.Dice.OneIn(6)) Cancel(source, clients);
+        else CutOver(source, clients);
     }
 
     private void Cancel(OldServers source, MovingClients clients)

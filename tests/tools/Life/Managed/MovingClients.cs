@@ -61,6 +61,11 @@ internal sealed class MovingClients
         ManagedLife.AwaitRepair(() => _hasOpened ? null : "the cluster refuses writes after the cut-over");
         Ambient.Sleep(2 * OldServers.Tags.Length * PauseMs);
         Stop();
+        RequireSameData();
+    }
+
+    public void RequireSameData()
+    {
         string[] keys = [.. _source.Keys()];
         ClusterLife.Require(Read("KEYS", "*").ToHashSet().SetEquals(keys), Rule.NoFalseOk, "the cluster has other keys than its source");
         HashSet<string> found = [];
@@ -68,7 +73,7 @@ internal sealed class MovingClients
         {
             string[] items = Read("LRANGE", key, "0", "-1");
             bool isEqual = items.SequenceEqual(Caller.Words(_source.Call("LRANGE", key, "0", "-1")));
-            ClusterLife.Require(isEqual, Rule.NoFalseOk, $"{key} differs from the source after the cut-over");
+            ClusterLife.Require(isEqual, Rule.NoFalseOk, $"{key} differs from the source after the import");
             found.UnionWith(items);
         }
 
