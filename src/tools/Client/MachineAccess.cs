@@ -86,7 +86,7 @@ public sealed class MachineAccess
     /// <summary>For the client port of a single shard, which answers only while that has a primary: a node. Otherwise null.</summary>
     public Endpoint? NodeBehind(Endpoint server)
     {
-        if (!_settings.IsSingleShard || server.Port != _settings.TlsPort || !Has(server)) return null;
+        if (!_machine.IsSingleShard || server.Port != _settings.TlsPort || !Has(server)) return null;
         // A host name may be that of a load balancer, which has no other ports.
         return _settings.HostNames.Contains(server.Host, StringComparer.OrdinalIgnoreCase) ? Node : _settings.NodesAt(server.Host)[0];
     }

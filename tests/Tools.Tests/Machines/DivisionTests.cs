@@ -16,6 +16,7 @@ namespace Hexad.Tools.Tests;
 public sealed class DivisionTests
 {
     private const string Init = "init --single-shard --lost-after 10s", Divide = "scale --shards 2 --force", Url = "s3://backups/shop";
+    private const string Folder = "/var/lib/hexad/history";
 
     [Fact]
     public void Clients_the_standby_and_the_backup_go_on_and_new_machines_get_the_new_shape() => Play(static machines =>
@@ -62,6 +63,7 @@ public sealed class DivisionTests
     public void It_is_undone_on_request_or_after_a_loss_until_its_last_restart() => Play(static machines =>
     {
         Form(machines);
+        machines.Type(1, $"backup {Folder}");
         machines.Type(1, "cli -e mset a 1 b 2");
         VirtualTool scale = machines.Begin(1, Divide);
         AwaitRestarts(machines, 2);
@@ -92,6 +94,7 @@ public sealed class DivisionTests
         machines.Begin(3, "service start");
         machines.Type(1, "status --wait");
         Assert.Equal("1\n2", machines.Type(3, "cli -e mget a b"));
+        AssertRestoreWithoutEachNewDump(machines);
     });
 
     [Fact]
@@ -104,6 +107,26 @@ public sealed class DivisionTests
         Assert.Contains("region-absent", machines.Type(1, $"{Divide} --json", exitCode: 1));
         Assert.DoesNotContain("division", machines.Type(1, "cli cluster facts get manager:goal"));
     });
+
+    // The dump of the single shard stands in, and a change of slot 0 has written the keys of both shards.
+    private static void AssertRestoreWithoutEachNewDump(SimulatedMachines machines)
+    {
+        machines.Type(1, "backup --now");
+        Ambient.Sleep(1000);
+        (long untilMs, var disk) = (Ambient.UnixMs - 500, machines[1].Disk);
+        string snapshot = $"{Folder}/{disk.List(Folder).Where(static name => name.Contains("snapshot-")).Max()}";
+        string[] dumps = [.. disk.List(snapshot).Where(static name => name.EndsWith(".rdb", StringComparison.Ordinal))];
+        Assert.Equal(2, dumps.Length);
+        foreach (string dump in dumps.Select(name => $"{snapshot}/{name}"))
+        {
+            byte[] bytes = disk.Peek(dump)!;
+            disk.Delete(dump);
+            machines.Type(1, "cli -e del a b");
+            machines.Type(1, $"restore --until {untilMs} --only-missing");
+            Assert.Equal("1\n2", machines.Type(3, "cli -e mget a b"));
+            disk.Place(dump, bytes);
+        }
+    }
 
     private static void FormThree(SimulatedMachines machines, int first, string init)
     {

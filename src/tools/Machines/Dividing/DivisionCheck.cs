@@ -20,7 +20,7 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
 
     public IEnumerable<Finding> Refusals()
     {
-        if (survey.State.Cluster.Nodes.Any(static each => each.Info["facts_role"] == "importing"))
+        if (ImportSight.Read(node).Goal is { IsActive: true } || ImportSight.IsImporting(node))
             return [survey.Busy("An import has yet to be cut over or canceled.")];
         if (StandbyStatus.Of(survey.State.Cluster) is { IsWritable: false })
         {
