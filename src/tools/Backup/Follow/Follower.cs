@@ -151,7 +151,7 @@ internal sealed class Follower
     private void ClaimIfAccepted()
     {
         if (_streams.Exists(static stream => stream.Link is { IsAccepted: true })) Claim();
-        else if (_streams.Find(static stream => stream.IsRefused) is { Problem: var problem })
+        else if (_streams.TrueForAll(static it => it.Link is null) && _streams.Find(static it => it.IsRefused) is { Problem: var problem })
             throw new ImportException($"The source cannot be followed: {problem}. {_advice.OtherWay}");
     }
 
@@ -184,10 +184,12 @@ internal sealed class Follower
 
     private void Adopt(SourceView view)
     {
+        (_look, _lookAtMs) = (null, Ambient.NowMs + LookMs);
+        if (_streams.Exists(static stream => stream.IsDraining)) return;
         if (view.Shards.Count > 1 && view.Primaries.Any(static primary => primary.HasKeyGroups))
             throw new ImportException($"A cluster with key groups cannot be followed. {_advice.OtherWay}");
         CopyPlan plan = CopyPlan.For(Copy, view, DropsCopy);
-        (_view, _loss, _look, _lookAtMs, DropsCopy) = (view, plan.Loss, null, Ambient.NowMs + LookMs, false);
+        (_view, _loss, DropsCopy) = (view, plan.Loss, false);
         ShardStream[] next = [.. plan.Copies.Select(it => _streams.Find(old => ReferenceEquals(old.Copy, it.Former)) ?? new(it.Copy))];
         foreach (ShardStream gone in _streams.Except(next)) gone.Dispose();
         _streams.Clear();

@@ -97,7 +97,9 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
     public CopiedHistory HistoryAt(SourceInfo server)
     {
         if (Position is not { } copied) return CopiedHistory.Lost;
-        if (server.ReplicationId == copied.ReplicationId) return CopiedHistory.Kept;
+        // The stream can be ahead of the last look at its primary. Another process can have the id from an old dump.
+        if (server.ReplicationId == copied.ReplicationId)
+            return WasPrimary(server) || server.Offset >= copied.Offset ? CopiedHistory.Kept : CopiedHistory.Lost;
         if (server.FormerId == copied.ReplicationId)
         {
             // Only the process tells a promoted replica from a server that has started from an old dump.
@@ -109,6 +111,10 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
         // A primary takes a new id when it creates or frees its backlog.
         return WasPrimary(server) && server.FormerId is null && server.Offset >= copied.Offset ? CopiedHistory.Kept : CopiedHistory.Lost;
     }
+
+    /// <summary>A follower of version 0.6.0 has not stored the process.</summary>
+    public bool Follows(SourceShard shard) => State == CopyState.Following && shard.HasExactly(Slots) && shard.Primary is { } primary
+        && Position!.ReplicationId == primary.ReplicationId && (WasPrimary(primary) || Members is [{ RunId: "" }]);
 
     public bool WasPrimary(SourceInfo server) => Members is [var primary, ..] && primary.RunId == server.RunId;
 

@@ -40,6 +40,9 @@ internal sealed class ShardStream(ShardCopy copy) : IDisposable
     /// <summary>An earlier copy stays until the whole snapshot is here.</summary>
     public bool CanLoad => Link is { Snapshot.Length: > 0 } && (!Link.AwaitsSnapshot || (Copy.Position is null && Link.Failure is null));
 
+    /// <summary>Whether a broken link has left data, which the source may no longer have.</summary>
+    public bool IsDraining => Link?.Failure is not null && (Link.HasBytes || CanLoad);
+
     public long LagBytes => Math.Max(0, _written - Copy.Position!.Offset);
 
     /// <summary>Null if it is unknown.</summary>
@@ -66,7 +69,7 @@ internal sealed class ShardStream(ShardCopy copy) : IDisposable
         }
         else
         {
-            if (primary.RunId != Primary?.RunId) Link?.End($"{primary.Address} has taken over");
+            if (Link is not null && primary.RunId != Primary!.RunId) Close($"{primary.Address} has taken over");
             if (Copy.State == CopyState.Following) Sample(primary.Offset);
         }
     }
@@ -96,7 +99,7 @@ internal sealed class ShardStream(ShardCopy copy) : IDisposable
     {
         if (Link?.Snapshot is not null) Copy = Copy.Interrupted();
         if (Link is { Refusal: { } refusal }) Close($"{Primary!.Address} refuses PSYNC: {refusal}");
-        else if (Link is { Failure: { } failure, HasBytes: false } && !CanLoad) Close($"{Primary!.Address}: {failure}");
+        else if (Link is { Failure: { } failure } && !IsDraining) Close($"{Primary!.Address}: {failure}");
     }
 
     public void BeginLoad()

@@ -65,8 +65,7 @@ internal sealed record SourceCopy(IReadOnlyList<ShardCopy> Shards)
     public bool HasReached(SourceView view) => Matches(view) && view.Shards.All(it => PositionIn(it)!.Offset >= it.Primary!.Offset);
 
     /// <summary>Null unless the stream of this primary is followed, for just its slots.</summary>
-    public SourcePosition? PositionIn(SourceShard shard) => Shards.FirstOrDefault(copy => copy.State == CopyState.Following
-        && shard.HasExactly(copy.Slots) && copy.Position!.ReplicationId == shard.Primary?.ReplicationId)?.Position;
+    public SourcePosition? PositionIn(SourceShard shard) => Shards.FirstOrDefault(copy => copy.Follows(shard))?.Position;
 
     /// <summary>Says which primary no longer has what was copied; null if there is none.</summary>
     public string? LossIn(SourceView view) => CopyPlan.For(this, view, dropsLost: false).Loss;

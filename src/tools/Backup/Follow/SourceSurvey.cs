@@ -75,10 +75,14 @@ internal sealed class SourceSurvey(SourceServer source, SourceCopy copy, int tim
         }
 
         SourceInfo? behind = PrimaryBehind(entrance);
-        SourceInfo? successor = stored.Where(address => At(address) is { } it && HistoryAt(it) != CopiedHistory.Lost)
-            .Select(PrimaryBehind).Append(behind).OfType<SourceInfo>().Where(it => HistoryAt(it) != CopiedHistory.Lost).MaxBy(HistoryAt);
+        if (sentinel is not null && At(entrance) is { Myself: not null } node) return OfCluster(node);
+        SourceInfo? successor = stored.Select(PrimaryBehind).Append(behind)
+            .OfType<SourceInfo>().Where(it => HistoryAt(it) != CopiedHistory.Lost).MaxBy(HistoryAt);
+        // A primary without the history is still named, so that the operator can decide.
+        SourceInfo? other = stored.Select(At).FirstOrDefault(it => it is { IsPrimary: true, Myself: null }
+            && (it.Address == stored[0] || copy.Members.Any(member => member.RunId == it.RunId)));
         // Clients go where the sentinel sends them.
-        SourceInfo? primary = sentinel is not null ? behind : successor ?? behind ?? stored.Take(1).Select(PrimaryBehind).FirstOrDefault();
+        SourceInfo? primary = sentinel is not null ? behind : successor ?? behind ?? other;
         return new(kind, [primary is null ? new(SourceShard.AllSlots, Primary: null) { Absent = _silent } : ShardOf(primary, stored)]);
     }
 
