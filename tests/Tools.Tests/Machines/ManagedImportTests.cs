@@ -50,6 +50,27 @@ public sealed class ManagedImportTests
     });
 
     [Fact, Trait("length", "long")]
+    public void The_import_moves_to_the_machine_that_reaches_the_source_and_takes_a_new_login() => Play(static machines =>
+    {
+        OldServers source = Prepare(machines);
+        source.Call("ACL", "SETUSER", "mover", "on", ">first", "~*", "&*", "+@all");
+        machines.Type(1, $"import redis://mover:first@{source.Machines[0]}");
+        Action mend = machines.World.Cut([new VirtualMachine(machines[1]), new VirtualMachine(machines[2])], source.Machines);
+        AwaitStatus(machines, 1, "on 10.1.0.3: following");
+        mend();
+        source.Call("ACL", "DELUSER", "mover");
+        Assert.Contains("another address or login: hexad import URL", AwaitStatus(machines, 1, "WRONGPASS"));
+        source.Call("INCR", "a");
+        machines.Type(2, $"import {source.Url}");
+        Until(() => machines.Type(1, "cli get a") == "2");
+
+        // An import that the cluster tool has cancelled does not begin again.
+        machines.Type(1, "cli --cluster import --cluster-cancel --cluster-yes");
+        machines.Type(1, "status --wait 60");
+        Assert.Equal("1", machines.Type(1, "cli incr a"));
+    });
+
+    [Fact, Trait("length", "long")]
     public void A_source_that_returns_empty_replaces_the_copy_only_with_consent_each_time() => Play(static machines =>
     {
         OldServers source = Prepare(machines);

@@ -25,7 +25,7 @@ internal sealed class ImportDuty(MachineDirectory machine) : IDisposable
     private (string Worker, long? UnixMs, long HeardAtMs, long ConnectedAtMs) _last = ("", null, 0, 0);
     private (string Worker, int ExitCode, long AtMs)? _crash;
 
-    public Duty Duty => new("import", PauseMs, Run) { Resources = this };
+    public Duty Duty => new("import", PauseMs, Run);
 
     private string Address => machine.Settings.Address;
 
@@ -49,6 +49,18 @@ internal sealed class ImportDuty(MachineDirectory machine) : IDisposable
     public void Dispose() => _node.Dispose();
 
     private void Run(DutyContext context)
+    {
+        try
+        {
+            for (; !context.Stopping.IsCancellationRequested; Ambient.SleepUnlessCanceled(PauseMs, context.Stopping)) Advance(context);
+        }
+        finally
+        {
+            Dispose();
+        }
+    }
+
+    private void Advance(DutyContext context)
     {
         if (Look() is not { Goal: { NeedsWorker: true } goal } sight)
         {

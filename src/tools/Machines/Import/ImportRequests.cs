@@ -24,6 +24,7 @@ internal static class ImportRequests
         ImportSight sight = ImportSight.Read(node);
         // A repeated command may have a wrong login, which must not replace the one that has closed the source.
         if (sight.Goal is { IsActive: true } goal && (goal.Stage != ImportStage.Watching || sight.HasOpenCutOver)) return [];
+        RequireKnownToAll(machine);
         ImportVerb.Order(node, sight, NewGoal(machine, node, access, ImportMethod.Stream, ImportStage.Watching));
         return [];
     }

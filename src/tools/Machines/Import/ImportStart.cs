@@ -29,8 +29,10 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
             throw new MachineException($"An import is being cancelled. To wait for that: {line.Typed("import")}");
 
         // An import that has been interrupted at its end copies nothing more, and only needs the login.
+        bool isEnding = sight.HasOpenCutOver || shards.IsOpening;
+        if (isEnding) log.Line("The end of an import is unfinished. The service needs this source to go on with that.");
         ImportMethod former = present?.Method ?? (access.Url is null ? ImportMethod.File : ImportMethod.Stream);
-        if ((sight.HasOpenCutOver || shards.IsOpening ? former : Report(request)) is not { } method) return 1;
+        if ((isEnding ? former : Report(request)) is not { } method) return 1;
         if (isImporting && present is not null) RequireSameImport(present, access, method);
         if (line.Has("--dry-run")) return 0;
         bool replacesCopy = isImporting && present is null && !shards.IsOpening;

@@ -137,6 +137,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         ImportGoal next = goal.In(ImportStage.CuttingOver) with
         {
             AcceptsLoss = line.Has("--accept-loss"),
+            DropsCopy = false,
             SkipsComparison = line.Has("--no-compare"),
         };
         // A worker that is busy with another order has to begin again.

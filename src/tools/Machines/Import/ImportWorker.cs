@@ -95,30 +95,39 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
     {
         // The reply to the change of the stage may have been lost.
         (_end, _endFailure) = (null, null);
-        ImportPhase? phase = _progress.Last?.Phase;
-        if (goal.CopiesSettings && phase is ImportPhase.Copying or ImportPhase.Following) return goal with { CopiesSettings = false };
-        if (goal.Stage == ImportStage.Starting && _copy is not null && ImportSight.IsImporting(_node)) return goal.In(ImportStage.Running);
         if (goal.Stage == ImportStage.Running) _isRunning.TrySetResult();
-        bool isStream = goal.Method == ImportMethod.Stream;
-        if (goal.DropsCopy && phase == (isStream ? ImportPhase.Following : ImportPhase.Copying)) return goal with { DropsCopy = false };
+        else if (_copy is not null && ImportSight.IsImporting(_node)) return goal.In(ImportStage.Running);
+
         if (_copy is { HasEnded: true } ended)
         {
             if (ended.Reached is { } stage and not ImportStage.Watching) return goal.In(stage, ended.Output);
             // A scan that has noticed writers could pass by chance at a later try.
-            if (ended.Reached is null && !isStream && goal.Stage == ImportStage.Running && phase == ImportPhase.Copying)
-                return goal.In(ImportStage.Stopped, ended.Error);
+            bool isSingleCopy = goal is { Stage: ImportStage.Running, Method: not ImportMethod.Stream };
+            if (isSingleCopy && _progress.Last?.Phase == ImportPhase.Copying)
+                return WithoutUsedOptions(goal).In(ImportStage.Stopped, ended.Error);
         }
 
-        KeepCopying(goal);
-        return goal;
+        ImportGoal next = WithoutUsedOptions(goal);
+        if (next == goal) KeepCopying(goal, sight);
+        return next;
     }
 
-    private void KeepCopying(ImportGoal goal)
+    private ImportGoal WithoutUsedOptions(ImportGoal goal) => _progress.Last?.Phase switch
+    {
+        // Other shards of the source may have yet to be copied.
+        ImportPhase.Copying when goal.Method == ImportMethod.Stream => goal with { CopiesSettings = false },
+        ImportPhase.Copying or ImportPhase.Following => goal with { CopiesSettings = false, DropsCopy = false },
+        ImportPhase.NeedsConsent => goal with { DropsCopy = false },
+        _ => goal,
+    };
+
+    private void KeepCopying(ImportGoal goal, ImportSight sight)
     {
         if (_copy is { HasEnded: false } || !goal.CanBeReadOn(goal.Machine)) return;
         if (_copy is { Reached: null } failed)
         {
-            if (Ambient.NowMs - failed.EndedAtMs < _retryMs) return;
+            // This job also ends an abandoned cut-over.
+            if (Ambient.NowMs - failed.EndedAtMs < (sight.HasOpenCutOver ? FirstRetryMs : _retryMs)) return;
             bool hasLasted = failed.EndedAtMs - _beforeProgress.TakenAtMs > LongestRetryMs;
             // Without any progress it has not got as far as a snapshot.
             _retryMs = hasLasted || _progress.Last is null ? FirstRetryMs : Math.Min(2 * _retryMs, LongestRetryMs);
@@ -133,7 +142,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
     private ImportGoal AdvanceEnd(ImportGoal goal, ImportSight sight)
     {
         if (goal.Stage == ImportStage.CuttingOver && !sight.IsOpening && _copy is not { HasEnded: true, Reached: not null })
-            KeepCopying(goal);
+            KeepCopying(goal, sight);
         if (_end is { HasEnded: true } ended)
         {
             if (ended.Reached is { } stage && stage != goal.Stage) return goal.In(stage, ended.Output);
