@@ -1,8 +1,11 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
+using System.Threading.Tasks;
 using Hexad.Backup;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Life;
 using Xunit;
 using static Hexad.Tools.Tests.ImportScene;
@@ -126,6 +129,16 @@ public sealed class CutOverTests
         Assert.Contains("called off", Finish(tool, exitCode: 1));
     });
 
+    [Fact]
+    public void The_follower_reopens_the_source_although_a_shard_is_down() => Play(static scene =>
+    {
+        scene.Follow();
+        StopWhen(scene, () => IsClosed(scene.Source)).Kill();
+        scene.Nodes[2].Disable();
+        scene.AwaitOutput("is undone");
+        Assert.False(IsClosed(scene.Source));
+    });
+
     [Theory]
     [InlineData(">>> Waiting")]
     [InlineData(">>> Closing")]
@@ -160,8 +173,11 @@ public sealed class CutOverTests
         Ask(old[1].Endpoint, "ACL SETUSER default +config|set");
         old[5].Disable();
         ITool tool = StopAt(scene.Start($"{import} --cluster-cut-over --cluster-compare"), ">>> Closing");
-        Ask(old[1].Endpoint, "CLUSTER MIGRATION IMPORT 3300 3300");
-        scene.Until(() => Ask(old[1].Endpoint, "INCR b") == "2");
+        (string from, string to) = (Ask(old[0].Endpoint, "CLUSTER MYID"), Ask(old[1].Endpoint, "CLUSTER MYID"));
+        Ask(old[1].Endpoint, $"CLUSTER SETSLOT 3300 IMPORTING {from}");
+        Ask(old[0].Endpoint, $"CLUSTER SETSLOT 3300 MIGRATING {to}", $"MIGRATE {old[1].Host} {Machine.Port} b 0 5000");
+        Assert.Equal("2", Ask(old[1].Endpoint, $"CLUSTER SETSLOT 3300 NODE {to}", "INCR b"));
+        Ask(old[0].Endpoint, $"CLUSTER SETSLOT 3300 NODE {to}");
         tool.SetPaused(false);
         string output = Finish(tool);
         Assert.Contains("Trying again", output);
@@ -183,11 +199,69 @@ public sealed class CutOverTests
         Assert.Equal("1 1 ", Ask(scene.Cluster, "MGET a b c"));
         scene.Write("CONFIG RESETSTAT", "SELECT 3", Unreplicated("incr late"), "INCR late");
         tool.SetPaused(false);
+        // Messages keep the follower writing in the pause.
+        using var publisher = Connection.Open(scene.Source.Endpoint);
+        while (!tool.WaitForExit(1) && !IsOpen(scene)) publisher.Call("PUBLISH", "news", "1");
         Assert.Contains("5 keys differed", Finish(tool));
         Assert.Matches(@"cmdstat_dump:calls=\d\d,", Ask(scene.Source.Endpoint, "INFO commandstats"));
         Assert.Equal(("2  1", "3"), (Ask(scene.Cluster, "MGET a b c"), Ask(scene.Cluster, "SELECT 3", "GET late")));
         Assert.Equal(Ask(scene.Source.Endpoint, "PEXPIRETIME key:1"), Ask(scene.Cluster, "PEXPIRETIME key:1"));
     }, replicas: isSingleShard ? 2 : 0, isSingleShard);
+
+    [Fact]
+    public void A_changed_key_is_repaired_although_later_names_have_pushed_it_out_of_memory() => Play(static scene =>
+    {
+        scene.Follow();
+        ITool tool = StopAt(scene, ">>> Closing", " --cluster-compare");
+        string name = new('x', 1 << 20);
+        scene.Write([Unreplicated("incr a"), "INCR a", .. Enumerable.Range(0, 17).Select(i => $"SET {i}{name} 1")]);
+        tool.SetPaused(false);
+        Assert.Contains("1 keys differed", Finish(tool));
+        Assert.Equal("2", Ask(scene.Cluster, "GET a"));
+    });
+
+    [Fact]
+    public void The_service_reopens_the_source_within_three_seconds_if_the_follower_hangs() => Play(static scene =>
+    {
+        scene.Follow();
+        Task<ClusterReport> cutOver = StartAsService(scene, beforePause: () =>
+        {
+            scene.Follower.SetPaused(true);
+            scene.Write("INCR a");
+        });
+        scene.Until(() => IsClosed(scene.Source));
+        Ambient.Sleep(2900);
+        scene.Write("INCR a");
+        scene.Follower.SetPaused(false);
+        Assert.Empty(Ambient.ResultOf(cutOver).Errors);
+        Assert.Equal("3", Ask(scene.Cluster, "INCR a"));
+    });
+
+    [Fact]
+    public void The_service_says_so_if_a_changed_value_is_too_large_for_the_pause() => Play(static scene =>
+    {
+        scene.Write("CONFIG SET rdbcompression no", "SETRANGE a 7000000 x");
+        scene.Follow();
+        ClusterReport report = Ambient.ResultOf(StartAsService(scene, beforePause: () => scene.Write("APPEND a y", "SET b 1")));
+        Assert.Contains(report.Warnings, static warning => warning.Contains("too short to compare 1 keys", StringComparison.Ordinal));
+        Assert.Equal("7000003", Ask(scene.Cluster, "APPEND a z"));
+    });
+
+    private static Task<ClusterReport> StartAsService(ImportScene scene, Action beforePause)
+    {
+        var output = new MemoryStream();
+        var log = new ClusterLog(new ToolConsole(Stream.Null, output, output), ClusterLog.CommandsFor());
+        var options = new ImportOptions { CutsOver = true, Compares = true, ChoosesWay = true };
+        Task<ClusterReport> task = Ambient.Start(() =>
+        {
+            var request = new ClusterRequest { Command = "import", From = $"{scene.Source}", Import = options };
+            new TransferCommands(request, log).Import(scene.Cluster);
+            return log.Report;
+        });
+        Assert.True(Ambient.Host!.Wait(() => output.GetBuffer().AsSpan().IndexOf(">>> Closing"u8) >= 0, 60_000));
+        beforePause();
+        return task;
+    }
 
     private static string Unreplicated(string command) => $"EVAL redis.set_repl(redis.REPL_NONE);redis.call(unpack(ARGV)) 0 {command}";
 

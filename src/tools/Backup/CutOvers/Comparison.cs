@@ -164,12 +164,14 @@ internal sealed class Comparison : IDisposable
             bool counts = attempt > 1;
             if (attempt == MaxRepairs || (counts && !_target.CanScan()))
                 throw new ImportException($"The cluster has another value or expiration for {keys[0]}.");
+            if (counts) _reader.HoldStreams();
             awaitOffsets(readClosed());
             if (!counts) continue;
             // A shard takes these values only at the mark that it had before they were read, so they overwrite nothing newer.
             DumpedValue[] values = _reader.Read(keys);
             readClosed();
             _target.Repair([.. values.Zip(keys, static (value, key) => value.WriteTo(key))]);
+            _reader.ReleaseStreams();
             repaired.UnionWith(keys);
         }
 

@@ -44,7 +44,7 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
             if (TryFinish(lease, fence)) return CutOverOutcome.Finished;
             if (!lease.TryCallOff()) throw CutOverLease.TakenOver();
         }
-        else if (IsClusterOpen())
+        else if (!target.ReadFirstShard().IsImporting)
         {
             // A tool of version 0.6.0 does not look at the record.
             lease.End(stillClosed: []);
@@ -102,20 +102,15 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
                 Ambient.Sleep(PollMs);
         }
 
+        target.Survey();
         // Only an interrupted cancel leaves the first shard open, and others that import without a position.
-        if (IsClusterOpen() && target.Shards.All(static shard => !shard.IsImporting || shard.Mark.Position is not null)) return false;
+        if (!target.Shards[0].IsImporting && target.Shards.All(static it => !it.IsImporting || it.Mark.Position is not null)) return false;
         target.Restart();
         // One that has begun meanwhile can open no shard now.
         if (store.Read().Record is { Runner: not CutOverRecord.NoRunner } late && TakeOver(late) == CutOverOutcome.Finished) return false;
         if (store.Read().Record is { Runner: CutOverRecord.NoRunner } rest) store.TryReplace(rest, next: null);
         target.Open();
         return true;
-    }
-
-    private bool IsClusterOpen()
-    {
-        target.Survey();
-        return !target.Shards[0].IsImporting;
     }
 
     private bool TryOpen(long run)

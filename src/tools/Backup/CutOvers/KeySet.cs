@@ -5,9 +5,9 @@ using Hexad.Wire;
 namespace Hexad.Backup;
 
 /// <summary>Names of keys in bounded memory. Older ones go to a temporary file, and may then be in the set more than once.</summary>
-internal sealed class KeySet(int maxBytes = 32 << 20) : IDisposable
+internal sealed class KeySet : IDisposable
 {
-    private const int OverheadBytes = 64;
+    private const int MaxBytes = 16 << 20, OverheadBytes = 64;
 
     private readonly HashSet<SourceKey> _recent = [];
     private readonly Queue<int> _blockLengths = new();
@@ -21,7 +21,7 @@ internal sealed class KeySet(int maxBytes = 32 << 20) : IDisposable
         if (!_recent.Add(key)) return;
         Count++;
         _bytes += key.Name.Length + OverheadBytes;
-        if (_bytes < maxBytes) return;
+        if (_bytes < MaxBytes) return;
         FieldWriter fields = new FieldWriter().Number(_recent.Count);
         foreach (SourceKey recent in _recent) fields.Number(recent.Database).Bytes(recent.Name);
         byte[] block = fields.ToArray();

@@ -9,7 +9,7 @@ namespace Hexad.Backup;
 /// <summary>Reads the keys of a source, each from the primary that has its slot.</summary>
 internal sealed class PrimaryReader(SourceView view) : IDisposable
 {
-    private const int ScanKeys = 1000;
+    private const int ScanKeys = 1000, HoldMs = 500;
 
     private readonly List<Connection> _connections = [];
     private readonly int[] _selected = new int[view.Shards.Count], _shardOfSlot = new int[SlotIndex.Count];
@@ -70,6 +70,11 @@ internal sealed class PrimaryReader(SourceView view) : IDisposable
     public IEnumerable<Reply> Libraries(SourceView now) => _connections.Zip(now.Primaries)
         .Where(static it => InfoText.Number(it.Second.Text, "number_of_libraries") > 0)
         .SelectMany(static it => Checked(it.First.Call("FUNCTION", "LIST", "WITHCODE")).Elements);
+
+    /// <summary>Delays expirations and messages, so that the follower rests. If a primary refuses, a repair takes longer.</summary>
+    public void HoldStreams() => _connections.ForEach(static connection => connection.Call("CLIENT", "PAUSE", $"{HoldMs}", "WRITE"));
+
+    public void ReleaseStreams() => _connections.ForEach(static connection => connection.Call("CLIENT", "UNPAUSE"));
 
     public void Dispose() => _connections.ForEach(static connection => connection.Dispose());
 

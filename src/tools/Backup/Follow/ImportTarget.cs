@@ -69,6 +69,9 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         _groups = new GroupState(new(Call(SourceCommand.Words("INFO cluster")).Text)).Groups;
     }
 
+    /// <summary>Needs no other shard.</summary>
+    public ImportReport ReadFirstShard() => Send([new ImportOrder(Slot: 0, ImportStep.Read)])[0];
+
     /// <summary>Makes this command the only writer.</summary>
     public void Claim(Endpoint source)
     {
