@@ -85,6 +85,7 @@ public sealed partial class AdviceTests
         ["protocols/Control/Health/MachineRemedies.cs"] = (2, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/Machines/Draining/RetirementDuty.cs"] = (1, "Two_lost_machines_stop_when_they_are_reached"),
         ["tools/Machines/Identity/AddressCommand.cs"] = (1, "A_new_address_needs_a_new_certificate_of_the_operator"),
+        ["tools/Machines/Import/ImportStatus.cs"] = (1, "A_source_that_returns_empty_replaces_the_copy_only_with_consent"),
         ["tools/Machines/Repair/AsideFolder.cs"] = (1, "Discard_deletes_only_what_is_set_aside"),
         ["tools/Machines/Repair/CopyRepair.cs"] = (1, NoAdvice),
         ["tools/Machines/Repair/DamagedSecrets.cs"] = (1, "A_damaged_secret_does_not_spread"),
