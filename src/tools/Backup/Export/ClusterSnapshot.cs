@@ -47,14 +47,16 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
         MemoryBytes = infos.Sum(static info => InfoText.Number(info, "used_memory_dataset"));
         GroupState groups = GroupState.Of(primaries[0]) ?? throw Failure();
         Groups = groups.Groups;
+        bool isStandby = Array.Exists(primaries, StandbyGuard.RefusesWrites);
         Save(map, primaries);
         // A pause does not hold up what a standby applies.
-        if (primaries.Length > 1 && Array.Exists(primaries, StandbyGuard.RefusesWrites)) IsOfOneMoment = false;
+        if (primaries.Length > 1 && isStandby) IsOfOneMoment = false;
 
         using ClusterMap now = LoadMap();
         if (SignatureOf(now) != SignatureOf(map) || !new DurableShards(now, _steps).IsAtRestSince(map))
-            throw new ImportException("Slots have moved to other nodes, so the snapshots may lack keys. Run this command again.");
-        if (groups.Move is not null || (GroupState.Of(primaries[0]) ?? throw Failure()).Version != groups.Version) throw MovingKeys();
+            throw new ImportException("A primary or its slots have changed, so the snapshots may lack keys. Run this command again.");
+        GroupState later = GroupState.Of(now.Find(primaries[0].Id)!) ?? throw Failure();
+        if (groups.Move is not null || later.Version != groups.Version) throw MovingKeys();
     }
 
     /// <summary>Gives a target the wanted keys, and perhaps the libraries of all shards and the definitions of search.</summary>

@@ -56,6 +56,7 @@ internal static class ManagedOperations
         new(3, ClientPortChanges.SwitchClientPorts),
         new(2, GrowingCalls.GroupAsAdvised),
         new(2, SetLogLimits),
+        new(2, Exports.ExportToServer),
         new(2, MoveKeyGroup),
         new(1, InterruptedKeyMoves.KillTerminalInKeyMove),
         new(2, InterruptedKeyMoves.LoseServerInKeyMove),
