@@ -114,7 +114,7 @@ public sealed class DivisionTests
         machines.Type(1, "backup --now");
         Ambient.Sleep(1000);
         (long untilMs, var disk) = (Ambient.UnixMs - 500, machines[1].Disk);
-        string snapshot = $"{Folder}/{disk.List(Folder).Where(static name => name.Contains("snapshot-")).Max()}";
+        string snapshot = $"{Folder}/{disk.ListFolders(Folder).Where(static name => name.Contains("snapshot-")).Max()}";
         string[] dumps = [.. disk.List(snapshot).Where(static name => name.EndsWith(".rdb", StringComparison.Ordinal))];
         Assert.Equal(2, dumps.Length);
         foreach (string dump in dumps.Select(name => $"{snapshot}/{name}"))
