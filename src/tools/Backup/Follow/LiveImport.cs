@@ -95,10 +95,18 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (!hasImport && (request.DryRun || Array.Exists(target.Shards, static shard => shard.KeyCount > 0)))
             return log.Fail("This cluster imports nothing: the cut-over is done, or no import has begun.");
         if (request.DryRun) return ShowPlan("Make the source refuse writes, open the cluster, and disconnect the source's clients");
-        SourceAccess.Entrust(from!, request, log);
+        if (request.Credentials.Machine is { } machine && (hasImport || AwaitImport(target)))
+            SourceAccess.Entrust(machine, from!, request, log);
         new CutOver(entrance, target, store, new SourceServer(from!, request.FromCredentials), _advice, request, log).Run();
         return 0;
     }
+
+    // The service keeps a login only while the cluster imports.
+    private bool AwaitImport(ImportTarget target) => Polling.Until(() =>
+    {
+        target.Survey();
+        return target.Shards[0].IsImporting;
+    }, (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue));
 
     private int Cancel(ImportTarget target, CutOverStore store)
     {

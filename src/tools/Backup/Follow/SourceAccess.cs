@@ -44,10 +44,9 @@ public sealed class SourceAccess(string location, string authority = "", string 
 
     public string[] Encode() => [location, authority, certificate, key];
 
-    /// <summary>Sends the <see cref="WatchRequest"/> if the cluster tool runs on a machine of its cluster.</summary>
-    internal static void Entrust(Endpoint source, ClusterRequest request, ClusterLog log)
+    /// <summary>Sends the <see cref="WatchRequest"/> for the cluster tool.</summary>
+    internal static void Entrust(MachineAccess machine, Endpoint source, ClusterRequest request, ClusterLog log)
     {
-        if (request.Credentials.Machine is not { } machine) return;
         string? refusal;
         try
         {

@@ -68,8 +68,9 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
             Import = request.Import with { AuthorityFile = FileOf(".ca"), CertificateFile = FileOf(".crt"), KeyFile = FileOf(".key") },
         };
         if (ImportOptions.ResolveSource(ref request) is not null) return null;
-        // Here its address may be that of another server.
-        return goal.CanBeReadOn(machine.Settings.Address) ? request : request with { FromCredentials = Credentials.None };
+        if (goal.CanBeReadOn(machine.Settings.Address)) return request;
+        // Here its address may be that of another server, which a cut-over must not close.
+        return request with { FromCredentials = Credentials.None with { Refusal = $"only {goal.Home} can reach the source" } };
     }
 
     public static ClusterRequest RequestWithoutSource(MachineDirectory machine) =>
