@@ -83,7 +83,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             };
             Facts = new FactsModule(State, Serving, Users, Cluster, Calls, Changes, Standby, updates => OptionChanges.Apply(this, updates));
             if (options.ClusterSingleShard)
-                SingleShard = new SingleShardModule(State, Serving, Cluster) { TryRewriteLog = TryRewriteLog };
+                SingleShard = new SingleShardModule(State, Serving, Cluster) { TryRewriteLog = TryRewriteLog, Store = Facts.Observations! };
             else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard, PubSub, Tracking);
             _sentinel = new SentinelModule(Serving, Users, Permissions, Tls, Cluster, SingleShard);
             _overdueScripts = new OverdueScripts(State, Serving, Cluster, Durable);
@@ -477,9 +477,13 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     void IEngineCommands.Run(CommandRow row, ref CommandContext call, Session session)
     {
-        if (SingleShard is not null && session.Transaction is { Next: 0 } queued && Serving.Transactions.IsExec(row) && session.IsClient)
-            UnshardableTransactions.Count(queued, session.IsWatching, State.KeySlots, State.Statistics);
-        if (SingleShard is not null && session.IsClient) UnshardableTransactions.CountCall(row, call.Arguments, session, State.Statistics);
+        if (Serving.ShardObserver is { } observer && session.IsClient)
+        {
+            if (session.Transaction is { Next: 0 } queued && Serving.Transactions.IsExec(row))
+                UnshardableTransactions.Count(queued, session.IsWatching, State.KeySlots, observer);
+            UnshardableTransactions.CountCall(row, call.Arguments, session, observer);
+        }
+
         if (SingleShard?.RefusalOf(row, session) is { } refusal) call.Reply.Error(refusal);
         else CommandTable.Invoke(row, ref call, session, this);
     }

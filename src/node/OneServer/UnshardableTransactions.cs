@@ -10,16 +10,17 @@ namespace Hexad.OneServer;
 public static class UnshardableTransactions
 {
     /// <summary>A command of the node is about to run: counts MIGRATE across slots, and what needs the ordinary port.</summary>
-    public static void CountCall(CommandRow row, in Arguments call, Session session, Statistics statistics)
+    public static void CountCall(CommandRow row, in Arguments call, Session session, ShardObserver observer)
     {
         if ((row.Has(Traits.MigratesKeys) && CommandRouting.RefusalOf(row, call, session.Db.KeySlots) is not null)
             || (row.Has(Traits.NeedsOrdinaryPort) && session.Link?.Listener is { LeadsToPrimary: true }))
-            statistics.CountUnshardable("the command", row.FullName);
+            observer.CountFailing("the command", row.FullName);
     }
 
     /// <summary>EXEC is about to run these calls.</summary>
-    public static void Count(Transaction transaction, bool isWatching, KeySlots slots, Statistics statistics)
+    public static void Count(Transaction transaction, bool isWatching, KeySlots slots, ShardObserver observer)
     {
+        observer.NoteTransaction(transaction, isWatching);
         if (!isWatching && GroupedCalls.SlotOfListing(transaction, slots) >= 0) return;
         CommandRow? usesAllKeys = null;
         bool hasKeys = false;
@@ -34,7 +35,7 @@ public static class UnshardableTransactions
 
             if (usesAllKeys is not null)
             {
-                statistics.CountUnshardable("multi with", usesAllKeys.FullName);
+                observer.CountFailing("multi with", usesAllKeys.FullName);
                 return;
             }
 

@@ -41,7 +41,6 @@ public class ScriptRun(
     // In a durable shard, while redis.set_repl asks to keep writes from the replicas or the log.
     private bool _refusesWrites;
 
-    // On a single shard, until a call has been counted.
     private ShardingForecast? _forecast;
 
     // What its first call with keys has named, unless it runs in the slot of its declared keys.
@@ -105,12 +104,9 @@ public class ScriptRun(
 
     private bool MayFindSlot => _slot < 0 && MayRestart && Placement.MayRedirect;
 
-    /// <summary>On a single shard: counts a call that a sharded cluster would refuse before it begins.</summary>
-    public void CountIfUnshardable(in Arguments call)
-    {
-        if ((request.Flags & ScriptFlags.NoCluster) != 0) CountUnshardable("");
-        else _forecast = new ShardingForecast(node, call, Arguments.Keys.Length, _slot, isAlone: MayRestart);
-    }
+    /// <summary>On a single shard: lets a forecast follow its calls.</summary>
+    internal void Begin(ShardingForecast forecast, in Arguments call) =>
+        (_forecast = forecast).Begin(this, call, _slot, allowsCluster: (request.Flags & ScriptFlags.NoCluster) == 0);
 
     /// <summary>Publishes the messages that it has held back, or drops them if it starts again.</summary>
     internal void ReleaseMessages()
@@ -353,11 +349,11 @@ public class ScriptRun(
     private string? ByNode(CommandRow row, in Arguments call)
     {
         if ((caller.Port is not null || caller.IsForwarded) && BySlot(row, call) is { } beyond) return beyond;
-        if (_forecast?.Allows(row, call) == false) CountUnshardable(Advice(row, call));
+        _forecast?.Take(this, row, call);
         if (!_hasUsedSlot && ScriptSlots.UsesKeys(row))
         {
             _hasUsedSlot = true;
-            if (Placement.Slot is not null || _forecast is not null) _firstKeys = FirstKeysOf(row, call);
+            if (Placement.Slot is not null) _firstKeys = FirstKeysOf(row, call);
         }
 
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
@@ -417,12 +413,6 @@ public class ScriptRun(
         StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, new ScriptRedirect(RedirectKind.AroundLock, _slot, [])));
     }
 
-    private void CountUnshardable(string advice)
-    {
-        _forecast = null;
-        node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name + advice);
-    }
-
     // A pattern that stays within a slot is also the name of a key there.
     private static byte[][] FirstKeysOf(CommandRow row, in Arguments call) =>
         row.Keys.Length > 0 ? ScriptSlots.KeysOf(row, call) : [GroupedCalls.PatternOf(row, call).ToArray()];
@@ -436,7 +426,7 @@ public class ScriptRun(
     // A script that cannot start again reaches a group only if its declared keys are there.
     private string Advice(CommandRow row, in Arguments call)
     {
-        bool findsGroup = (Placement.MayRedirect || _forecast is not null) && ScriptRestart.IsPossibleFor(caller);
+        bool findsGroup = Placement.MayRedirect && ScriptRestart.IsPossibleFor(caller);
         List<byte[]> keys = [.. _firstKeys ?? []];
         if (!findsGroup || (_firstKeys is null && (_hasUsedSlot || !MayRestart)))
         {

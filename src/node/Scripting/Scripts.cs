@@ -30,6 +30,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     private readonly ServingModule _serving;
     private readonly Permissions _permissions;
     private Sandbox? _sandbox;
+    private ShardingForecast? _forecast;
     private Session? _session;
 
     public Scripts(NodeState node, ServingModule serving, Permissions permissions, Func<IDataCopy> copyData)
@@ -327,7 +328,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             MayRestart = isAlone || (placement.MayRedirect && _serving.Atomic is { HasWritten: false, HasPublished: false }),
             RestartBeforeEffect = mayWait ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,
         };
-        if (_node.Options.ClusterSingleShard) run.CountIfUnshardable(call.Arguments);
+        if (_serving.ShardObserver is { } observer) run.Begin(_forecast ??= new ShardingForecast(_node, observer), call.Arguments);
         bool mayFail = MayFailHalfwayAgain(run);
         if (mayFail && (RefusalByStreak(run, isAlone) ?? RefusalByDryRun(run, function, call.Arguments, request)) is { } refusal)
         {
@@ -336,7 +337,9 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             return;
         }
 
+        long beganNs = _serving.Dispatcher.Clock.LastReading;
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
+        _forecast?.End(run, _serving.Dispatcher.Clock.LastReading - beganNs);
         if (run.KeysOfMiss is not null && HasFailed(sandbox, results, error))
         {
             CrossSlot.NoteFailure(run);

@@ -163,7 +163,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     }
 
     /// <inheritdoc/>
-    public override void CountUnshardable(string kind, string name) => serving.State.Statistics.CountUnshardable(kind, name);
+    public override void CountUnshardable(string kind, string name) => serving.ShardObserver?.CountFailing(kind, name);
 
     /// <inheritdoc/>
     /// <remarks>A reply that exceeds a limit of output must not be sent in part, and a longer one would delay the other clients.</remarks>

@@ -41,6 +41,7 @@ public sealed class ServingModule : IDisposable
         Eviction = new Eviction(State, this);
         ReplicaExpiry = new ReplicaExpiry(State, this);
         Observer = new CallObserver(State, this);
+        if (State.Options.ClusterSingleShard) ShardObserver = new ShardObserver(State, this);
         Monitors = new Monitors(State, this);
         Latency = new LatencyMonitor(State);
         Background = new BackgroundScheduler(State, this);
@@ -103,6 +104,9 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>Passes calls to monitors, the slow log and the latency monitor.</summary>
     public CallObserver Observer { get; }
+
+    /// <summary>Null unless this node belongs to a single shard.</summary>
+    public ShardObserver? ShardObserver { get; }
 
     /// <summary>Clients in MONITOR.</summary>
     public Monitors Monitors { get; }

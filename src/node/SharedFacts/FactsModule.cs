@@ -39,6 +39,7 @@ public sealed class FactsModule : IModule
     private readonly Inheritance _inheritance;
     private readonly ManagerInfo _manager;
     private readonly GrantReporter _reporter;
+    private readonly ObservationStore? _observations;
     private MonotonicMs _upkeepAt = new(long.MaxValue), _exchangeAt;
     private int _openExchanges;
     private bool _isActive;
@@ -60,6 +61,7 @@ public sealed class FactsModule : IModule
         OwnSettings = new NodeSettings(node, users, calls, optionsChanged);
         Gate = new StartGate(users, cluster, calls, _amendments, _copy);
         users.Shared = Settings = new SharedSettings(serving, users, calls, _amendments, _copy);
+        if (serving.ShardObserver is { } observer) _observations = new ObservationStore(node, cluster, _copy, _amendments, observer.Calls);
         changes.Use(Registry);
         changes.Ended += PublishLog;
         calls.Handle(Report.Topic, Answer);
@@ -79,8 +81,12 @@ public sealed class FactsModule : IModule
 
     public SharedSettings Settings { get; }
 
+    /// <summary>Null unless this node belongs to a single shard.</summary>
+    public IObservationStore? Observations => _observations;
+
     /// <inheritdoc/>
-    public MonotonicMs NextWake => _isActive || _amendments.HasRefused ? _upkeepAt : new(long.MaxValue);
+    public MonotonicMs NextWake =>
+        _isActive || _amendments.HasRefused || _observations is { HasWaiting: true } ? _upkeepAt : new(long.MaxValue);
 
     internal Registry Registry { get; }
 
@@ -146,6 +152,7 @@ public sealed class FactsModule : IModule
         _amendments.RetryRefused();
         _copy.Save();
         _reporter.Upkeep();
+        _observations?.Upkeep();
         _cluster.Machine.NoteSharedSettings(_node.Now, _node.SharesSettings || _copy.IsDamaged);
         _cluster.Machine.KeepsFacts = _changes.Settings.Era > 0 || !_standby.Role.Role.AcceptsWrites() || !Document.Entries.IsEmpty;
         _isActive = _cluster.Machine.KeepsFacts || _copy.Facts.MustBeInherited || Gate.IsClosed || HasPeerWithFacts();

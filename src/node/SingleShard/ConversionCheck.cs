@@ -16,6 +16,10 @@ internal static class ConversionCheck
         (node.Statistics.UnshardableCalls > 0 ? ShardUses.UnshardableCalls : 0)
             | (node.Statistics.SentinelLookups > 0 && node.Options.SentinelPortTarget == SentinelTarget.Port ? ShardUses.Sentinel : 0);
 
+    public static IEnumerable<Session> ClientsOfOrdinaryPort(ServingModule serving) => serving.Sessions.ToArray().Where(static session =>
+        session is { IsClient: true, LastCommand: { } last, Link.Listener.LeadsToPrimary: false }
+        && ((last.Flags & (Flags.Write | Flags.ReadOnly)) != 0 || last.Group is Group.Scripting or Group.Transactions));
+
     public static IEnumerable<string> Warnings(NodeState node, ServingModule serving, ClusterModule cluster)
     {
         if (cluster.WhyNoCalls() is { } advice) yield return $"The nodes could not pass the commands of clients to each other. {advice}";
@@ -36,9 +40,7 @@ internal static class ConversionCheck
             if (member.Services is { PrimaryPort: 0 }) yield return $"{name} has no primary-port";
         }
 
-        Session[] direct = [.. serving.Sessions.ToArray().Where(static session => session is { IsClient: true, LastCommand: { } last }
-            && session.Link?.Listener is { LeadsToPrimary: false }
-            && ((last.Flags & (Flags.Write | Flags.ReadOnly)) != 0 || last.Group is Group.Scripting or Group.Transactions))];
+        Session[] direct = [.. ClientsOfOrdinaryPort(serving)];
         if (direct.Length > 0)
         {
             yield return $"{direct.Length} clients, such as {direct[0].Link!.Remote}, use data on the ordinary port, which will answer "

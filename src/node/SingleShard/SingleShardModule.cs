@@ -21,7 +21,7 @@ namespace Hexad.SingleShard;
 /// <summary>The node's part in a single shard; there is one with <c>cluster-single-shard yes</c> only.</summary>
 public sealed class SingleShardModule : IModule, IRelayEnd
 {
-    private const string NotPrimary = "Only the primary of the shard accepts this command";
+    internal const string NotPrimary = "Only the primary of the shard accepts this command";
 
     // Client libraries look for the text before it.
     private const string WhyHidden = " for clients, since it belongs to a single shard (cluster-single-shard). Connect as to a standalone "
@@ -48,6 +48,9 @@ public sealed class SingleShardModule : IModule, IRelayEnd
 
     /// <summary>Schedules a rewrite of the append-only file, if there is one. False while another rewrite runs.</summary>
     public required Func<bool> TryRewriteLog { get; init; }
+
+    /// <summary>Keeps the calls that the shard has observed.</summary>
+    public required IObservationStore Store { get; init; }
 
     /// <summary>Carries out SENTINEL FAILOVER.</summary>
     internal RequestedFailover Failover => _failover;

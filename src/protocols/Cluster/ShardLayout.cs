@@ -85,7 +85,7 @@ public sealed record ShardServices(int SentinelPort, int PrimaryPort, string Rel
     /// <summary>What speaks against a conversion.</summary>
     public ShardUses Uses { get; init; }
 
-    /// <summary>Whether it can call a conversion off, be converted as a standby, and store the calls that it has observed.</summary>
+    /// <summary>Whether it can call a conversion off, and be converted as a standby.</summary>
     public bool HasVersion07Features { get; init; } = true;
 
     /// <summary>Reads what <see cref="ToString"/> writes; null if it is damaged.</summary>

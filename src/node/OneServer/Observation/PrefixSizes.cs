@@ -11,7 +11,6 @@ using System.Text;
 using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Core;
-using Hexad.Keyspace;
 using Hexad.Serving;
 
 namespace Hexad.OneServer;
@@ -73,38 +72,8 @@ internal sealed class PrefixSizes
             return;
         }
 
-        var estimate = new Estimate(Unescaped(prefixes), Unescaped(examples), _node.KeySlots.Groups);
-        Database[] used = [.. _node.Databases.All.ToArray().Where(static database => database.KeyCount > 0)];
-        double sampledShare = (double)SampledKeys / used.Sum(static database => database.KeyCount);
-        foreach (Database database in used) estimate.Add(database, sampledShare);
-        call.RespondAtOnce(Encoding.ASCII.GetBytes(string.Join(',', estimate.Bytes)));
-    }
-
-    private sealed class Estimate(byte[][] prefixes, byte[][] examples, KeyGroups groups)
-    {
-        private readonly HashSet<string> _exampleNames = [.. examples.Select(static key => Encoding.Latin1.GetString(key))];
-
-        public long[] Bytes { get; } = new long[prefixes.Length];
-
-        public void Add(Database database, double sampledShare)
-        {
-            foreach (byte[] key in examples) Add(database, database.PeekRaw(key), weight: 1);
-            int draws = (int)Math.Ceiling(sampledShare * database.KeyCount);
-            for (int i = 0; i < draws; i++)
-            {
-                EntryRef entry = database.RandomRaw();
-                if (!_exampleNames.Contains(Encoding.Latin1.GetString(entry.Key))) Add(database, entry, (double)database.KeyCount / draws);
-            }
-        }
-
-        private void Add(Database database, EntryRef entry, double weight)
-        {
-            if (!entry.Found || groups.GroupOf(entry.Key) is not null) return;
-            for (int i = 0; i < prefixes.Length; i++)
-            {
-                bool matches = prefixes[i].Length == 0 ? entry.Key.IsEmpty : entry.Key.StartsWith(prefixes[i]);
-                if (matches) Bytes[i] += (long)Math.Round(weight * database.MemoryUsage(entry));
-            }
-        }
+        var estimate = new PrefixEstimate(Unescaped(prefixes), Unescaped(examples), _node.KeySlots.Groups);
+        estimate.Sample(_node.Databases, SampledKeys);
+        call.RespondAtOnce(Encoding.ASCII.GetBytes(string.Join(',', estimate.Sizes.Select(static size => size.Bytes))));
     }
 }

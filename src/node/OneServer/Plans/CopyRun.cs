@@ -26,7 +26,7 @@ internal sealed class CopyRun(
     CopyTimes times) : IScriptCopies
 {
     /// <summary>Its keys are locked meanwhile, and its node serves no client.</summary>
-    public const int MaxMs = 500;
+    public const int MaxMs = RestartWork.MaxRunMs;
 
     private const long MaxNs = MaxMs * 1_000_000L;
 

@@ -204,6 +204,8 @@ public sealed class Dispatcher
         long errors = reply.Errors;
         long written = reply.Target.Written;
         var context = new CommandContext(services, row, call, reply, DatabaseOf(session, row), mayBlock, key);
+        if (_serving.ShardObserver is { } observer && ShardObserver.Watches(row) && session.IsClient)
+            observer.NoteCommand(session, row, call);
         if (row.IsDataCommand) row.Run(ref context);
         else _engineCommands.Run(row, ref context, session);
         services.AfterCall?.Invoke();

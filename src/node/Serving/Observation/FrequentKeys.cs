@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Core;
 
 namespace Hexad.Serving;
@@ -11,7 +13,7 @@ public sealed class FrequentKeys
 {
     private const int SampleOneIn = 8, WindowMs = 10_000, FrequentCount = 12, MaxCounters = 1024, MaxKeysOfCall = 64;
 
-    private readonly Dictionary<ulong, int> _countByHash = [];
+    private readonly Dictionary<uint, int> _countByHash = [];
 
     // A fixed stride would always miss some calls of a client that repeats a sequence.
     private readonly SeededRandom _random = new(1);
@@ -21,7 +23,11 @@ public sealed class FrequentKeys
     public bool DrawSample() => _random.Below(SampleOneIn) == 0;
 
     /// <summary>Counts a transaction of the sample. Returns whether one of its keys is frequent.</summary>
-    public bool Count(IReadOnlyList<byte[]> keys, MonotonicMs now)
+    public bool Count(IReadOnlyList<byte[]> keys, MonotonicMs now) =>
+        Count(keys.Select(static key => KeyHashes.Of(key)).Distinct().Take(MaxKeysOfCall).ToArray(), now);
+
+    /// <summary>The same for the distinct hashes of its keys.</summary>
+    public bool Count(ReadOnlySpan<uint> hashes, MonotonicMs now)
     {
         if (now - _windowBeganAt >= WindowMs)
         {
@@ -29,10 +35,8 @@ public sealed class FrequentKeys
             _windowBeganAt = now;
         }
 
-        HashSet<ulong> hashes = [];
-        for (int i = 0; i < keys.Count && hashes.Count < MaxKeysOfCall; i++) hashes.Add(Crc64.Continue(0, keys[i]));
         bool hasFrequent = false;
-        foreach (ulong hash in hashes)
+        foreach (uint hash in hashes[..Math.Min(hashes.Length, MaxKeysOfCall)])
         {
             if (_countByHash.TryGetValue(hash, out int count) || _countByHash.Count < MaxCounters) _countByHash[hash] = count + 1;
             else DecrementAll();
@@ -44,7 +48,7 @@ public sealed class FrequentKeys
 
     private void DecrementAll()
     {
-        foreach ((ulong hash, int count) in _countByHash)
+        foreach ((uint hash, int count) in _countByHash)
         {
             if (count == 1) _countByHash.Remove(hash);
             else _countByHash[hash] = count - 1;

@@ -9,7 +9,9 @@ namespace Hexad.Serving;
 /// <summary>An entry of <see cref="RelatedKeys"/>: some prefixes, and what has happened to the calls that use them together.</summary>
 public sealed class KeyRelation
 {
-    private const int MaxCalls = 4, MaxNameLength = 64, MaxExamples = 16, MaxExampleBytes = 256, ShownExamples = 2, ShownBytes = 64;
+    internal const int MaxCalls = 4;
+
+    private const int MaxNameLength = 64, MaxExamples = 16, MaxExampleBytes = 256, ShownExamples = 2, ShownBytes = 64;
 
     // Two timestamps show whether the refusals of a call recur.
     private const int KeptRefusals = 2;
@@ -37,6 +39,9 @@ public sealed class KeyRelation
 
     internal UsedPrefixes Used => field ??= new UsedPrefixes(Prefixes);
 
+    /// <summary>The first calls. If there are as many as it keeps, there may be more.</summary>
+    internal IReadOnlyList<string> Calls => _calls;
+
     internal MonotonicMs SeenAt { get; private set; }
 
     /// <summary>Refused calls rank above those that may be refused, and these above slow ones.</summary>
@@ -48,6 +53,42 @@ public sealed class KeyRelation
     internal bool Covers(IReadOnlyList<byte[]> keys) => keys.All(key => _asGroup.GroupOf(key) is not null);
 
     internal bool HasCall(string name) => _calls.Contains(Shortened(name));
+
+    /// <summary>Whether a call would add nothing but examples. It does not allocate.</summary>
+    internal bool Has(string name, KeyTrace keys, Strain strain)
+    {
+        if ((strain & ~_strains) != 0) return false;
+        for (int i = 0; i < keys.Count; i++)
+            if (_asGroup.GroupOf(keys[i]) is null || !Used.Has(keys[i])) return false;
+        return _calls.Length == MaxCalls || HasCall(name);
+    }
+
+    /// <summary>Returns whether it has done so. It cannot if that would hide that there may be further calls.</summary>
+    internal bool TryRemoveCall(string name)
+    {
+        if (_calls.Length == MaxCalls || !HasCall(name)) return false;
+        _calls = [.. _calls.Except([Shortened(name)])];
+        return true;
+    }
+
+    /// <summary>Five words, without its refusals.</summary>
+    internal string Encode() => $"{Joined(Prefixes)} {Joined(Used.All)} {(int)_strains} {string.Join(',', _calls.Select(Escaped))} "
+        + Joined(Examples);
+
+    /// <summary>Null if the words are not those of <see cref="Encode"/>.</summary>
+    internal static KeyRelation? Decode(string[] words)
+    {
+        if (words is not [var prefixes, var used, var strainText, var calls, var examples, ..] || !int.TryParse(strainText, out int strains)
+            || !KeyGroups.TryParse(prefixes.Length == 0 ? "" : $"stored={prefixes}", out KeyGroups? groups, out _))
+            return null;
+        var entry = new KeyRelation(groups.Find("stored")) { Examples = [.. Split(examples).Take(MaxExamples)] };
+        entry.Used.Cover(Split(used));
+        entry.Add([.. calls.Split(',').Select(ObservedCalls.Unescaped)], (Strain)strains, []);
+        return entry;
+    }
+
+    internal IReadOnlyList<byte[]> AdvisedPrefixes(IReadOnlyDictionary<string, long> bytesByPrefix) =>
+        HasMuchOtherData(bytesByPrefix) ? Used.All : Prefixes;
 
     /// <summary>It goes by the examples, since an operator may choose longer prefixes. A call that these miss makes a new entry.</summary>
     internal bool IsMendedBy(KeyGroups present) => !present.Equals(_apartUnder) && ShareSlot(Examples, present);
@@ -70,7 +111,7 @@ public sealed class KeyRelation
     internal string Describe(SessionUser? reader, IReadOnlyDictionary<string, long> bytesByPrefix, MonotonicMs now)
     {
         List<string> fields = [];
-        IReadOnlyList<byte[]> advised = HasMuchOtherData(bytesByPrefix) ? Used.All : Prefixes;
+        IReadOnlyList<byte[]> advised = AdvisedPrefixes(bytesByPrefix);
         string[] prefixes = [.. advised.Select(static prefix => KeyGroup.Escape(prefix))];
         if (advised.Any(prefix => reader?.MayReadKey(prefix) == false))
         {
@@ -95,9 +136,13 @@ public sealed class KeyRelation
         }
     }
 
-    private static string Escaped(string name) => KeyGroup.Escape(Encoding.Latin1.GetBytes(name));
+    private static string Joined(IEnumerable<byte[]> names) => string.Join(',', names.Select(static name => KeyGroup.Escape(name)));
 
-    private static string Shortened(string name) => name[..Math.Min(name.Length, MaxNameLength)];
+    private static IEnumerable<byte[]> Split(string text) => text.Split(',').Select(KeyGroup.Unescape).OfType<byte[]>();
+
+    private static string Escaped(string name) => ObservedCalls.Escaped(name);
+
+    internal static string Shortened(string name) => name[..Math.Min(name.Length, MaxNameLength)];
 
     private static string Shown(byte[] key) =>
         key.Length <= ShownBytes ? KeyGroup.Escape(key) : KeyGroup.Escape(key.AsSpan(0, ShownBytes)) + "...";

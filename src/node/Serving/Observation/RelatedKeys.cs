@@ -31,6 +31,9 @@ public enum Strain
 
     /// <summary>Many such calls lock the same key.</summary>
     Contention = 16,
+
+    /// <summary>It would run on copies, or as a transaction across shards. Only a single shard lists a call for that alone.</summary>
+    Apart = 32,
 }
 
 /// <summary>A call by its command, function or SHA-1, with the keys that would have to share a slot.</summary>
@@ -54,10 +57,20 @@ public sealed class RelatedKeys
     private const int MaxSiblings = 4;
 
     private readonly List<KeyRelation> _entries = [];
+    private readonly List<string> _unlisted = [];
     private (MonotonicMs At, KeyGroups Groups)? _overflow;
 
     /// <summary>Grows when prefixes are added.</summary>
     public long Version { get; private set; }
+
+    /// <summary>Whether an entry ends after <see cref="LifetimeMs"/> without a call.</summary>
+    public bool Expires { get; init; } = true;
+
+    /// <summary>Grows with each call that is added, forgotten or left out for the first time.</summary>
+    internal long ChangeCount { get; private set; }
+
+    /// <summary>The first calls that have prefixes for which there was no room.</summary>
+    internal string UnlistedText => string.Join('|', _unlisted.Select(ObservedCalls.Escaped));
 
     /// <summary>The estimated memory of each prefix's keys on all shards, without those in groups. The prefixes are escaped.</summary>
     public IReadOnlyDictionary<string, long> BytesByPrefix { get; set; } = new Dictionary<string, long>();
@@ -71,8 +84,9 @@ public sealed class RelatedKeys
         covering ??= EntryFor(call, present);
         covering.Add(call, present, now);
         if (covering.Used.Cover(call.Keys)) Version++;
+        ChangeCount++;
         if (_entries.Count <= MaxEntries) return;
-        _entries.Remove(_entries.MinBy(static entry => (entry.Urgency, entry.SeenAt.Value))!);
+        Evict();
         _overflow = (now, present);
     }
 
@@ -105,8 +119,65 @@ public sealed class RelatedKeys
         if (_overflow is var (at, groups) && now - at < LifetimeMs && groups.Equals(present)) text.Line("related_keys_incomplete", true);
     }
 
+    /// <summary>Whether an entry has a call already. It does not allocate.</summary>
+    internal bool Has(string name, KeyTrace keys, Strain strain)
+    {
+        foreach (KeyRelation entry in _entries)
+            if (entry.Has(name, keys, strain)) return true;
+        return false;
+    }
+
+    /// <summary>Whether a call is listed as one that no group would mend.</summary>
+    internal bool HasWithoutPrefixes(string name) => _entries.Find(static entry => entry.Prefixes.Count == 0)?.HasCall(name) == true;
+
+    internal void NoteUnlisted(string name)
+    {
+        if (_unlisted.Count == KeyRelation.MaxCalls || _unlisted.Contains(KeyRelation.Shortened(name))) return;
+        _unlisted.Add(KeyRelation.Shortened(name));
+        ChangeCount++;
+    }
+
+    /// <summary>Forgets a call wherever all others are known, or with null everything.</summary>
+    internal void Forget(string? name)
+    {
+        bool areAllNamed = _unlisted.Count < KeyRelation.MaxCalls;
+        ChangeCount += _unlisted.RemoveAll(other => name is null || (areAllNamed && other == name));
+        foreach (KeyRelation entry in _entries)
+            if (name is null || entry.TryRemoveCall(name)) ChangeCount++;
+        _entries.RemoveAll(entry => name is null || entry.Calls.Count == 0);
+    }
+
+    /// <summary>Lines for <see cref="Merge"/>. Entries are evicted until they have at most this length.</summary>
+    internal List<string> Encode(int maxLength)
+    {
+        while (_entries.Sum(static entry => entry.Encode().Length) > maxLength) Evict();
+        List<string> lines = [.. _entries.Select(static entry => $"keys {entry.Encode()}")];
+        if (_unlisted.Count > 0) lines.Add($"unlisted {UnlistedText}");
+        return lines;
+    }
+
+    internal void Merge(string[] words)
+    {
+        if (words is ["unlisted", var calls])
+            foreach (string name in calls.Split('|')) NoteUnlisted(ObservedCalls.Unescaped(name));
+        if (words is not ["keys", .. var fields] || KeyRelation.Decode(fields) is not { } stored) return;
+        KeyRelation? wider = _entries.Find(it => stored.Prefixes.Count == 0 ? it.Prefixes.Count == 0 : it.Covers(stored.Prefixes));
+        if (wider is null) Insert(stored);
+        else wider.Absorb(stored);
+        if (_entries.Count > MaxEntries) Evict();
+    }
+
+    // A list that never expires keeps its old entries, and a call with ever new prefixes evicts only its own.
+    private void Evict()
+    {
+        KeyRelation evicted = Expires ? _entries.MinBy(static entry => (entry.Urgency, entry.SeenAt.Value))!
+            : _entries.GroupBy(static entry => entry.Calls[0]).MaxBy(static ofCall => ofCall.Count())!.Last();
+        _entries.Remove(evicted);
+        foreach (string name in evicted.Calls) NoteUnlisted(name);
+    }
+
     private void DropOutdated(KeyGroups present, MonotonicMs now) =>
-        _entries.RemoveAll(entry => now - entry.SeenAt >= LifetimeMs || entry.IsMendedBy(present));
+        _entries.RemoveAll(entry => (Expires && now - entry.SeenAt >= LifetimeMs) || entry.IsMendedBy(present));
 
     // All calls that no group would mend share one entry.
     private KeyRelation EntryFor(StrainedCall call, KeyGroups present)
@@ -114,7 +185,11 @@ public sealed class RelatedKeys
         KeyGroup? group = call.IgnoresGroups ? null : KeyGroups.None.Suggest(call.Keys);
         if (group is null && _entries.Find(static entry => entry.Prefixes.Count == 0) is { } shared) return shared;
         if (group is not null) group = NarrowerGroup.Find(group, call.Keys, present) ?? group;
-        var added = new KeyRelation(ParentOfSiblings(group, call) ?? group);
+        return Insert(new KeyRelation(ParentOfSiblings(group, call) ?? group));
+    }
+
+    private KeyRelation Insert(KeyRelation added)
+    {
         foreach (KeyRelation narrower in _entries.FindAll(entry => entry.Prefixes.Count > 0 && added.Covers(entry.Prefixes)))
         {
             added.Absorb(narrower);

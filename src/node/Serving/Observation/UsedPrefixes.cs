@@ -21,6 +21,15 @@ internal sealed class UsedPrefixes(IReadOnlyList<byte[]> wide)
 
     public bool HasAny(IEnumerable<byte[]> keys) => keys.Any(key => _all.Exists(prefix => Covers(prefix, key)));
 
+    /// <summary>Whether a key of the wide prefixes would leave them as they are.</summary>
+    public bool Has(ReadOnlySpan<byte> key)
+    {
+        if (key.Contains((byte)'{')) return AreWide();
+        foreach (byte[] prefix in _all)
+            if (Covers(prefix, key)) return true;
+        return false;
+    }
+
     /// <summary>Returns whether that has changed them.</summary>
     public bool Cover(IEnumerable<byte[]> keys)
     {
@@ -36,7 +45,14 @@ internal sealed class UsedPrefixes(IReadOnlyList<byte[]> wide)
         return hasChanged;
     }
 
-    private static bool Covers(byte[] prefix, byte[] key) => prefix.Length == 0 ? key.Length == 0 : key.AsSpan().StartsWith(prefix);
+    private static bool Covers(byte[] prefix, ReadOnlySpan<byte> key) => prefix.Length == 0 ? key.Length == 0 : key.StartsWith(prefix);
+
+    private bool AreWide()
+    {
+        for (int i = 0; i < wide.Count; i++)
+            if (!Has(wide[i])) return false;
+        return true;
+    }
 
     // A known library needs all its keys in the group, also those of calls that have not been seen.
     private static byte[] Lengthened(byte[] parent, byte[] key)

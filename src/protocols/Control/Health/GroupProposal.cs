@@ -20,10 +20,26 @@ public sealed class GroupProposal(KeyGroups present)
     /// <summary>The groups that are new or extended.</summary>
     public KeyGroup[] Changes => [.. _target.All.Where(group => $"{group}" != $"{_present.Find(group.Name)}")];
 
+    /// <summary>All groups, with these changes.</summary>
+    public KeyGroups Target => _target;
+
     public static string[] PrefixesOf(KeyGroup group) => group.PrefixText.Split(',');
 
     /// <summary>The groups whose prefixes this one has, or shorter ones.</summary>
     public static KeyGroup[] PartsOf(KeyGroup group, KeyGroups others) => [.. others.All.Where(other => HasAll(group, PrefixesOf(other)))];
+
+    /// <summary>The group of <see cref="Target"/> that has all these prefixes, or null.</summary>
+    public KeyGroup? GroupOf(string[] prefixes) => prefixes.Length == 0 ? null : _target.All.FirstOrDefault(it => HasAll(it, prefixes));
+
+    /// <summary>Whether the changes give a group some keys of these prefixes, but not all.</summary>
+    public bool Divides(string[] prefixes) => GroupOf(prefixes) is null && Changes.Any(group => Overlaps(group, prefixes));
+
+    /// <summary>A proposal that also joins these prefixes; null if there is none.</summary>
+    public GroupProposal? With(string[] prefixes)
+    {
+        var next = new GroupProposal(_present) { _target = _target };
+        return GroupOf(prefixes) is not null || next.TryJoin(prefixes) ? next : null;
+    }
 
     /// <summary>False if that would exceed a limit of groups, or change nothing for these keys.</summary>
     public bool TryJoin(string[] prefixes)

@@ -8,7 +8,7 @@ namespace Hexad.Control;
 /// <summary>The one finding about all calls that are slow, near a limit or refused because their keys are in several slots.</summary>
 internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText commands)
 {
-    private const int MaxListed = 6, MaxRelations = 256, LongIdLength = 8, MaxNumberedPrefixes = 3;
+    private const int MaxListed = 6, MaxRelations = 256;
     private const long ShortestAlarmMs = TimeSpan.MillisecondsPerMinute, LongestIntervalMs = 15 * TimeSpan.MillisecondsPerMinute;
 
     private static readonly (string Strain, string Text)[] Reasons =
@@ -46,7 +46,7 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
 
     private static string PrefixText(ReportedRelation relation) => string.Join(',', relation.Prefixes);
 
-    private static string Describe(IReadOnlyList<ReportedRelation> relations, IEnumerable<string>? calls = null)
+    public static string Describe(IReadOnlyList<ReportedRelation> relations, IEnumerable<string>? calls = null)
     {
         string keys = Listed(relations.SelectMany(static relation => relation.ExampleKeys is [_, ..] examples ? examples
             : relation.Prefixes.Where(static prefix => prefix.Length > 0).Select(static prefix => prefix + "*"))
@@ -73,19 +73,6 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         return intervalMs <= LongestIntervalMs && agesMs[0] < Math.Max(ShortestAlarmMs, 2 * intervalMs);
     }
 
-    private static string? HexWordOf(string prefix) =>
-        prefix.TrimEnd(':', '_', '-', '.', '/') is { Length: > 0 } word && word.All(char.IsAsciiHexDigit) ? word : null;
-
-    // A few short numbers may be versions or tenants, which stay.
-    private HashSet<string> IdPrefixes()
-    {
-        string[] all = [.. _relations.SelectMany(static relation => relation.Prefixes).Distinct()];
-        string[] numbered = Array.FindAll(all, static prefix => HexWordOf(prefix)?.Any(char.IsAsciiDigit) == true);
-        HashSet<string> ids = [.. all.Where(static prefix => HexWordOf(prefix)?.Length >= LongIdLength)];
-        if (numbered.Length > MaxNumberedPrefixes) ids.UnionWith(numbered);
-        return ids;
-    }
-
     private string Summarize(string[] recurring)
     {
         const string Subject = "Calls with keys in several slots";
@@ -105,7 +92,7 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         KeyGroups present = KeyGroupsField.Read(cluster.Reported.First().Info["cluster_key_groups"]);
         var proposal = new GroupProposal(present);
         List<ReportedRelation> unmended = [];
-        HashSet<string> ids = IdPrefixes();
+        HashSet<string> ids = ReportedRelation.IdPrefixes(_relations);
         foreach ((int index, IGrouping<string, ReportedRelation> alike) in _relations.GroupBy(PrefixText).Index())
         {
             string[] prefixes = alike.First().Prefixes;
