@@ -19,7 +19,7 @@ internal static class DivisionCommand
         node.RequireCluster();
         if (survey.State.Goal.Division is { HasEnded: false } open) return Resume(line, node, survey, open, shardCount);
 
-        var plan = (Groups: new GroupState(survey.State.Cluster.Nodes[0].Info).Groups, Replicas: 1, Proposal: new ScaleProposal([], []));
+        var plan = DivisionPlan.For(line, survey, shardCount);
         var check = new DivisionCheck(line.Machine, node, survey, line.Has(ScaleVerb.Force));
         ScaleProposal proposal = plan.Proposal with
         {

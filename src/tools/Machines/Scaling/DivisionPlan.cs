@@ -1,0 +1,131 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Core;
+
+namespace Hexad.Machines;
+
+/// <summary>The shape into which a single shard would be divided, and what that would do to the calls that it has observed.</summary>
+internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, DivisionForecast forecast, int shardCount, bool isForced)
+{
+    private const int LabelWidth = 10;
+
+    private readonly ClusterSize _present = survey.Size;
+
+    /// <summary>All key groups that the cluster is to have.</summary>
+    public KeyGroups Groups => forecast.Target;
+
+    /// <summary>As many of the present ones as the machines have nodes for, but as many as writes need.</summary>
+    public int Replicas => Enumerable.Range(1, _present.Replicas)
+        .LastOrDefault(count => count <= survey.WriteQuorum || survey.MachinesFor(shardCount, count) <= survey.Staying.Length, 1);
+
+    public ScaleProposal Proposal => new([.. Lines()], [.. OfMachines(), .. isForced ? [] : OfCalls()])
+    {
+        Results = [.. Results()],
+        Warnings = [.. Warnings()],
+    };
+
+    private ClusterSize Wanted => _present with { Shards = shardCount, Replicas = Replicas };
+
+    private int MachineCount => survey.MachinesFor(shardCount, Replicas);
+
+    public static DivisionPlan For(CommandLine line, ScaleSurvey survey, int shardCount)
+    {
+        ObservedNode primary = survey.State.Cluster.Nodes.FirstOrDefault(static node => node.Serves)
+            ?? throw new MachineException($"The shard has no primary. See '{line.Typed("status")}'.");
+        using var session = new NodeSession(line.Machine, [new Endpoint(primary.Host, primary.Port)]);
+        var report = new InfoFields(session.Call("CLUSTER", "SINGLE-SHARD", "CHECK", "CALLS").Text);
+        var forecast = new DivisionForecast(report, KeyGroupsField.Read(primary.Info["cluster_key_groups"]), shardCount);
+        return new DivisionPlan(survey, primary, forecast, shardCount, line.Has(ScaleVerb.Force));
+    }
+
+    private static IEnumerable<string> Labeled(string label, params IEnumerable<string> texts) =>
+        texts.DefaultIfEmpty("none").Select((text, index) => (index == 0 ? label : "").PadRight(LabelWidth) + text);
+
+    private static string Duration(long ms) => TimeSpan.FromMilliseconds(ms) switch
+    {
+        { TotalDays: >= 2 } time => $"{time.Days} days",
+        { TotalHours: >= 2 } time => $"{(int)time.TotalHours} hours",
+        { TotalMinutes: >= 2 } time => $"{(int)time.TotalMinutes} minutes",
+        var time => $"{(int)time.TotalSeconds} s",
+    };
+
+    private static string ForCalls(ForecastGroup group) => group.Calls.Length == 0 ? "" : $", for {string.Join(", ", group.Calls)}";
+
+    private string SizeOf(ForecastGroup group) => $"{(group.Bytes < 1 << 20 ? "less than 1 MB" : $"about {NewMachine.Size(group.Bytes)}")} "
+        + $"({100 * group.Bytes / Math.Max(1, forecast.DataBytes)}% of the data)";
+
+    private IEnumerable<string> Lines() =>
+    [
+        .. Labeled("Now:", $"{ScaleSurvey.Describe(_present)}, for {ScaleSurvey.CapacityText(_present.CapacityBytes)} of data"),
+        .. Labeled("Then:", $"{ScaleSurvey.Describe(Wanted)}, for {ScaleSurvey.CapacityText(Wanted.CapacityBytes)} of data"),
+        .. Labeled("Machines:", $"{MachineCount} are needed, and the cluster has {survey.Staying.Length}"),
+        .. Labeled("Losses:", $"the data survives the loss of {Replicas} of them at once"),
+        .. Labeled("Groups:", forecast.Groups.Where(static it => it.IsChanged).Select(static it => $"adds {it.Group}{ForCalls(it)}")
+            .DefaultIfEmpty("adds none")),
+        .. Labeled("Largest:", forecast.Groups.Take(1).Where(static it => it.Bytes > 0)
+            .Select(it => $"the group {it.Group.Name} keeps {SizeOf(it)} on one shard").DefaultIfEmpty("no group has data")),
+        .. Labeled("Slower:", forecast.Slower),
+        .. Labeled("Failing:", forecast.Failing),
+        $"The shard has watched its calls for {Duration(forecast.WatchedMs)}, and knows nothing of other calls. Let rare jobs run first.",
+    ];
+
+    private IEnumerable<string> Warnings()
+    {
+        if (Replicas < _present.Replicas)
+        {
+            yield return $"The new shape survives fewer losses: {Replicas} instead of {_present.Replicas}. "
+                + $"With {survey.MachinesFor(shardCount, _present.Replicas)} machines, each shard would keep {_present.Copies} copies.";
+        }
+
+        if (forecast.Overflowed is [_, ..] calls)
+        {
+            yield return $"The list has overflowed, so this plan is incomplete: calls such as {string.Join(", ", calls)} use more "
+                + "prefixes than the shard keeps. If keys begin with ids, only hash tags help.";
+        }
+
+        foreach (Finding overridden in isForced ? OfCalls() : []) yield return overridden.Problem;
+    }
+
+    private IEnumerable<(string, object?)[]> Results()
+    {
+        yield return ScaleOutput.ResultOf("present", _present);
+        yield return [.. ScaleOutput.ResultOf("target", Wanted), ("machines", MachineCount)];
+        yield return
+        [
+            ("kind", "observation"), ("watched_ms", forecast.WatchedMs), ("bytes", forecast.DataBytes),
+            ("overflowed", forecast.Overflowed.Length > 0),
+        ];
+        foreach ((KeyGroup group, long bytes, bool isChanged, _) in forecast.Groups)
+            yield return [("kind", "group"), ("name", group.Name), ("prefixes", group.PrefixText), ("bytes", bytes), ("added", isChanged)];
+        foreach (string call in forecast.Slower) yield return [("kind", "slower"), ("text", call)];
+        foreach (string call in forecast.Failing) yield return [("kind", "failing"), ("text", call)];
+    }
+
+    private IEnumerable<Finding> OfMachines() => new SizeRefusals(survey, Wanted, new ResizeRequest(null, Replicas, shardCount))
+        .OfMachineCount();
+
+    private IEnumerable<Finding> OfCalls()
+    {
+        Remedy remedy = "Larger machines keep all calls as they are. " + GrowthAdvice.LargerMachines + ". Then: "
+            + (Remedy)survey.Scale(ScaleVerb.NodeMemory, Placeholder.Size)
+            + "\n    If the application no longer makes these calls, let the shard watch anew, or add a name to forget only that: "
+            + (Remedy)survey.Commands.ForNode(primary.Host, primary.Port, "CLUSTER", "SINGLE-SHARD", "FORGET").If(Precondition.Chosen)
+            + $"\n    To divide the shard all the same, add {ScaleVerb.Force}.";
+        if (forecast.Failing is [var first, ..] failing)
+        {
+            string others = failing.Count > 1 ? $", and {failing.Count - 1} more" : "";
+            yield return Finding.Risk(FindingCode.CallsWouldFail, "", $"Several shards would refuse {first}{others}.", "", remedy);
+        }
+
+        if (forecast.Dominant is { } group)
+        {
+            yield return Finding.Risk(FindingCode.GroupTooLarge, group.Group.Name,
+                $"The key group {group.Group} would have {SizeOf(group)}{ForCalls(group)}.",
+                "A group stays on one shard, so further shards would add little room.", remedy);
+        }
+    }
+}
