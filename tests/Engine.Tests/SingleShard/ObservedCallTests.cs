@@ -4,6 +4,7 @@ using System.Text;
 using Hexad.Control;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Options;
 using Hexad.Serving;
 using Xunit;
 
@@ -17,7 +18,7 @@ public sealed class ObservedCallTests
     private const string Transfer = "EVAL redis.call('decr',KEYS[1])redis.call('incr',KEYS[2]) 2";
 
     private readonly ShardScene _scene = new(isDurable: true, static options =>
-        (options.AppendOnly, options.ClusterTransactionMaxBytes) = (true, 100_000));
+        (options.AppendOnly, options.AppendFsync, options.ClusterTransactionMaxBytes) = (true, AppendFsync.Always, 100_000));
 
     // @ stands for the number of the round.
     [Theory]
@@ -149,15 +150,17 @@ public sealed class ObservedCallTests
     public void A_call_that_is_listed_allocates_no_more_than_one_within_a_slot(string calls)
     {
         const int Rounds = 500;
+        // Without files, since the simulated disk allocates ever more.
+        var scene = new ShardScene();
         long AllocatedBy(string text)
         {
-            NetClient client = _scene[0].Connect();
+            NetClient client = scene[0].Connect();
             byte[] bytes = Requests($"CLIENT REPLY OFF; {text}", Rounds);
             return Enumerable.Range(0, 4).Min(_ =>
             {
                 long before = GC.GetAllocatedBytesForCurrentThread();
                 client.Send(bytes);
-                _scene.Net.Run(10);
+                scene.Net.Run(10);
                 return GC.GetAllocatedBytesForCurrentThread() - before;
             });
         }

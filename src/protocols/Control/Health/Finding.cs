@@ -29,7 +29,7 @@ public enum FindingCode
     NodeRemoved, ManagerFails, RenewalRefused,
 
     // Only "hexad scale" has these.
-    NextStep, ClusterBusy, MachineTooSmall, TooFewMachines, DataTooLarge,
+    NextStep, ClusterBusy, MachineTooSmall, TooFewMachines, CallsWouldFail, GroupTooLarge, DataTooLarge,
 
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,
