@@ -105,8 +105,13 @@ internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, Div
         foreach (string call in forecast.Failing) yield return [("kind", "failing"), ("text", call)];
     }
 
-    private IEnumerable<Finding> OfMachines() => new SizeRefusals(survey, Wanted, new ResizeRequest(null, Replicas, shardCount))
-        .OfMachineCount();
+    private IEnumerable<Finding> OfMachines()
+    {
+        int count = survey.Staying.Length;
+        if (count >= MachineCount) yield break;
+        yield return Finding.Risk(FindingCode.TooFewMachines, "", $"That shape needs {MachineCount} machines, and the cluster has {count}.",
+            "Each machine keeps its one node, as a copy or a spare.", new GrowthAdvice(survey).Join(MachineCount - count));
+    }
 
     private IEnumerable<Finding> OfCalls()
     {
