@@ -20,6 +20,7 @@ internal static class ManagedOperations
         new(1, IdentityChanges.ChangeAllAddresses),
         new(1, IdentityChanges.ReturnLostPair),
         new(1, IdentityChanges.JoinOverOldData),
+        new(1, DivisionPlans.ObserveCalls),
         new(1, Divisions.DivideShard),
         new(1, Divisions.CancelDivision),
         new(1, Divisions.CutPowerInDivision),
