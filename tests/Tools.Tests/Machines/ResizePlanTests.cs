@@ -71,6 +71,17 @@ public sealed class ResizePlanTests
     }
 
     [Fact]
+    public void If_the_old_size_has_no_room_either_the_advised_command_keeps_the_present_one()
+    {
+        ScaleSurvey survey = Survey("123456 facts_manager_phase:waiting", "123456 facts_manager_code:no-room");
+        Resize stuck = new Resize(survey.Size with { Shards = 1 }, survey.Size).Undo(UndoCause.Canceled);
+        survey = With(survey, goal => goal with { Resize = stuck });
+        Assert.EndsWith("hexad scale --replicas 1 --shards 3", Assert.Single(new SizeFindings(survey).All()).Remedy.Text);
+        Assert.Null(RefusalOf(survey, new(null, 1, 3)));
+        Assert.Equal(survey.Size, new ResizePlan(survey, new(null, 1, 3)).Change!.Target);
+    }
+
+    [Fact]
     public void Fewer_replicas_than_writes_need_are_refused()
     {
         ScaleSurvey survey = With(Survey(), static goal => goal with { Replicas = 2 });

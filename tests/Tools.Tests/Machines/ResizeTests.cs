@@ -95,7 +95,7 @@ public sealed class ResizeTests
         machines.Type(1, Advised(machines.Type(1, "status --wait")));
         Assert.Null(GoalOf(machines).Resize);
 
-        int spare = Enumerable.Range(2, 3).Single(number => !machines.Type(number, "cli -p 6380 info").Contains("role:slave"));
+        int spare = int.Parse(Regex.Match(machines.Type(1, "status"), @"10\.1\.0\.(\d) +up +0 +0 +1").Groups[1].Value);
         beforeCopy = () =>
         {
             beforeCopy = null;

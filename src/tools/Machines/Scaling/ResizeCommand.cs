@@ -8,7 +8,7 @@ namespace Hexad.Machines;
 /// <summary>Stores a <see cref="Resize"/> in the goal, and watches the manager carry it out.</summary>
 internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
 {
-    private const int PatienceMs = 300_000;
+    private const int PatienceMs = 300_000, NextRoundMs = 3000, LookEveryMs = 200;
 
     private readonly ClusterLog _log = new(ScaleOutput.ConsoleOf(line), line.Commands with { IsOnMachine = true });
 
@@ -48,11 +48,17 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
         {
             if (change is null) _log.Line("There is nothing to change.");
             else Await(cluster, node, change);
+            // Until the manager's next round, status would report work. Other work than this is no reason to fail.
+            _ = Polling.Until(IsManagerIdle, NextRoundMs, LookEveryMs);
         }
 
         _log.Console.Flush();
         return ScaleOutput.End(line, proposal, _log.Report);
     }
+
+    // Each node shows its own copy of the status.
+    private bool IsManagerIdle() => QuickCalls.Ask(line.Machine, NodeSession.AllNodesOf(line.Machine), NextRoundMs, ["INFO", "facts"])
+        .Values.All(static replies => ManagerStatus.In(new InfoFields(replies[0].Text))?.Phase == ManagerPhase.Idle);
 
     private ClusterGoal? Amended(ClusterGoal goal, Resize? change)
     {

@@ -46,7 +46,7 @@ internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
 
     public ScaleProposal Proposal()
     {
-        bool isNew = Change != _running;
+        bool isNew = Change != _running || survey.State.Goal.IsDividing;
         return new ScaleProposal([.. Lines()], isNew ? [.. new SizeRefusals(survey, Wanted, request).All()] : [])
         {
             Results = [ScaleOutput.ResultOf("present", _present), ScaleOutput.ResultOf("target", Wanted)],

@@ -42,6 +42,9 @@ internal sealed record ScaleSurvey(
     /// <summary>The value of that option.</summary>
     public long WriteQuorum { get; init; }
 
+    /// <summary>Whether <c>hexad import</c> has begun, of which the nodes may know nothing yet.</summary>
+    public bool HasImport { get; init; }
+
     public ClusterSize Size => ClusterSize.Of(State.Goal, State.Cluster);
 
     public ManagedMachine[] Staying => [.. State.Goal.Machines.Where(static machine => machine.Stays)];
@@ -73,6 +76,7 @@ internal sealed record ScaleSurvey(
             RegionSurvey.IfAny(machine, node)?.Sizes() ?? [], line.Commands)
         {
             WriteQuorum = InfoFields.NumberIn(node.Call("CONFIG", "GET", QuorumOption).Find(QuorumOption)?.Text) ?? 0,
+            HasImport = ImportSight.Known(node).Goal is { IsActive: true },
         };
     }
 
@@ -115,5 +119,5 @@ internal sealed record ScaleSurvey(
         + $"' on {region.Machine}";
 
     public Finding Busy(string reason) => Finding.Risk(FindingCode.ClusterBusy, "", "The cluster is busy with another change.", reason,
-        "To wait for its end: " + Commands.ForMachine("status", "--wait"));
+        "Try again after its end. To see what is left: " + Commands.ForMachine("status"));
 }

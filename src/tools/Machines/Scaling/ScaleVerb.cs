@@ -45,11 +45,11 @@ internal static class ScaleVerb
         {
             if (line.Has(NodeMemory) || line.Has(Replicas))
                 throw new MachineException($"A division takes only {Shards}. Change the memory or the replicas before it, or afterwards.");
-            if (survey.State.Goal.IsResizing) return ScaleOutput.Show(line, new ScaleProposal([], [survey.Busy("Its size is changing.")]));
-            return DivisionCommand.Run(line, survey, shardCount);
+            string? work = survey.State.Goal.IsResizing ? "Its size is changing." : survey.HasImport ? "An import is under way." : null;
+            return work is null ? DivisionCommand.Run(line, survey, shardCount)
+                : ScaleOutput.Show(line, new ScaleProposal([], [survey.Busy(work)]));
         }
 
-        return isDividing ? ScaleOutput.Show(line, new ScaleProposal([], [survey.Busy("Its shard is being divided.")]))
-            : new ResizeCommand(line, survey).Run(request);
+        return new ResizeCommand(line, survey).Run(request);
     }
 }

@@ -111,7 +111,15 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
                 "To switch them on: " + commands.ForCluster("shared-settings", Cluster.Any, "on").If(Precondition.Chosen));
         }
 
-        if (OtherWork() is { } work) yield return survey.Busy(work);
+        if (State.Goal.IsDividing)
+        {
+            Finding busy = survey.Busy("Its shard is being divided.");
+            yield return busy with { Remedy = busy.Remedy + byHand };
+        }
+        else if (OtherWork() is { } work)
+        {
+            yield return survey.Busy(work);
+        }
     }
 
     // It needs neither the manager nor all machines. So a dead machine can be replaced by a smaller one.
@@ -133,7 +141,7 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
             return $"The machine {unsettled.Name} is {(unsettled.Stays ? "joining" : "leaving")}.";
         if (!TakesRoom && wanted.Shards == _present.Shards) return null;
         if (!KnowsAllData) return "Not all shards have their data at hand.";
-        bool isFilled = Cluster.Nodes.Any(static node => node.Info["standby_state"] is "importing" or "copying");
+        bool isFilled = survey.HasImport || Cluster.Nodes.Any(static node => node.Info["standby_state"] is "importing" or "copying");
         return isFilled || (TakesRoom && State.Goal.WithoutExpiredHolds(Ambient.UnixMs).SlotHolds.Count > 0)
             ? "An import, a restore, a backup or the first copy of a standby is under way." : null;
     }
