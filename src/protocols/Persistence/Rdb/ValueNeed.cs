@@ -18,7 +18,7 @@ public sealed record ValueNeed(string Name, int OldestRedis, int OldestRdb, bool
 
     private static ValueNeed NewerStreams { get; } = new("streams-8.8", 8_08_00, RdbVersion.OfRedis88, IsOfModule: false);
 
-    /// <summary>The need of a valid payload, by its beginning. Null if a <see cref="ValueConverter"/> can write it for any server.</summary>
+    /// <summary>The need of a valid payload, by its beginning. Null if a <see cref="ValueConverter"/> suits it to any server.</summary>
     public static ValueNeed? Of(ReadOnlySpan<byte> payload, int rdbVersion)
     {
         switch (payload[0])

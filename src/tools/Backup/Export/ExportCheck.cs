@@ -118,7 +118,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         if (limitBytes == 0) Warn("unknown-memory", $"{need}, and does not say how much memory it has.");
         else if (neededBytes > freeBytes)
         {
-            Obstacle("memory", $"{need}, and has {HistoryListing.SizeText(freeBytes)} of its {(maxBytes > 0 ? "maxmemory" : "memory")} left.",
+            string limit = maxBytes > 0 ? "maxmemory" : "memory";
+            Obstacle("memory", $"{need}, and has {HistoryListing.SizeText(freeBytes)} of its {limit} left.",
                 request.AllowEviction, $"{log.Option("allow-eviction")} tries it, although the target may evict any of its keys.");
         }
     }
@@ -126,7 +127,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
     private void CheckOverwrites(TargetServer server)
     {
         string remedy = $"{log.Option("replace")} overwrites them.";
-        if (contents.Existing.Count > 0) Obstacle("existing-keys", $"The target already has {contents.Existing}.", request.Replace, remedy);
+        if (contents.Existing.Count > 0)
+            Obstacle("existing-keys", $"The target already has {contents.Existing}.", request.Replace, remedy);
         if (contents.Libraries.Count == 0) return;
         HashSet<string> differing = [];
         foreach (TargetPrimary primary in server.Primaries)
@@ -147,8 +149,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             }
         }
 
-        if (differing.Count > 0)
-            Obstacle("existing-libraries", $"The target has other libraries named {string.Join(", ", differing)}.", request.Replace, remedy);
+        if (differing.Count == 0) return;
+        Obstacle("existing-libraries", $"The target has other libraries named {string.Join(", ", differing)}.", request.Replace, remedy);
     }
 
     private void CheckIndexesOf(TargetServer server)
@@ -179,7 +181,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         }
     }
 
-    private void Loss(string code, string text) => Obstacle(code, text, request.AcceptLoss, $"{log.Option("accept-loss")} leaves them out.");
+    private void Loss(string code, string text) =>
+        Obstacle(code, text, request.AcceptLoss, $"{log.Option("accept-loss")} leaves them out.");
 
     private void Obstacle(string code, string text, bool isAccepted, string remedy)
     {

@@ -1,6 +1,6 @@
 // Writes all data of a cluster to another server, or to one dump:
 //
-//   asks the target ─▶ saves a snapshot of all shards ─▶ reads it, and names what the target cannot hold ─▶ reads it again, and writes
+//   asks the target ─▶ saves a snapshot of all shards ─▶ reads it, and names the obstacles ─▶ reads it again, and writes
 //
 // The report is of the very data that is written. The cluster is needed only for the snapshot.
 using System;

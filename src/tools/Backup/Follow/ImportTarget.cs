@@ -302,6 +302,13 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
             {
                 problem = e.Message;
             }
+            catch (ImportException)
+            {
+                // If Waiting has thrown it, the reply is still due, and would be taken for that of the next order.
+                _connection?.Dispose();
+                _connection = null;
+                throw;
+            }
 
             _connection?.Dispose();
             _connection = null;

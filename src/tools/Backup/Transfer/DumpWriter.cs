@@ -14,7 +14,7 @@ internal sealed class DumpWriter : ITransferTarget, IDisposable
     private readonly string _path, _folder, _draft;
     private readonly bool _replaces, _hasDefinitions;
     private readonly Stream _file;
-    private readonly IDisposable? _interrupt;
+    private readonly IDisposable? _interrupt, _termination;
     private readonly ValueConverter _converter;
     private readonly RdbJoiner _joiner;
 
@@ -26,6 +26,7 @@ internal sealed class DumpWriter : ITransferTarget, IDisposable
         _draft = $"{path}.{Convert.ToHexStringLower(Ambient.RandomBytes(sizeof(long)))}.part";
         _file = PrivateFiles.Create(_draft);
         _interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, DeleteDraft);
+        _termination = Ambient.BeforeSignal(PosixSignal.SIGTERM, DeleteDraft);
         _converter = new ValueConverter(rdbVersion);
         _joiner = new RdbJoiner(rdbVersion, searchItems, Write);
     }
@@ -55,6 +56,7 @@ internal sealed class DumpWriter : ITransferTarget, IDisposable
         _converter.Dispose();
         _file.Dispose();
         _interrupt?.Dispose();
+        _termination?.Dispose();
         DeleteDraft();
     }
 
