@@ -100,6 +100,27 @@ public sealed class ImportSourceTests
     }, replicas: isToSingleShard ? 2 : 0, isToSingleShard);
 
     [Fact]
+    public void A_slot_move_stops_a_scan_and_the_primary_port_alone_suffices_for_the_next() => Play(static scene =>
+    {
+        Machine[] old = AddDurableSource(scene, isSingleShard: false);
+        var port = new Endpoint(old[0].Host, Machine.PrimaryPort);
+        Ask(port, Data);
+        ClusterRequest scan = Scan(port);
+        string reshard = $"reshard {old[0]} --cluster-from {old[2]} --cluster-to {old[0]} --cluster-slots 1";
+        ImportOptions moving = scan.Import with { WhenClosed = () => Finish(scene.Start(reshard)) };
+        Assert.Contains("slots have other primaries", Run(scene, scan with { Import = moving, AcceptLoss = true }, exitCode: 1));
+
+        foreach (var machine in scene.World.World.Machines.Where(it => old.Any(node => node.Host == it.Address)))
+            scene.World.World.Network.Rejects.Add(new(scene.World.Desk, machine, Machine.Port));
+        Assert.Throws<ConnectionException>(() => Ask(old[0].Endpoint, "PING"));
+        ImportOptions writing = scan.Import with { WhenClosed = () => Ask(port, "SET a 1") };
+        Assert.Contains("is not at rest", Run(scene, scan with { Import = writing }, exitCode: 1));
+        Assert.Contains("The writers must stop", Run(scene, scan with { DryRun = true, Copy = false }));
+        Run(scene, scan);
+        AssertArrived(scene.Cluster);
+    });
+
+    [Fact]
     public void Dumps_arrive_whole_and_a_damaged_or_surplus_one_changes_nothing() => Play(static scene =>
     {
         Machine[] old = AddDurableSource(scene, isSingleShard: false);

@@ -93,8 +93,8 @@ internal sealed class ScanSource : IDisposable
         {
             // Before Redis 7.0 there is only PTTL.
             bool hasDeadlines = InfoText.Number(server.Info, "redis_version") >= 7;
-            // A database may have got its first key before the watch began.
-            foreach (int database in InfoText.Databases(server.Ask("INFO", "keyspace").Text))
+            // A database may have got its first key before the watch began, and a proxy may list none.
+            foreach (int database in InfoText.Databases(server.Ask("INFO", "keyspace").Text).Union([0]))
             {
                 server.Scan(database, page =>
                 {
