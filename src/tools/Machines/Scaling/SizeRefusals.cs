@@ -192,7 +192,8 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
     {
         if (wanted.Replicas >= _present.Replicas || survey.WriteQuorum <= wanted.Replicas) yield break;
         yield return Finding.Risk(FindingCode.WritesRefused, Quorum, "The shards would refuse writes.",
-            $"{Quorum} is {survey.WriteQuorum}.", "A shard waits for all its copies in sync without that option: " + ConfigSet(Quorum, "0"));
+            $"{Quorum} is {survey.WriteQuorum}.",
+            "A shard waits for all its copies in sync without that option: " + ConfigSet(Quorum, "0"));
     }
 
     private AdvisedCommand ConfigSet(params Argument[] options) =>
