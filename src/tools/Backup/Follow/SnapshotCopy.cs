@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Persistence.Rdb;
@@ -19,11 +18,6 @@ internal sealed class SnapshotCopy : IDisposable
 
     public SnapshotCopy(ITransferTarget target) => (_target, _splitter) = (target, new RdbSplitter(Send));
 
-    public SnapshotCopy(ImportTarget target)
-        : this(new ImportWriter(target))
-    {
-    }
-
     /// <summary>Whether a key is copied.</summary>
     public Func<SplitKey, bool> IsWanted { get; init; } = static _ => true;
 
@@ -41,11 +35,6 @@ internal sealed class SnapshotCopy : IDisposable
 
     /// <inheritdoc cref="RdbSplitter.SearchItems"/>
     public ReadOnlySpan<byte> SearchItems => _splitter.SearchItems;
-
-    public void Run(Spool snapshot, ClusterLog log) => Run(snapshot.Read, log, new Progress(log, "bytes", snapshot.Length).Advance);
-
-    public void Run(Stream file, ClusterLog log) =>
-        Run(buffer => buffer[..file.Read(buffer)], log, new Progress(log, "bytes", file.Length).Advance);
 
     /// <summary>Copies a file while it arrives, and reports the length of each piece. The caller flushes the target.</summary>
     public void Run(PieceReader read, ClusterLog log, Action<long> advance)
