@@ -45,7 +45,8 @@ def main(hexad: str, count: str = "1000") -> None:
     with contextlib.ExitStack() as stack:
         machines = Machines(stack, hexad, PORT, "--single-shard", "--node-memory", "256mb")
         for number in (4, 5):
-            stack.callback(machines.run, number, "service", "stop")
+            stack.callback(subprocess.run, [hexad, "service", "stop", "--dir", machines.directory(number)],
+                           stdin=subprocess.DEVNULL, capture_output=True, timeout=90)
             machines.run(number, "join", machines.run(1, "token").strip(), "--address", f"127.0.0.{number}")
         machines.run(1, "status", "--wait", 90)
         url = machines.address(5).url

@@ -19,9 +19,8 @@ internal static class DivisionPlans
             return;
         }
 
-        life.Episode.AwaitFaults();
-        life.Mend();
-        Run(life, "cli -e eval return(#redis.call('keys','*')) 0");
+        life.ComeToRest();
+        Run(life, "cli -e eval \"return #redis.call('keys', '*')\" 0");
         Ambient.Sleep(StoredWithinMs);
         CutPower(life);
         ClusterLife.Require(NamesScript(life), Rule.NoFalseOk, "the plan of a division lacks a script that would fail");
