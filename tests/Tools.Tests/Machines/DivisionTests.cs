@@ -16,6 +16,7 @@ namespace Hexad.Tools.Tests;
 public sealed class DivisionTests
 {
     private const string Init = "init --single-shard --lost-after 10s", Divide = "scale --shards 2 --force", Url = "s3://backups/shop";
+    private const string Undeclared = "cli -e eval return(redis.call('incr','ticket:'..redis.call('incr',KEYS[1]))) 1 ticket:next";
     private const string Folder = "/var/lib/hexad/history";
 
     [Fact]
@@ -31,16 +32,20 @@ public sealed class DivisionTests
         Ambient.Sleep(1000);
         long earlierMs = Ambient.UnixMs - 500;
         machines.Type(1, "cli -e flushall");
+        machines.Type(1, Undeclared);
 
         VirtualTool scale = machines.Begin(4, Divide);
         (List<string> acknowledged, long longestWaitMs) = WriteUntil(machines, () => scale.HasEnded);
         Assert.Matches("(?s)From step 3 on.*can outgrow the standby.*Shards: 2 of 2", AssertExit(0, scale));
+        machines.Type(1, Undeclared);
         Assert.InRange(longestWaitMs, 0, 3000);
         Assert.Contains("Shards: 2, spares: 1", machines.Type(1, "status --wait"));
         Assert.Contains("Shards: 1, spares: 0", machines.Type(6, "status --wait"));
         string jobs = machines.Type(2, "cli -e -n 15 lrange jobs 0 -1");
         Assert.Equal(acknowledged, jobs.Split('\n').Distinct());
         Assert.Equal(jobs, machines.Type(7, "cli -e -n 15 lrange jobs 0 -1"));
+        Assert.Contains("ticket:", machines.Type(7, "cli -e -p 6380 info cluster"));
+        Assert.Equal("1\n1", machines.Type(7, "cli -e mget ticket:1 ticket:2"));
         Assert.Single(Regex.Matches(machines.Type(1, "backup --list"), @"\n  from \S+ to "));
         machines.Type(1, $"restore --until {earlierMs} --only-missing");
         Assert.Equal("10\n3", machines.Type(3, "cli -e mget price stock"));

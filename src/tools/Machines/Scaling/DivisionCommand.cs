@@ -88,7 +88,8 @@ internal static class DivisionCommand
     {
         // The reply to an earlier attempt may have been lost.
         if (goal.Division?.Id == division.Id) return goal;
-        if (goal.Division == planned.Division && !goal.Has(MachineState.Draining)) return goal with { Division = division };
+        if (goal.Division == planned.Division && goal.Resize == planned.Resize && !goal.Has(MachineState.Draining))
+            return goal with { Division = division };
         log.Fail("Another change of the cluster has begun meanwhile. Run this command again.");
         return null;
     }

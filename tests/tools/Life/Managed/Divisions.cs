@@ -14,6 +14,7 @@ internal static class Divisions
 {
     private const int MachineCount = 5, EndMs = 600_000, LookEveryMs = 500;
     private const string Command = "scale --shards 2 --yes --force";
+    private const string Undeclared = "redis.call('SET', KEYS[1], 1) redis.call('SET', ARGV[1], 1) redis.call('DEL', KEYS[1], ARGV[1])";
 
     public static void DivideShard(ManagedLife life) => Divide(life, DivisionStage.Spreading, region =>
     {
@@ -58,6 +59,9 @@ internal static class Divisions
 
         while (life.Source.Members.Length < MachineCount) MachineChanges.Enter(life, life.Source.Add());
         life.Mend();
+
+        // This gives the first step a group to add.
+        life.Insist(life.Source.Balancer, "EVAL", Undeclared, "1", $"ticket{life.Episode.Number}:a", $"ticket{life.Episode.Number}:b");
 
         // Each restart closes the connections to its machine.
         using IDisposable allowance = life.Outages.Allow(Impact.Failover);
