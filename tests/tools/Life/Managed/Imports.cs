@@ -91,8 +91,20 @@ internal sealed class Imports(ManagedLife life) : IDisposable
         Require(_region.Any, "import");
         ClusterLife.Require(!life.Operator.Type(_region.Any, "status").IsOk, Rule.NoFalseOk, "status says OK during an import");
         EndFault();
+        if (life.Dice.OneIn(2)) Disturb(source);
         if (life.Dice.OneIn(6)) Cancel(source, clients);
         else CutOver(source, clients);
+    }
+
+    // The follower may or may not have noticed it when the next command comes.
+    private void Disturb(OldServers source)
+    {
+        (Machine machine, string tag) = (life.Dice.Of(source.Machines), life.Dice.Of(OldServers.Tags));
+        bool movesSlot = source.Machines.Length > 1 && !life.Dice.OneIn(4);
+        life.Tell(movesSlot ? $"! the source moves the slot of {tag} to {machine}" : $"! the source restarts {machine} with its data");
+        if (movesSlot) OldServers.MoveSlot(tag, machine);
+        else source.Restart(machine);
+        Ambient.Sleep(life.Dice.Below(4000));
     }
 
     private void Cancel(OldServers source, MovingClients clients)

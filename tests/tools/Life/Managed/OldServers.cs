@@ -20,7 +20,11 @@ internal sealed class OldServers
         Machines = Array.ConvertAll(hosts, host => world.AddMachine(host, balancer: ""));
         string mode = hosts.Length > 1 ? "yes" : "no";
         foreach (Machine machine in Machines)
-            machine.Install($"requirepass {Password}\nsave \"\"\nrepl-diskless-sync-delay 0\ncluster-enabled {mode}\n{options}");
+        {
+            machine.Install($"requirepass {Password}\nmasterauth {Password}\n"
+                + $"save \"\"\nrepl-diskless-sync-delay 0\ncluster-enabled {mode}\n{options}");
+        }
+
         Ambient.Sleep(100);
         if (hosts.Length > 1)
         {
@@ -45,6 +49,27 @@ internal sealed class OldServers
         Reply reply = Call(Machines[0].Endpoint, command);
         return reply.IsError && reply.Text.Split(' ') is ["MOVED", _, var address] && Endpoint.TryParse(address, out Endpoint owner)
             ? Call(owner, command) : reply;
+    }
+
+    /// <summary>Gives a node the slot of a key, unless it has that.</summary>
+    public static void MoveSlot(string key, Machine target)
+    {
+        string slot = Call(target.Endpoint, ["CLUSTER", "KEYSLOT", key]).Text;
+        if (Redirection() is not null) Call(target.Endpoint, ["CLUSTER", "MIGRATION", "IMPORT", slot, slot]);
+        ClusterLife.Eventually(Rule.NoDeadEnd, FormMs, Redirection);
+
+        string? Redirection() => Call(target.Endpoint, ["EXISTS", key]) is { IsError: true } reply ? reply.Text : null;
+    }
+
+    /// <summary>It keeps its data and its history.</summary>
+    public void Restart(Machine machine)
+    {
+        Call(machine.Endpoint, ["SHUTDOWN", "SAVE", "NOW"]);
+        ClusterLife.Eventually(Rule.NoDeadEnd, FormMs, () =>
+        {
+            machine.Start();
+            return Refusal();
+        });
     }
 
     /// <summary>Null if all servers accept writes.</summary>
