@@ -88,13 +88,6 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
         };
     }
 
-    /// <summary>For commands that cannot run beside an import.</summary>
-    public static void RequireNone(NodeSession node, CommandLine line)
-    {
-        if (ImportSight.Read(node).Goal is not { IsActive: true } && !ImportSight.IsImporting(node)) return;
-        throw new MachineException($"This cluster imports. First finish or cancel that, as '{line.Typed("status")}' says.");
-    }
-
     public string Encode() => EntryFields.Encode(("stage", Stage), ("id", Id), ("source", Source), ("method", Method),
         ("machine", Machine), ("home", Home), ("attempt", Attempt), ("accept-loss", AcceptsLoss), ("no-compare", SkipsComparison),
         ("with-settings", CopiesSettings), ("drop-copy", DropsCopy), ("outcome", Outcome));
