@@ -11,6 +11,7 @@ using Xunit;
 namespace Hexad.Engine.Tests.SingleShard;
 
 /// <summary>What a single shard finds out about its calls, and the key groups that follow from that.</summary>
+[Trait("length", "long")]
 public sealed class ObservedCallTests
 {
     private const string Ok = "+OK\r\n", ListsAll = "return(#redis.call('keys','*'))";
