@@ -71,6 +71,7 @@ public sealed partial class AdviceTests
         ["protocols/Control/Health/StandbyText.cs"] = (3, "A_cluster_gives_up_its_keys_for_a_new_copy"),
         ["protocols/Control/Planning/SwitchPlan.cs"] = (1, "The_old_side_becomes_the_standby_after_it_has_listed"),
         ["tools/ClusterTool/Standby/LostCommand.cs"] = (1, "The_old_side_becomes_the_standby_after_it_has_listed"),
+        ["tools/Backup/Export/ExportCommand.cs"] = (1, "A_partial_export_is_completed_as_advised"),
         ["tools/Backup/Follow/FollowerStatus.cs"] = (1, "The_consent_covers_one_loss"),
         ["tools/Backup/Sources/DirectImport.cs"] = (2, "An_import_overwrites_a_key_of_the_cluster_only"),
         ["tools/Backup/Sources/OfflineImport.cs"] = (1, "A_scan_notices_writers_and_opens_the_cluster"),

@@ -139,6 +139,17 @@ public sealed class ExportTests
     });
 
     [Fact]
+    public void A_partial_export_is_completed_as_advised() => Play(static scene =>
+    {
+        Ask(scene.Cluster, "MSET a 1 b 2 c 3");
+        scene.Write("ACL SETUSER default resetkeys ~b");
+        Assert.Contains("again with --cluster-replace", Export(scene, Url, exitCode: 1));
+        scene.Write("ACL SETUSER default allkeys", "SET own 4");
+        Export(scene, $"{Url} --cluster-replace");
+        Assert.Equal("1 2 3 4", Ask(scene.Source.Endpoint, "MGET a b c own"));
+    });
+
+    [Fact]
     public void A_pause_of_the_operator_outlasts_the_export() => Play(static scene =>
     {
         Array.ForEach(scene.Nodes, static node => Ask(node.Endpoint, "CLIENT PAUSE 60000 WRITE"));
