@@ -54,7 +54,7 @@ public sealed class CutOverTests
         first.Terminate();
         StepUntil(first, () => PhaseOf(scene) == phase);
         Assert.True(IsClosed(scene.Source));
-        scene.CutOver(copies: 1);
+        StopWhen(scene, () => IsOpen(scene)).Kill();
         // Without an answer of the cluster, it tries to reopen the source.
         foreach (Machine node in scene.Nodes) node.Disable();
         first.SetPaused(false);
