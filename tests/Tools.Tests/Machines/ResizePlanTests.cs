@@ -46,6 +46,7 @@ public sealed class ResizePlanTests
     [Theory]
     [InlineData("allkeys-lru", true)]
     [InlineData("noeviction", false)]
+    [InlineData("volatile-lru", false)]
     public void Only_a_cache_evicts_and_only_when_asked(string policy, bool evicts)
     {
         ScaleSurvey survey = Survey($"123456 maxmemory_policy:{policy}");
@@ -100,8 +101,8 @@ public sealed class ResizePlanTests
     [Theory]
     [InlineData(3072, null)]
     [InlineData(2500, Severity.Note)]
-    [InlineData(2000, Severity.Risk)]
-    public void A_smaller_standby_is_a_risk_when_the_data_nears_its_limit(int megabytes, Severity? severity)
+    [InlineData(2000, Severity.Note)]
+    public void A_smaller_standby_leaves_the_exit_code_of_status_as_it_is(int megabytes, Severity? severity)
     {
         ScaleSurvey survey = Survey() with { Regions = [new RegionSize("west", "w1", TakesWrites: false, 1, megabytes * Megabyte)] };
         Assert.Equal(severity, new SizeFindings(survey).OfRegions().SingleOrDefault()?.Severity);
@@ -116,6 +117,15 @@ public sealed class ResizePlanTests
         ScaleSurvey survey = Survey($"123456 maxmemory:{megabytes * Megabyte}", $"1 used_memory:{megabytes * Megabyte * 4 / 5}");
         Finding found = Assert.Single(new SizeFindings(With(survey, goal => goal with { Replicas = replicas })).All());
         Assert.Equal((FindingCode.MemoryFilling, Severity.Note, command), (found.Code, found.Severity, found.Remedy.Commands[0].Text));
+    }
+
+    [Theory]
+    [InlineData("volatile-lru", true)]
+    [InlineData("allkeys-lru", false)]
+    public void Keys_without_an_expiry_fill_a_shard_unless_it_evicts_any_key(string policy, bool isFilling)
+    {
+        ScaleSurvey survey = Survey($"123456 maxmemory_policy:{policy}", $"1 used_memory:{820 * Megabyte}");
+        Assert.Equal(isFilling, new SizeFindings(survey).All().Any(static found => found.Code == FindingCode.MemoryFilling));
     }
 
     [Fact]

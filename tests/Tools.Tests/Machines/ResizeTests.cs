@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Life;
 using Xunit;
@@ -136,6 +137,62 @@ public sealed class ResizeTests
         Assert.Null(machines.FileOn(4, "machine.conf"));
     });
 
+    [Fact]
+    public void A_limit_from_CONFIG_SET_refuses_no_machine_that_bears_the_size_of_init() => Play(static machines =>
+    {
+        Form(machines, "--single-shard --node-memory 256mb");
+        machines.Type(1, "cli -e config set maxmemory 2gb");
+        Assert.DoesNotContain("too small", machines.Join(4));
+
+        // The machine that has joined since passes on the same sizes as the others.
+        string token = machines.Type(4, "token");
+        machines[5].MemoryBytes = Gigabyte;
+        Assert.Contains("Go on?", AssertExit(1, LeavingTests.AtTerminal(machines, 5, "no", $"join {token}")));
+        Assert.Null(machines.FileOn(5, "machine.conf"));
+        Assert.Contains("runs 1 node of 256 MB", machines.Type(6, $"init --standby-of {token}"));
+        Assert.Contains("*** This machine is too small", machines.Type(5, $"join {token}"));
+    });
+
+    [Fact]
+    public void A_backup_that_begins_while_slots_move_waits_for_that_move() => Play(static machines =>
+    {
+        VirtualTool? backup = null;
+        Form(machines, "--nodes 2");
+        machines.Type(1, "cli -e mset a 1 b 2 c 3 d 4");
+        foreach (VirtualTool tool in Enumerable.Range(1, 3).SelectMany(number => machines.World.ToolsOn(machines[number])))
+        {
+            tool.BeforeSend = (_, request) =>
+            {
+                if (request.AsSpan().IndexOf("\nIMPORT\r"u8) >= 0)
+                    backup ??= machines.Begin(1, "cli --cluster backup 10.1.0.1:6380 /var/backups/shop");
+            };
+        }
+
+        machines.Begin(2, "scale --shards 1");
+        Until(() => backup is not null);
+        Assert.Contains("Asking the manager to move no slots", AssertExit(0, backup!));
+    });
+
+    [Fact]
+    public void The_memory_is_not_lowered_under_a_restore_that_has_begun_meanwhile() => Play(static machines =>
+    {
+        Form(machines, "--single-shard --node-memory 256mb");
+        var size = new ClusterSize(256 * Megabyte, 8 * Megabyte, Replicas: 2, Shards: 1);
+        var machine = new MachineDirectory(Root);
+        AssertExit(0, new VirtualTool(machines.World, _ => ShrinkDuringHold() ? 0 : 1) { Machine = machines[1] });
+        Assert.Contains("the memory is lowered after", machines.Type(1, "status --wait 3 --all", exitCode: 1));
+        Assert.Equal(256 * Megabyte, MemoryOf(machines, 1).Limit);
+        machines.Type(1, "cli --cluster manage 10.1.0.1:6380 resume");
+        machines.Type(1, "status --wait");
+        Assert.Equal(64 * Megabyte, MemoryOf(machines, 1).Limit);
+
+        bool ShrinkDuringHold() => new ManagedCluster(machine.Nodes[0], machine.Login, ClusterLog.Quiet()).Amend(goal => goal with
+        {
+            Resize = new Resize(size, size with { NodeMemoryBytes = 64 * Megabyte }),
+            SlotHolds = [SlotLease.Beginning(1, Ambient.UnixMs)],
+        });
+    });
+
     private static void Form(SimulatedMachines machines, string options)
     {
         machines.Type(1, $"init {options}");
@@ -166,7 +223,7 @@ public sealed class ResizeTests
             if (request.AsSpan().IndexOf("\r\nSTEP\r\n"u8) >= 0) see(Encoding.Latin1.GetString(request));
         };
 
-    private static void Until(Func<bool> holds) => Assert.True(ClusterTool.Polling.Until(holds, 120_000, 10));
+    private static void Until(Func<bool> holds) => Assert.True(Polling.Until(holds, 120_000, 10));
 
     private static string Advised(string output) => Assert.Single(Regex.Matches(output, "hexad (scale [^'\n]+)")).Groups[1].Value;
 

@@ -31,6 +31,9 @@ public enum UndoCause
 /// <summary>What is equal in both sizes is left to others: a join may add shards while the memory changes.</summary>
 public sealed record Resize(ClusterSize From, ClusterSize To)
 {
+    /// <summary>The shared entry with the last <c>maxmemory</c> that the manager has set.</summary>
+    public const string MemoryEntry = "scaled-node-memory";
+
     public ResizeState State { get; private init; }
 
     public UndoCause Cause { get; private init; }
@@ -42,6 +45,8 @@ public sealed record Resize(ClusterSize From, ClusterSize To)
 
     /// <summary>The size that the manager works towards.</summary>
     public ClusterSize Target => State == ResizeState.Applying ? To : From;
+
+    public bool ChangesMemory => From.NodeMemoryBytes != To.NodeMemoryBytes;
 
     public bool ChangesLayout => !From.HasLayoutOf(To);
 
@@ -57,7 +62,7 @@ public sealed record Resize(ClusterSize From, ClusterSize To)
     /// <summary>The target, with the present values of what this change leaves to others.</summary>
     public ClusterSize AppliedTo(ClusterSize present) => (ChangesLayout ? Target : present) with
     {
-        NodeMemoryBytes = (From.NodeMemoryBytes == To.NodeMemoryBytes ? present : Target).NodeMemoryBytes,
+        NodeMemoryBytes = (ChangesMemory ? Target : present).NodeMemoryBytes,
         BacklogBytes = (From.BacklogBytes == To.BacklogBytes ? present : Target).BacklogBytes,
     };
 

@@ -26,6 +26,10 @@ internal sealed class ResizeSteps(
 
     private ClusterSize WantedMemory => resize.AppliedTo(_present);
 
+    // Such work has checked its room against the present limit.
+    private bool MayReceiveKeys => _goal.SlotHolds.Count > 0 || _cluster.Nodes.Any(static node => node.Serves
+        && (node.Info["standby_state"] is "importing" or "copying" || node.Info["cluster_key_groups_move"] is not null));
+
     /// <summary>What does not wait until the cluster is at rest. All slots must be served.</summary>
     public IEnumerable<Decision> Urgent()
     {
@@ -50,8 +54,11 @@ internal sealed class ResizeSteps(
                 resize.State == ResizeState.Applying ? "The cluster has its new size" : "The cluster has its former size");
         }
 
-        bool fits = WantedMemory.NodeRoomBytes >= _present.NodeRoomBytes || WantedMemory.Holds(_cluster, ShardRoom.FullestPercent)
-            || (resize.AllowsEviction && _cluster.Nodes.All(ShardRoom.CanEvict));
+        if (WantedMemory.NodeRoomBytes >= _present.NodeRoomBytes) return SetMemory();
+        if (MayReceiveKeys)
+            return new Wait(WaitReason.Transfer, "the memory is lowered after the import, restore, backup or move of keys that has begun");
+        bool fits = WantedMemory.Holds(_cluster, ShardRoom.FullestPercent)
+            || (resize.AllowsEviction && _cluster.Nodes.All(ShardRoom.CanEvictAnyKey));
         return fits ? SetMemory()
             : WithoutRoom(new Wait(WaitReason.NoRoom, $"the data does not fit into nodes of {WantedMemory.NodeMemoryBytes >> 20} MB"));
     }

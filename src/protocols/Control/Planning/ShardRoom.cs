@@ -12,6 +12,10 @@ public sealed class ShardRoom(ObservedCluster cluster, bool allowsEviction)
 
     public static bool CanEvict(ObservedNode node) => node.Info["maxmemory_policy"] is not (null or "noeviction");
 
+    /// <summary>The volatile policies keep all keys without an expiry, which alone may exceed a lower limit.</summary>
+    public static bool CanEvictAnyKey(ObservedNode node) =>
+        node.Info["maxmemory_policy"]?.StartsWith("allkeys-", StringComparison.Ordinal) == true;
+
     public string? Lack(string primaryId, double addedBytes)
     {
         // Each member of the shard may become its primary.

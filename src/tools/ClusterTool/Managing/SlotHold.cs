@@ -64,8 +64,8 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         return false;
     }
 
-    private static bool IsMoveDue(ClusterGoal goal) =>
-        goal.FormerShards > 0 || goal.Machines.Any(static machine => machine.State != MachineState.Active);
+    private static bool IsMoveDue(ClusterGoal goal) => goal.FormerShards > 0 || goal.IsResizing || goal.IsDividing
+        || goal.Machines.Any(static machine => machine.State != MachineState.Active);
 
     // The manager looks at a new goal when its step is over.
     private static bool AwaitManager(ManagedCluster cluster) =>

@@ -10,10 +10,17 @@ internal static class Consent
     /// <summary>Prints the warnings. If there are any, it asks at a terminal, and throws unless the answer is "yes".</summary>
     public static void Require(CommandLine line, IReadOnlyList<string> warnings)
     {
+        if (!IsGiven(line, warnings)) throw new MachineException("Nothing was changed.");
+    }
+
+    /// <summary>The same, but another answer returns false.</summary>
+    public static bool IsGiven(CommandLine line, IReadOnlyList<string> warnings)
+    {
         foreach (string warning in warnings) line.Print($"*** {warning}");
-        if (warnings.Count == 0 || line.Has(Yes.Name) || line.Console is not { InputIsTerminal: true, OutputIsTerminal: true }) return;
+        if (warnings.Count == 0 || line.Has(Yes.Name) || line.Console is not { InputIsTerminal: true, OutputIsTerminal: true })
+            return true;
         line.Console.Write("Go on? (type 'yes' to accept): ");
         line.Console.Flush();
-        if (line.Console.ReadLine()?.Trim() != "yes") throw new MachineException("Nothing was changed.");
+        return line.Console.ReadLine()?.Trim() == "yes";
     }
 }

@@ -1,27 +1,30 @@
-using System;
-
 using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>The size that a new machine has to bear. The settings have only that of the set-up, so an invitation adds a line.</summary>
+/// <summary>
+/// The sizes in an invitation. A new machine must bear that of the settings, which <c>init</c> or <c>scale</c> has chosen. A limit from
+/// <c>CONFIG SET</c> is a further line: it admits smaller machines if it is lower, and is a warning if it is higher.
+/// </summary>
 internal static class CurrentMemory
 {
     private const string Name = "current-node-memory";
 
-    /// <summary>Empty without a limit, and for one that this machine cannot bear either: <c>status</c> asks to change those.</summary>
-    public static string LineOf(MachineDirectory machine)
+    /// <summary>The text of the settings that a member passes on.</summary>
+    public static string Format(MachineSettings settings, MachineDirectory machine)
     {
         using var node = new NodeSession(machine, machine.Nodes);
         long bytes = new InfoFields(node.Call("INFO", "memory").Text).Number("maxmemory") ?? 0;
-        if (node.KnownGoal()?.Resize is { IsUnderWay: true } resize) bytes = Math.Max(bytes, resize.Target.NodeMemoryBytes);
-        bool isBorne = bytes is >= InitCommand.MinNodeBytes and <= InitCommand.MaxNodeBytes
-            && NewMachine.HasMemoryFor(machine.Settings with { NodeMemoryBytes = bytes });
-        return isBorne ? $"{Name} {bytes}\n" : "";
+        bool isScaled = InfoFields.NumberIn(node.Known(Resize.MemoryEntry)) == bytes;
+        if (node.KnownGoal()?.Resize is { IsUnderWay: true, ChangesMemory: true } resize && resize.Target.NodeMemoryBytes > bytes)
+            (bytes, isScaled) = (resize.Target.NodeMemoryBytes, true);
+        return isScaled && bytes is >= InitCommand.MinNodeBytes and <= InitCommand.MaxNodeBytes
+            ? (settings with { NodeMemoryBytes = bytes }).Format()
+            : $"{settings.Format()}{Name} {bytes}\n";
     }
 
-    /// <summary>Null if the text has no such line.</summary>
+    /// <summary>Null if the text has no such line, or no size of a node in it.</summary>
     public static long? In(string settings) => InfoFields.NumberIn(new SettingLines(settings, "").Find(Name)?.Value)
         is >= InitCommand.MinNodeBytes and <= InitCommand.MaxNodeBytes and long bytes ? bytes : null;
 }

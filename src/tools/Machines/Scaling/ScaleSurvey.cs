@@ -58,7 +58,7 @@ internal sealed record ScaleSurvey(
     public IEnumerable<RegionSize> Sources => !IsStandby ? []
         : Regions.Any(static region => region.TakesWrites) ? Regions.Where(static region => region.TakesWrites) : Regions;
 
-    public bool CanEvict => State.Cluster.Nodes.All(ShardRoom.CanEvict);
+    public bool CanEvict => State.Cluster.Nodes.All(ShardRoom.CanEvictAnyKey);
 
     /// <summary>The node memory that leaves a quarter of the smallest machine free; null unless all have reported.</summary>
     public long? AdvisedNodeBytes => Staying.Length == 0 || Staying.Any(machine => MemoryOf(machine) is null) ? null

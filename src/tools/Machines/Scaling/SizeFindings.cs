@@ -73,15 +73,18 @@ internal sealed class SizeFindings(ScaleSurvey survey)
         }
     }
 
+    private static bool HasKeysToEvict(ObservedNode node) =>
+        ShardRoom.CanEvictAnyKey(node) || (ShardRoom.CanEvict(node) && node.Info.HasExpiringKeys);
+
     private Finding TooSmall(string subject, string standby, long standbyBytes, long sourceBytes, Remedy remedy) =>
-        new(State.UsedBytes >= standbyBytes * NearlyFullShare ? Severity.Risk : Severity.Note, FindingCode.StandbyTooSmall, subject,
+        Finding.Note(FindingCode.StandbyTooSmall, subject,
             $"{standby} holds {NewMachine.Size(standbyBytes)}, and its source {NewMachine.Size(sourceBytes)}.",
             $"It stops when the data outgrows it, which takes {NewMachine.Size(State.UsedBytes)} now.", remedy);
 
     private IEnumerable<Finding> OfMemory()
     {
         if (IsChanging || _size.NodeMemoryBytes == 0) yield break;
-        ObservedNode? fullest = Primaries.Where(static node => !ShardRoom.CanEvict(node)).MaxBy(static node => node.UsedBytes);
+        ObservedNode? fullest = Primaries.Where(static node => !HasKeysToEvict(node)).MaxBy(static node => node.UsedBytes);
         double share = (double)(fullest?.UsedBytes ?? 0) / _size.NodeMemoryBytes;
         if (share >= NearlyFullShare) yield break;
         if (fullest is not null && share >= FillingShare)

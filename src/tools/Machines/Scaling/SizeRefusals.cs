@@ -44,7 +44,8 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
         yield return Finding.Risk(FindingCode.DataTooLarge, "", $"The data does not fit into {ScaleSurvey.Describe(wanted)}.",
             $"The fullest shard would have {NewMachine.Size(dataBytes + wanted.BacklogBytes)} with its backlog, which is more than "
             + $"{FullestPercent}%.",
-            remedy + (survey.CanEvict ? $"\n    Or add {ScaleVerb.AllowEviction}, and lose the keys that do not fit." : ""));
+            remedy + (survey.CanEvict ? $"\n    Or add {ScaleVerb.AllowEviction}, and lose the keys that do not fit."
+                : request.AllowsEviction ? $"\n    {ScaleVerb.AllowEviction} needs a maxmemory-policy that begins with allkeys." : ""));
     }
 
     /// <summary>A standby grows before its source, and shrinks after it.</summary>

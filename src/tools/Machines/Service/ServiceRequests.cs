@@ -118,7 +118,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         token.Verify(machine, Ambient.UnixMs);
         DamagedSecrets.RequireNone(machine);
         string services = string.Join(' ', membership.Services());
-        string memory = membership.State.Phase == MembershipPhase.Member ? CurrentMemory.LineOf(machine) : "";
+        MachineSettings inherited = membership.SettingsToInherit();
+        string settings = membership.State.Phase == MembershipPhase.Member ? CurrentMemory.Format(inherited, machine) : inherited.Format();
         Dictionary<string, string> secrets;
         using (Secrets.Writing.Enter())
         {
@@ -129,7 +130,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 
         RevokedPasswords.NoteIn(secrets, machine);
         AuditLog.Write(machine, $"gave the secrets for {AuditLog.NameOf(token)}, to a caller", origin);
-        return [membership.SettingsToInherit().Format() + memory, services, .. secrets.SelectMany(static it => new[] { it.Key, it.Value })];
+        return [settings, services, .. secrets.SelectMany(static it => new[] { it.Key, it.Value })];
     }
 
     private string[] Store(List<KeyValuePair<string, string>> secrets)

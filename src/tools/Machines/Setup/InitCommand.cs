@@ -155,9 +155,7 @@ internal sealed class InitCommand(CommandLine line)
         {
             MachineSettings standby =
                 source.Settings with { Cluster = cluster, Address = address, Zone = "", StandbyOf = source.Settings.Cluster };
-            // A machine that bears only the size of the source's set-up gets that, and status reports the difference.
-            MachineSettings current = standby with { NodeMemoryBytes = source.NodeMemoryBytes };
-            return NewMachine.HasMemoryFor(WithOptions(current)) ? current : standby;
+            return NewMachine.HasMemoryFor(WithOptions(standby)) ? standby : standby with { NodeMemoryBytes = source.NodeMemoryBytes };
         }
 
         MachineSettings? former = backup?.ShapeFor(cluster, address);

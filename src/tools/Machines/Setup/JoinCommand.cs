@@ -12,7 +12,7 @@ internal sealed class JoinCommand(CommandLine line)
     public static readonly Flag[] Flags =
     [
         new("--token-file", "FILE", "Reads the token from a file, which hides it from the list of processes"),
-        Succession.Flag, .. NewMachine.Flags,
+        Succession.Flag, Consent.Yes, .. NewMachine.Flags,
     ];
 
     private readonly NewMachine _new = new(line);
@@ -45,16 +45,12 @@ internal sealed class JoinCommand(CommandLine line)
 
         _new.RequireUnusedDirectory();
         Invitation invitation = Invitation.Fetch(token);
-        MachineSettings settings = _new.WithOwnOptions(invitation.Settings with
-        {
-            Address = MachinePorts.AddressTowards(invitation.Services[0]),
-            Zone = "",
-            NodeMemoryBytes = invitation.NodeMemoryBytes,
-        });
+        MachineSettings settings =
+            _new.WithOwnOptions(invitation.Settings with { Address = MachinePorts.AddressTowards(invitation.Services[0]), Zone = "" });
         if (invitation.Settings.Zone.Length > 0 && settings.Zone.Length == 0)
             throw new MachineException($"The machines of this cluster have zones, such as {invitation.Settings.Zone}. Add --zone.");
-        using (MachinePorts ports = _new.Reserve(settings,
-            static size => $"Take a larger one, or first run this in the cluster: hexad scale --node-memory {size}"))
+        settings = WithBorneMemory(settings, invitation.NodeMemoryBytes);
+        using (MachinePorts ports = _new.Reserve(settings))
         {
             string[] silentMachines = [.. ports.CheckWith(invitation)];
             foreach (string silent in silentMachines)
@@ -93,5 +89,16 @@ internal sealed class JoinCommand(CommandLine line)
         line.Print(machineCount >= MachinesOfTwoShards ? $"For more room, see whether the shard can be divided: {trial}"
             : $"For a copy on each machine: {line.Typed($"scale --replicas {machineCount - 1}")}\n"
                 + $"For more room, two shards need one more machine. To see whether your calls allow them: {trial}");
+    }
+
+    /// <summary>Checks both sizes of <see cref="CurrentMemory"/>.</summary>
+    private MachineSettings WithBorneMemory(MachineSettings inherited, long currentBytes)
+    {
+        MachineSettings current = inherited with { NodeMemoryBytes = currentBytes };
+        string? lack = NewMachine.LackOfMemory(current, "Take a larger one, or run this in the cluster: hexad scale");
+        if (!NewMachine.HasMemoryFor(inherited)) return lack is null ? current : throw new MachineException(lack);
+        if (lack is not null && !Consent.IsGiven(line, ["The cluster's maxmemory was raised, so memory can run out here.", lack]))
+            throw new MachineException("This machine has not joined.");
+        return inherited;
     }
 }

@@ -38,6 +38,16 @@ internal sealed class NewMachine(CommandLine line)
 
     public static bool HasMemoryFor(MachineSettings settings) => NeededBytes(settings) <= MachineSystem.Current.MemoryLimitBytes;
 
+    /// <summary>Null if this machine bears these nodes. The option for a size that fits follows <paramref name="wayOn"/>.</summary>
+    public static string? LackOfMemory(MachineSettings settings, string wayOn)
+    {
+        if (HasMemoryFor(settings)) return null;
+        long limitBytes = MachineSystem.Current.MemoryLimitBytes;
+        string fitting = ScaleSurvey.Megabytes(DefaultNodeBytes(limitBytes, settings.NodeCount, settings.IsSingleShard));
+        return $"This machine is too small: {Nodes(settings)} {(settings.NodeCount == 1 ? "needs" : "need")} "
+            + $"{Size(NeededBytes(settings))} of memory, and it has {Size(limitBytes)}. {wayOn} --node-memory {fitting}";
+    }
+
     /// <summary>The least memory of a machine with such nodes.</summary>
     public static long NeededBytes(long nodeBytes, int nodeCount) => nodeBytes * nodeCount / MaxMemoryPercent * 100;
 
@@ -106,18 +116,10 @@ internal sealed class NewMachine(CommandLine line)
         if (isUsed) throw new MachineException($"{Machine.Root} is not an empty directory. Move it away, or name another with --dir.");
     }
 
-    /// <summary>Checks the memory and the ports, and holds these. <paramref name="wayOn"/> gets a node memory that fits.</summary>
-    public MachinePorts Reserve(MachineSettings settings, Func<string, string>? wayOn = null)
+    /// <summary>Checks the memory and the ports, and holds these.</summary>
+    public MachinePorts Reserve(MachineSettings settings)
     {
-        if (!HasMemoryFor(settings))
-        {
-            long limitBytes = MachineSystem.Current.MemoryLimitBytes;
-            string fitting = ScaleSurvey.Megabytes(DefaultNodeBytes(limitBytes, settings.NodeCount, settings.IsSingleShard));
-            throw new MachineException($"This machine is too small: {Nodes(settings)} {(settings.NodeCount == 1 ? "needs" : "need")} "
-                + $"{Size(NeededBytes(settings))} of memory, and it has {Size(limitBytes)}. "
-                + (wayOn?.Invoke(fitting) ?? $"This fits: --node-memory {fitting}"));
-        }
-
+        if (LackOfMemory(settings, "This fits:") is { } lack) throw new MachineException(lack);
         return new MachinePorts(settings, new ServiceControl(Machine).PortOfUnusedServer());
     }
 
