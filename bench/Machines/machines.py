@@ -47,15 +47,21 @@ class Address(NamedTuple):
 class Machines:
     """Clients can connect without TLS at the port, and with it at the one below. The services stop with the stack."""
 
-    def __init__(self, stack: contextlib.ExitStack, program: str, port: int, *init_flags: object) -> None:
-        self.program, self.port = program, port
+    def __init__(self, stack: contextlib.ExitStack, program: str, port: int, *init_flags: object, network: str = "127.0.0") -> None:
+        self.stack, self.program, self.port, self.network = stack, program, port, network
         self.root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        for number in NUMBERS:
-            verb = ["init", "--port", port, "--no-client-tls", *init_flags] if number == 1 else ["join", self.run(1, "token").strip()]
-            stack.callback(subprocess.run, [program, "service", "stop", "--dir", self.directory(number)],
-                           stdin=subprocess.DEVNULL, capture_output=True, timeout=90)
-            self.run(number, *verb, "--address", f"127.0.0.{number}")
+        self.set_up(1, "init", "--port", port, "--no-client-tls", *init_flags)
+        for number in NUMBERS[1:]:
+            self.join(number)
         self.run(1, "status", "--wait", 90)
+
+    def set_up(self, number: int, *verb: object) -> None:
+        self.stack.callback(subprocess.run, [self.program, "service", "stop", "--dir", self.directory(number)],
+                            stdin=subprocess.DEVNULL, capture_output=True, timeout=90)
+        self.run(number, *verb, "--address", f"{self.network}.{number}")
+
+    def join(self, number: int) -> None:
+        self.set_up(number, "join", self.run(1, "token").strip())
 
     def directory(self, number: int) -> pathlib.Path:
         return self.root / str(number)
@@ -74,7 +80,7 @@ class Machines:
         subprocess.run(commands[0], shell=True, input=b"yes\n", stdout=sys.stderr, env=os.environ | {"PATH": path}, timeout=120, check=True)
 
     def address(self, number: int, tls: bool = False) -> Address:
-        plain = Address(f"127.0.0.{number}", self.port, (self.directory(number) / "secrets/password").read_text().strip())
+        plain = Address(f"{self.network}.{number}", self.port, (self.directory(number) / "secrets/password").read_text().strip())
         return plain._replace(port=self.port - 1, authority=str(self.directory(number) / "ca.crt")) if tls else plain
 
     def first_primary(self) -> int:
