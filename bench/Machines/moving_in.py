@@ -23,17 +23,16 @@ from source_cluster import MOVED_SLOTS, SourceCluster, slot_of
 from trial import (DAY_SECONDS, KEYS_PER_MEGABYTE, LONGEST_WAIT_SECONDS, ROOT, Command, Trial, Writer, client_of, digests_of, filling,
                    type_command, until)
 
-CLIENTS = 4
-# Each shard of either side has some of these.
-PROBE_KEYS = [f"probe:{number}" for number in range(16)]
+# One for each client. Their slots are 3300, 7365, 11298 and 15495, so each shard of either side has one.
+PROBE_KEYS = ["b", "c", "d", "a"]
 
 
 class Client(Writer):
-    """Writes to the source. When that fails during the cut-over, it tries all shards of the target, and ends once they accept."""
+    """Writes to the source. When that fails during the cut-over, it tries the target, and ends once that accepts."""
 
-    def __init__(self, source: SourceCluster, target: Address, key_count: int, pause_seconds: float) -> None:
+    def __init__(self, source: SourceCluster, target: Address, probe_key: str, key_count: int, pause_seconds: float) -> None:
         super().__init__("a client", pause_seconds)
-        self.source, self.target, self.key_count = source, client_of(target), key_count
+        self.source, self.target, self.probe_key, self.key_count = source, client_of(target), probe_key, key_count
         self.owners = source.owners()
         self.moving_numbers = [number for number in range(min(key_count, 50_000)) if slot_of(f"key:{number}") in MOVED_SLOTS]
         self.cutting_over = threading.Event()
@@ -54,8 +53,7 @@ class Client(Writer):
             if not self.cutting_over.is_set():
                 self.owners = self.source.owners()
                 raise
-            for key in PROBE_KEYS:
-                self.target.set(key, number)
+            self.target.set(self.probe_key, number)
             self.stopping.set()
         self.command = self.next_command(number)
 
@@ -100,6 +98,7 @@ def lose_importing_machine(machines: Machines) -> None:
 
 def cut_over(trial: Trial, machines: Machines, clients: list[Client]) -> None:
     for client in clients:
+        client.target.ping()
         client.await_writes(2)
         client.cutting_over.set()
     began = time.time()
@@ -145,7 +144,7 @@ def run(trial: Trial, options: argparse.Namespace) -> None:
         trial.callback(trial.copy_logs, machines)
     print(f"{options.source}: {key_count} keys take {megabytes} MB", flush=True)
     named, target = source.owners()[0], machines.address(3, options.tls)
-    clients = [Client(source, target, key_count, CLIENTS / options.rate) for _ in range(CLIENTS)]
+    clients = [Client(source, target, key, key_count, len(PROBE_KEYS) / options.rate) for key in PROBE_KEYS]
     for client in clients:
         trial.callback(client.stopping.set)
         client.start()
