@@ -62,6 +62,8 @@ internal sealed class ShardingForecast(NodeState node, ShardObserver observer)
     public void Take(ScriptRun run, CommandRow row, in Arguments call)
     {
         if (_course == Course.Fails) return;
+        // A script cannot wait for the other shards, whatever its keys are.
+        if (WaitsInExec.MustWait(row)) observer.Calls.Add(new FailingCall(KindOf(run), run.Name, row.FullName));
         if (!ScriptSlots.UsesKeys(row))
         {
             if (_course == Course.OnCopies && row.UsesAllKeys) Fail(Course.NeedsGroup, row);
@@ -84,7 +86,7 @@ internal sealed class ShardingForecast(NodeState node, ShardObserver observer)
     /// <summary>Reports the script, which has run for this long.</summary>
     public void End(ScriptRun run, long durationNs)
     {
-        string kind = run.IsFunction ? "the function" : "the script";
+        string kind = KindOf(run);
         if (_course is Course.NeedsGroup or Course.Fails)
         {
             bool isMendable = _course == Course.NeedsGroup && _canReachGroup && _keys.SpansSlots;
@@ -101,6 +103,8 @@ internal sealed class ShardingForecast(NodeState node, ShardObserver observer)
             else if (isRefused && _restartCount > 0) observer.Calls.Add(new FailingCall(kind, run.Name));
         }
     }
+
+    private static string KindOf(ScriptRun run) => run.IsFunction ? "the function" : "the script";
 
     private Database? Measured(ScriptRun run) => _isMeasured ? run.Session.Db : null;
 

@@ -83,6 +83,9 @@ public sealed class ObservedCallTests
     [InlineData("EVAL redis.call('incr','a:1')redis.call('incr','a:2')redis.call('flushdb') 1 a:1", "which calls FLUSHDB")]
     [InlineData($"{Undeclared} {{a}}1 {{b}}1", "no key group")]
     [InlineData($"SET a:cart:{{7}} 1; {Undeclared} a:1 a:2", "hash tags")]
+    [InlineData("FT.CREATE i SCHEMA t TAG; EVAL redis.call('ft.search','i','*') 0", "which calls FT.SEARCH")]
+    [InlineData("FT.CREATE i SCHEMA t TAG; EVAL redis.call('ft.search','i','*') 2 a:1 a:2", "which calls FT.SEARCH")]
+    [InlineData("EVAL redis.call('ts.queryindex','a=b') 1 a", "which calls TS.QUERYINDEX")]
     [InlineData("SORT l BY w*", "the command sort")]
     [InlineData("CLUSTER CHANGES ON 7 3600000 1000000000; SWAPDB 1 2", "the command swapdb")]
     public void A_call_that_would_fail_in_spite_of_groups_is_named(string calls, string text)
