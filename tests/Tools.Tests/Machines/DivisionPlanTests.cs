@@ -30,10 +30,10 @@ public sealed class DivisionPlanTests
         string refusal = machines.Type(3, "scale --shards 2 --yes", exitCode: 1);
         Assert.All(
             [$"would refuse the script {sha}, which calls KEYS", "Larger machines", "adds ticket=ticket:,seat:", "1 instead of 2",
-                "knows nothing of other calls", "Nothing was changed"],
+                "knows nothing of other calls", "WAITAOF for 2 or more", "Nothing was changed"],
             part => Assert.Contains(part, refusal));
         Assert.Contains($"*** Several shards would refuse the script {sha}", machines.Type(3, "scale --shards 2 --dry-run --force"));
-        Assert.Equal("OK", machines.Type(3, $"{Regex.Match(refusal, "cli .* FORGET").Value} {sha}"));
+        Assert.Equal("OK", machines.Type(3, Regex.Match(refusal, "cli .* FORGET.*").Value));
 
         machines.Type(2, $"{Undeclared} seat:8 1200000");
         Assert.Contains("group-too-large", machines.Type(3, "scale --shards 2 --json", exitCode: 1));

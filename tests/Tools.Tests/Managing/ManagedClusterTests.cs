@@ -374,7 +374,7 @@ public sealed class ManagedClusterTests
         }
     }
 
-    private sealed class LateConsent(Action meanwhile) : MemoryStream("yes\n"u8.ToArray())
+    internal sealed class LateConsent(Action meanwhile) : MemoryStream("yes\n"u8.ToArray())
     {
         public override int Read(byte[] buffer, int offset, int count)
         {

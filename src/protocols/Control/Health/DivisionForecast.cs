@@ -37,6 +37,7 @@ public sealed class DivisionForecast
         _all = [.. _required, .. _useful, .. ReportedRelation.AllOf(report, "none")];
         _ids = ReportedRelation.IdPrefixes(_all);
         for (int index = 0; report[$"failing{index}"] is { } call; index++) _failing.Add(call);
+        string[] listedNames = [.. _failing.Select(NameIn)];
         if (Unlisted("required") is [_, ..] calls)
             _failing.Add($"{string.Join(", ", calls)} and perhaps others, since the list of failing calls and their keys has overflowed");
         if (report["client_of_ordinary_port"] is { } client) _failing.Add($"the client {client}, which does not use the client port");
@@ -46,6 +47,7 @@ public sealed class DivisionForecast
         while (_useful.Except(unmended).FirstOrDefault(WouldFailHalfway) is { } script)
             if (!TryRequire(script)) unmended.Add(script);
         _failing.AddRange(Described(unmended).Select(static calls => $"{calls}, for which there is no key group"));
+        FailingNames = [.. listedNames.Union(unmended.SelectMany(static relation => relation.Calls))];
         Slower = [.. Described(_all.Except(unmended).Where(relation => _proposal.GroupOf(relation.Prefixes) is null))];
     }
 
@@ -69,6 +71,9 @@ public sealed class DivisionForecast
     /// <summary>The calls that would fail in spite of these groups.</summary>
     public IReadOnlyList<string> Failing => _failing;
 
+    /// <summary>Their commands, functions and SHA-1s, as far as the shard lists them.</summary>
+    public IReadOnlyList<string> FailingNames { get; }
+
     /// <summary>The calls that would run on copies, or as transactions across shards.</summary>
     public IReadOnlyList<string> Slower { get; }
 
@@ -78,6 +83,9 @@ public sealed class DivisionForecast
     private static IEnumerable<string> Described(IEnumerable<ReportedRelation> relations) =>
         relations.GroupBy(static relation => string.Join('|', relation.Calls))
             .Select(static alike => RelatedKeyFinding.Describe([.. alike]));
+
+    // As in "the script NAME, which calls KEYS".
+    private static string NameIn(string failingCall) => failingCall.Split(',')[0].Split(' ')[^1];
 
     private string[] Unlisted(string need) => _report[$"{need}_unlisted"]?.Split('|') ?? [];
 

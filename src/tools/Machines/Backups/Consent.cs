@@ -7,6 +7,8 @@ internal static class Consent
 {
     public static readonly Flag Yes = new("--yes", "", "Asks no questions");
 
+    public static bool Asks(CommandLine line) => !line.Has(Yes.Name) && line.Console is { InputIsTerminal: true, OutputIsTerminal: true };
+
     /// <summary>Prints the warnings. If there are any, it asks at a terminal, and throws unless the answer is "yes".</summary>
     public static void Require(CommandLine line, IReadOnlyList<string> warnings)
     {
@@ -17,8 +19,7 @@ internal static class Consent
     public static bool IsGiven(CommandLine line, IReadOnlyList<string> warnings)
     {
         foreach (string warning in warnings) line.Print($"*** {warning}");
-        if (warnings.Count == 0 || line.Has(Yes.Name) || line.Console is not { InputIsTerminal: true, OutputIsTerminal: true })
-            return true;
+        if (warnings.Count == 0 || !Asks(line)) return true;
         line.Console.Write("Go on? (type 'yes' to accept): ");
         line.Console.Flush();
         return line.Console.ReadLine()?.Trim() == "yes";

@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.Linq;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -30,6 +32,8 @@ internal static class DivisionCommand
         if (proposal.Refusals.Count > 0 || line.Has(ScaleVerb.DryRun)) return ScaleOutput.Show(line, proposal);
         ScaleOutput.Print(line, proposal);
         if (!line.Has(ScaleVerb.Json)) Consent.Require(line, ["Each restart closes the connections to its machine."]);
+        if (Consent.Asks(line) && !line.Has(ScaleVerb.Json) && !IsCurrent(plan, line, shardCount))
+            throw new MachineException("The cluster or its calls have changed while the question was open. Run this command again.");
 
         var division = new Division(Ambient.UnixMs, shardCount, plan.Replicas, plan.Groups)
         {
@@ -58,6 +62,19 @@ internal static class DivisionCommand
         }
 
         return ScaleOutput.End(line, new ScaleProposal([], []), log.Report);
+    }
+
+    // The plan replaces all key groups, and a rare job may have run since.
+    private static bool IsCurrent(DivisionPlan shown, CommandLine line, int shardCount)
+    {
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        var survey = ScaleSurvey.Take(line);
+        if (new DivisionCheck(line.Machine, node, survey, line.Has(ScaleVerb.Force)).Refusals().Any()) return false;
+        var plan = DivisionPlan.For(line, survey, shardCount);
+        return plan.Proposal.Refusals.Count == 0 && plan.Replicas == shown.Replicas && PrefixesOf(plan).SetEquals(PrefixesOf(shown));
+
+        static HashSet<string> PrefixesOf(DivisionPlan it) =>
+            [.. it.Groups.All.Select(static group => string.Join(',', GroupProposal.PrefixesOf(group).Order(StringComparer.Ordinal)))];
     }
 
     private static ClusterLog LogOf(CommandLine line) => new(ScaleOutput.ConsoleOf(line), line.Commands with { IsOnMachine = true });

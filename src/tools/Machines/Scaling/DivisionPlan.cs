@@ -79,6 +79,7 @@ internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, Div
         {
             yield return $"The new shape survives fewer losses: {Replicas} instead of {_present.Replicas}. "
                 + $"With {survey.MachinesFor(shardCount, _present.Replicas)} machines, each shard would keep {_present.Copies} copies.";
+            yield return ResizePlan.WaitWarning(Replicas);
         }
 
         if (forecast.Overflowed is [_, ..] calls)
@@ -113,24 +114,34 @@ internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, Div
             "Each machine keeps its one node, as a copy or a spare.", new GrowthAdvice(survey).Join(MachineCount - count));
     }
 
-    private IEnumerable<Finding> OfCalls()
+    // Without a name, FORGET would also drop the calls that need their groups.
+    private Remedy WaysAround(IEnumerable<string> callNames)
     {
         Remedy remedy = "Larger machines keep all calls as they are. " + GrowthAdvice.LargerMachines + ". Then: "
-            + (Remedy)survey.Scale(ScaleVerb.NodeMemory, Placeholder.Size)
-            + "\n    If the application no longer makes these calls, let the shard watch anew, or add a name to forget only that: "
-            + (Remedy)survey.Commands.ForNode(primary.Host, primary.Port, "CLUSTER", "SINGLE-SHARD", "FORGET").If(Precondition.Chosen)
-            + $"\n    To divide the shard all the same, add {ScaleVerb.Force}.";
+            + (Remedy)survey.Scale(ScaleVerb.NodeMemory, Placeholder.Size);
+        foreach (Argument name in callNames.Select(survey.Commands.Quoted))
+        {
+            AdvisedCommand forget = survey.Commands.ForNode(primary.Host, primary.Port, "CLUSTER", "SINGLE-SHARD", "FORGET", name);
+            remedy += "\n    If the application no longer makes this call: " + (Remedy)forget.If(Precondition.Chosen);
+        }
+
+        return remedy + $"\n    To divide the shard all the same, add {ScaleVerb.Force}.";
+    }
+
+    private IEnumerable<Finding> OfCalls()
+    {
         if (forecast.Failing is [var first, ..] failing)
         {
             string others = failing.Count > 1 ? $", and {failing.Count - 1} more" : "";
-            yield return Finding.Risk(FindingCode.CallsWouldFail, "", $"Several shards would refuse {first}{others}.", "", remedy);
+            yield return Finding.Risk(FindingCode.CallsWouldFail, "", $"Several shards would refuse {first}{others}.", "",
+                WaysAround(forecast.FailingNames));
         }
 
         if (forecast.Dominant is { } group)
         {
             yield return Finding.Risk(FindingCode.GroupTooLarge, group.Group.Name,
                 $"The key group {group.Group} would have {SizeOf(group)}{ForCalls(group)}.",
-                "A group stays on one shard, so further shards would add little room.", remedy);
+                "A group stays on one shard, so further shards would add little room.", WaysAround(group.Calls));
         }
     }
 }

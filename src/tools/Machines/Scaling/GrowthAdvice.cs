@@ -45,7 +45,8 @@ internal sealed class GrowthAdvice(ScaleSurvey survey)
 
     /// <summary>The command after which a standby holds as much as a source of this size.</summary>
     public static Remedy Enlargement(RegionSize standby, ClusterSize source) =>
-        ScaleSurvey.ScaleOf(standby, NodeBytesLike(source.Shards, source.NodeMemoryBytes, standby.Shards));
+        ScaleSurvey.ScaleOf(standby, NodeBytesLike(source.Shards, source.NodeMemoryBytes, standby.Shards))
+        + (standby.Shards < source.Shards ? ", which may need larger machines, or let more machines join there" : "");
 
     /// <summary>The memory of each node with which <paramref name="ownShards"/> hold as much as some others, rounded up.</summary>
     public static long NodeBytesLike(int shards, long nodeBytes, int ownShards) =>

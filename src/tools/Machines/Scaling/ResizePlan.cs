@@ -44,6 +44,8 @@ internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
         }
     }
 
+    public static string WaitWarning(int replicas) => $"WAIT and WAITAOF for {replicas + 1} or more replicas will run into their timeout.";
+
     public ScaleProposal Proposal()
     {
         bool isNew = Change != _running || survey.State.Goal.IsDividing;
@@ -74,7 +76,7 @@ internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
         if (Change is null) yield break;
         yield return $"Then:     {ScaleSurvey.Describe(Wanted)}, for {ScaleSurvey.CapacityText(Wanted.CapacityBytes)} of data";
         yield return $"Used:     {NewMachine.Size(survey.State.UsedBytes)}";
-        if (Wanted.BacklogBytes != _present.BacklogBytes)
+        if (NewMachine.Size(Wanted.BacklogBytes) != NewMachine.Size(_present.BacklogBytes))
             yield return $"Backlog:  {NewMachine.Size(Wanted.BacklogBytes)} instead of {NewMachine.Size(_present.BacklogBytes)}";
         if (Wanted.Shards == 1 && _present.Shards > 1) yield return "It does not become a single shard: scripts keep their limits.";
         if (!Wanted.HasLayoutOf(_present) && survey.MostShards(Wanted.Replicas) > Wanted.Shards)
@@ -84,7 +86,11 @@ internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
     private IEnumerable<string> Warnings()
     {
         if (Wanted.Replicas < _present.Replicas)
+        {
             yield return $"The data survives the loss of {Wanted.Replicas} of its machines at once, instead of {_present.Replicas}.";
+            yield return WaitWarning(Wanted.Replicas);
+        }
+
         if (request.Shards is null && request.Replicas is not null && Wanted.Shards < _present.Shards)
         {
             yield return $"The further copies take the nodes of shards, so less data fits. {_present.Shards} such shards need "

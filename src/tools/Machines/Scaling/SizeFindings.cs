@@ -60,8 +60,7 @@ internal sealed class SizeFindings(ScaleSurvey survey)
         foreach (RegionSize standby in survey.Standbys.Where(it => it.IsKnown && _size.NodeMemoryBytes > 0 && it.IsSmallerThan(_size)))
         {
             yield return TooSmall(standby.Name, $"The standby {standby.Name}", standby.CapacityBytes, _size.CapacityBytes,
-                "Run " + GrowthAdvice.Enlargement(standby, _size)
-                + (standby.Shards < _size.Shards ? ", or let more machines join there." : "."));
+                "Run " + GrowthAdvice.Enlargement(standby, _size) + ".");
         }
 
         foreach (RegionSize source in survey.Sources.Where(static it => it is { TakesWrites: true, NodeMemoryBytes: > 0 }))
