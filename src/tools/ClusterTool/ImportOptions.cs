@@ -27,6 +27,9 @@ public sealed record ImportOptions
     /// <summary>Whether <c>hexad import</c> begins although its report has found an obstacle.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>Whether this dry run is the report of an import that begins after it.</summary>
+    public bool BeginsAfterwards { get; init; }
+
     /// <summary>Called when a scan or a file has made the cluster refuse writes, before anything is copied.</summary>
     public Action? WhenClosed { get; init; }
 
@@ -50,6 +53,8 @@ public sealed record ImportOptions
             return null;
         }
 
+        // A part of the password would be taken for the host, and be printed.
+        if (request.From.AsSpan().Count('@') > 1) return "In a user or a password, write @ as %40";
         if (RedisUri.Parse(request.From, out RedisUri uri) is { } error) return error;
         if (uri.Database > 0) return "It cannot choose a database";
         if (hasFiles && !uri.UsesTls) return "With certificates, it begins with rediss://";

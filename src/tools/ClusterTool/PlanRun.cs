@@ -32,7 +32,7 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
         if (!plan.IsShown && (request.DryRun || log.Console.OutputIsTerminal)) Show(plan);
         if (request.DryRun)
         {
-            log.Line("Nothing was changed.");
+            if (!request.Import.BeginsAfterwards) log.Line("Nothing was changed.");
             return 0;
         }
 

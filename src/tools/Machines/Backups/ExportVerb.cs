@@ -33,12 +33,11 @@ internal static class ExportVerb
         string place = line.Argument ?? throw new MachineException("Name a server, as in redis://HOST:PORT, or a file that ends in .rdb.");
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
-        string? password = line.Value("--password-file") is { } file ? Files.ReadAllText(file).TrimEnd('\r', '\n') : null;
         var request = new ClusterRequest
         {
             Command = "export",
             Credentials = line.Machine.Login,
-            FromCredentials = new Credentials(line.Value("--user"), password),
+            FromCredentials = new Credentials(line.Value("--user"), PasswordOption.Read(line)),
             Import = new ImportOptions
             {
                 AuthorityFile = line.Value("--cacert"),

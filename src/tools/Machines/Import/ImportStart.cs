@@ -6,7 +6,6 @@ using Hexad.Backup;
 using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
-using Hexad.Core;
 
 namespace Hexad.Machines;
 
@@ -42,7 +41,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         ImportStage stage = present is { IsEnding: true } ? present.Stage : isImporting ? ImportStage.Running : ImportStage.Starting;
         ImportGoal goal = ImportRequests.NewGoal(Machine, node, access, method, stage) with
         {
-            CopiesSettings = request.WithSettings || present is { CopiesSettings: true },
+            CopiesSettings = request.WithSettings,
             AcceptsLoss = request.AcceptLoss && method == ImportMethod.Scan,
         };
         ImportVerb.Order(node, sight, goal);
@@ -68,6 +67,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
                 CertificateFile = line.Value("--cert"),
                 KeyFile = line.Value("--key"),
                 IsForced = line.Has("--force"),
+                BeginsAfterwards = !line.Has("--dry-run"),
             },
         };
         if (Files.PathExists(line.Argument) && Path.GetFullPath(line.Argument) is var path)
@@ -75,15 +75,12 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         if (ImportOptions.ResolveSource(ref request) is { } error) throw new MachineException($"The URL is invalid: {error.TrimEnd('.')}.");
         // The argument is not repeated, since it may have a password.
         if (request.From!.Contains('@') || !Endpoint.TryParse(request.From, out Endpoint source))
-            throw new MachineException("The source is neither a file nor a URL such as redis://HOST:PORT. In a password, write @ as %40.");
+            throw new MachineException("The source is neither a file nor a URL such as redis://HOST:PORT.");
         return (request, SourceAccess.Of(source, request));
     }
 
-    private string? ReadPassword() => line.Value("--password-file") switch
-    {
-        null => line.Has("--askpass") ? CliProgram.AskPassword(log.Console, "Password of the source: ") : null,
-        var file => LosslessUtf8.GetString(Files.ReadAllBytes(file)).TrimEnd('\r', '\n'),
-    };
+    private string? ReadPassword() =>
+        PasswordOption.Read(line) ?? (line.Has("--askpass") ? CliProgram.AskPassword(log.Console, "Password of the source: ") : null);
 
     private void RequireReadyCluster()
     {
