@@ -73,6 +73,7 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/Standby/LostCommand.cs"] = (1, "The_old_side_becomes_the_standby_after_it_has_listed"),
         ["tools/Backup/Export/ExportCommand.cs"] = (1, "A_partial_export_is_completed_as_advised"),
         ["tools/Backup/Follow/FollowerStatus.cs"] = (1, "The_consent_covers_one_loss"),
+        ["tools/Backup/Follow/LiveImport.cs"] = (1, "Dumps_arrive_whole_and_a_damaged"),
         ["tools/Backup/Sources/DirectImport.cs"] = (2, "An_import_overwrites_a_key_of_the_cluster_only"),
         ["tools/Backup/Sources/OfflineImport.cs"] = (1, "A_scan_notices_writers_and_opens_the_cluster"),
         ["tools/Backup/TransferCommands.cs"] = (2, "An_import_overwrites_a_key_of_the_cluster_only"),

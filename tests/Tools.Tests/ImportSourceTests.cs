@@ -75,6 +75,73 @@ public sealed class ImportSourceTests
     });
 
     [Theory]
+    [InlineData("rename-command COMMAND \"\"")]
+    [InlineData("rename-command INFO \"\"\nrename-command PING INFO")]
+    public void Without_counters_a_second_pass_tells_writes_from_expirations(string hiding) => Play(scene =>
+    {
+        scene.Source = scene.Add(hiding);
+        Ambient.Sleep(100);
+        scene.Write([$"SET gone 1 PXAT {Deadline}", "HSET h f 1", $"SET later 1 PXAT {Deadline}", .. Data]);
+        ClusterRequest scan = Scan(scene.Source.Endpoint);
+        foreach (string write in (string[])["HSET h f 2", "DEL gone", "SET new 1 EX 1000", "EXPIRE later 1000"])
+        {
+            // Each save resets the counter of changes. The write comes between the passes.
+            ImportOptions writing = scan.Import with
+            {
+                WhenClosed = () => Ambient.Spawn(() =>
+                {
+                    scene.Write("SAVE");
+                    Ambient.Sleep(800);
+                    scene.Write(write, "SAVE");
+                }),
+            };
+            Assert.Contains($"the key \"{write.Split(' ')[1]}\"", Run(scene, scan with { Import = writing }, exitCode: 1));
+        }
+
+        scene.Write("SET brief 1 PX 800", "HSETEX h PX 800 FIELDS 1 brief 1", "HSETEX all PX 800 FIELDS 1 brief 1");
+        Assert.Contains("Comparing", Run(scene, scan with { Import = scan.Import with { WhenClosed = () => scene.Write("SAVE") } }));
+        AssertArrived(scene.Cluster);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_failover_stops_a_scan_even_if_writes_may_be_lost(bool isDemoted) => Play(scene =>
+    {
+        Machine other = scene.Add(isDemoted ? "" : $"replicaof {scene.Source.Host} {Machine.Port}");
+        scene.Write("SET a 1", "WAIT 1 2000");
+        ClusterRequest scan = Scan(scene.Source.Endpoint) with { AcceptLoss = true };
+        Assert.Contains("changed its role", Run(scene, scan with { Import = scan.Import with { WhenClosed = FailOver } }, exitCode: 1));
+
+        void FailOver()
+        {
+            if (isDemoted) scene.Write($"REPLICAOF {other.Host} {Machine.Port}");
+            else Ask(other.Endpoint, "REPLICAOF NO ONE", "SET a 2");
+            Ambient.Sleep(2000);
+        }
+    });
+
+    [Fact]
+    public void A_slow_copy_outlasts_the_timeout_of_idle_shards_and_a_missing_dump_is_named() => Play(static scene =>
+    {
+        var old = new OldServers(scene.World, ["10.2.0.1", "10.2.0.2", "10.2.0.3"], "timeout 3");
+        for (int i = 0; i < 600; i++) old.Call("SET", $"key:{i}", "1");
+        var copy = (VirtualTool)scene.Start($"import {scene.Cluster} --cluster-from {old.Url} --cluster-copy --cluster-pipeline 10");
+        copy.BeforeSend = static (_, bytes) =>
+        {
+            if (bytes.AsSpan().IndexOf("RESTORE\r"u8) >= 0) Ambient.Sleep(250);
+        };
+        Assert.Contains("Copied 600 keys", Finish(copy));
+
+        string folder = Path.Combine(scene.Folder, "dumps"), report = $"import {scene.Cluster} --cluster-from {folder} --cluster-dry-run";
+        Finish(scene.Start($"backup {scene.Nodes[0]} {folder}"));
+        Ask(scene.Cluster, "FLUSHALL");
+        Assert.DoesNotContain("seems to be missing", Finish(scene.Start($"{report} --cluster-follow")));
+        Files.Delete(Files.ListFiles(folder).First(static file => Path.GetExtension(file) == ".rdb"));
+        Assert.Contains("seems to be missing", Finish(scene.Start($"{report} --cluster-follow")));
+    });
+
+    [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]
@@ -139,7 +206,11 @@ public sealed class ImportSourceTests
 
         Finish(scene.Start($"{import} {folder} --cluster-copy"));
         AssertArrived(scene.Cluster);
+        string exported = Path.Combine(scene.Folder, "exported.rdb");
+        Finish(scene.Start($"export {scene.Cluster} {exported}"));
+        Assert.Contains("FLUSHALL", Finish(scene.Start($"{import} {folder} --cluster-follow"), exitCode: 1));
         Ask(scene.Cluster, "FLUSHALL", "FUNCTION FLUSH");
+        Assert.DoesNotContain("as of 1970", Finish(scene.Start($"{import} {exported} --cluster-follow --cluster-dry-run")));
 
         // Killed between the first shard's opening and that of the others.
         ITool killed = scene.Start($"{import} {folder} --cluster-follow");

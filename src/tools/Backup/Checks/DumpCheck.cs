@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.ClusterTool;
 using Hexad.Core;
 using Hexad.Persistence.Rdb;
@@ -10,6 +11,9 @@ internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) 
 {
     // What a key needs in memory beside its name and its value.
     private const int KeyOverheadBytes = 32;
+
+    // An empty range of slots is no chance if the others suggest that this many of them have keys.
+    private const int SuspiciousSlots = 100;
 
     private readonly string?[] _dumpOfSlot = new string?[SlotIndex.Count];
     private string _dump = "";
@@ -28,12 +32,13 @@ internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) 
             writerBytes += facts.UsedMemoryBytes;
             long keyCount = DumpSource.Copy(dump, this, log, static _ => { });
             findings.KeyCount += keyCount;
-            findings.Add("method", ImportSeverity.Note,
-                $"{dump} has {keyCount} keys, as of {log.Commands.Time(facts.CreatedAtSeconds * 1000)}. Hexad reads all of them.");
+            string time = facts.CreatedAtSeconds > 0 ? $", as of {log.Commands.Time(facts.CreatedAtSeconds * 1000)}" : "";
+            findings.Add("method", ImportSeverity.Note, $"{dump} has {keyCount} keys{time}. Hexad reads all of them.");
             if (facts.Transactions.Count > 0)
                 findings.Add("open-transactions", ImportSeverity.Warning, $"{dump} may have parts of transactions across shards.");
         }
 
+        FindMissingShard();
         estimate.AllowFor(writerBytes);
         findings.Add("sizes-unknown", ImportSeverity.Unknown,
             "the sizes of keys in memory. They are estimated from those in the dump, and the memory that its server used.");
@@ -60,5 +65,15 @@ internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) 
 
     void ITransferTarget.Flush()
     {
+    }
+
+    // A dump does not say which slots its server had.
+    private void FindMissingShard()
+    {
+        int[] used = [.. Enumerable.Range(0, SlotIndex.Count).Where(slot => _dumpOfSlot[slot] is not null)];
+        (int before, int after) = used.Prepend(-1).Zip(used.Append(SlotIndex.Count)).MaxBy(static gap => gap.Second - gap.First);
+        if ((after - before - 1) * used.Length / SlotIndex.Count < SuspiciousSlots) return;
+        findings.Add("shard-missing", ImportSeverity.Obstacle, $"No key has a slot from {before + 1} to {after - 1}, so a shard of a "
+            + "cluster seems to be missing. Name a directory with the dumps of all shards.");
     }
 }

@@ -32,6 +32,7 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
         Try("settings-unknown", "which settings differ",
             () => new ImportedSettings(source.Primaries[0]).Compare(map, request, log, _findings));
         if (method == ImportMethod.Scan) Try("definitions-unknown", "which functions and indexes exist", () => CheckDefinitions(source));
+        NameOwnDefinitions();
         // Without following, the transfer names them.
         if (request.Follow && !Entrance.IsSingleShard)
             Try("rules-unknown", "which compaction rules exist", () => CheckSeries(source, groups));
@@ -52,6 +53,7 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
         check.Run(source, log);
         RequireDatabases(check.Databases);
         Judge(estimate);
+        NameOwnDefinitions();
         _findings.Add("settings-unknown", ImportSeverity.Unknown, "the eviction policy, notifications and users, which no dump has.");
         return _findings;
     }
@@ -86,6 +88,22 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
         string remedy = log.Commands.IsOnMachine ? $"To see how the cluster can grow: {log.Commands.MachineFrame.Around("scale")}"
             : Entrance.IsSingleShard ? "Raise that limit." : "Raise that limit, or add shards.";
         estimate.Judge(map, replacesData: request.Follow || request.Replace, remedy, _findings);
+    }
+
+    // Those of a cluster that imports already are from the source.
+    private void NameOwnDefinitions()
+    {
+        if (!request.Follow || InfoText.Field(Own("INFO", "standby").Text, "standby_state") == "importing") return;
+        string[] names =
+        [
+            .. Own("FT._LIST").Elements.Select(static name => $"the index {name.Text}"),
+            .. Own("FUNCTION", "LIST").Elements.Select(static library => $"the library {library.Find("library_name")?.Text}"),
+        ];
+        if (names.Length == 0) return;
+        _findings.Add("definitions-replaced", ImportSeverity.Warning,
+            $"The cluster will have only the indexes and functions of the source. It loses its own: {string.Join(", ", names)}.");
+
+        Reply Own(params string[] command) => Entrance.TryRequest(out Reply reply, out _, command) ? reply : Reply.Null();
     }
 
     private void CheckSeries(ScanSource source, KeyGroups groups)

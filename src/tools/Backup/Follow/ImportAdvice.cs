@@ -1,5 +1,6 @@
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 
@@ -35,4 +36,14 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
     }
 
     private string Valued(string option, string? value) => value is null ? "" : $" {log.Option(option)} {Invocation.Word(value)}";
+
+    /// <summary>The error if no primary of a source has answered.</summary>
+    public static string ForSilentSource(SourceView view, ClusterLog log)
+    {
+        string problem = $"{view.Problem}".TrimEnd('.');
+        return problem.Split(' ') is [_, "NOAUTH" or "WRONGPASS", ..]
+            ? $"The source refuses the login at {problem}. Name it as redis://USER:PASSWORD@HOST:PORT"
+                + (log.Commands is { IsOnMachine: true, Form: CommandLineForm.RedisTrib } ? ", or add --user and --password-file." : ".")
+            : $"The source does not answer at {problem}. Its address begins with rediss:// for TLS, and redis:// without.";
+    }
 }

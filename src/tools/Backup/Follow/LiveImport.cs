@@ -63,16 +63,18 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (Array.Exists(target.Shards, static shard => !shard.IsImporting && !shard.Role.Role.AcceptsWrites()))
             return log.Fail("This cluster is a standby, or hands its role to one. Import into the side that accepts writes.");
         if (target.Shards.Where(static shard => !shard.IsImporting).Sum(static shard => shard.KeyCount) is > 0 and var count)
-            return log.Fail($"Only a cluster without keys can follow a server, and this one has {count}. {_advice.DirectCopy}");
+        {
+            return log.Fail($"Only a cluster without keys can follow a server, and this one has {count}. "
+                + $"If they are only from a rehearsal, FLUSHALL deletes them. {_advice.DirectCopy}");
+        }
+
         return new ImportPreparation(cluster, target, _advice, request, log).Run(from);
     }
 
     private int Follow(ImportTarget target, SourceServer source, int databases)
     {
         SourceView view = source.Look(target.Copy);
-        if (!view.Primaries.Any())
-            return log.Fail($"The source does not answer at {view.Problem}. "
-                + "Its address begins with rediss:// for TLS, and redis:// without.");
+        if (!view.Primaries.Any()) return log.Fail(ImportAdvice.ForSilentSource(view, log));
         source.CheckTyped(view, log);
         if (view.Primaries.SelectMany(static it => InfoText.Databases(it.Text)).DefaultIfEmpty().Max() is var last && last >= databases)
             return log.Fail($"The source has keys in database {last}, and the cluster has {databases}. Raise its cluster-databases.");

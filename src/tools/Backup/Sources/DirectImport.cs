@@ -86,6 +86,11 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
             KeepsExisting = state.Exists,
             // A copy leaves every key at its source, so it can go to its end.
             StopsAt = request.AllowEviction || request.Copy ? null : evictions,
+            Advance = count =>
+            {
+                _run.Advance(count);
+                if (source.Primaries.Count > 1) source.Watch();
+            },
         };
         string route = $"keys from {From} to {map.Masters.Count()} masters";
         string text = request.Copy ? $"Copy {keyCount} {route}" : $"Move {keyCount} {route}, and delete them from the source";

@@ -108,7 +108,9 @@ internal sealed class ImportPreparation(Endpoint cluster, ImportTarget target, I
         Ambient.Sleep(WatchMs);
         if (source.FindWrites() is { } change && !request.AcceptLoss)
             findings.Add("source-changes", ImportSeverity.Obstacle, OfflineImport.TextOfChange(change, log));
-        if (source.MayMissWrites) findings.Add("writes-unknown", ImportSeverity.Unknown, ScanSource.UnknownWrites);
+        if (!source.MayMissWrites) return;
+        findings.Add("writes-unknown", ImportSeverity.Unknown,
+            ScanSource.UnknownWrites + (request.AcceptLoss ? "" : " So all keys are read twice, and compared."));
     }
 
     private int ShowPlan(ImportFindings findings) => new PlanRun(request, log).Run(

@@ -12,7 +12,8 @@ namespace Hexad.Backup;
 
 internal sealed class OfflineImport(ImportTarget target, ImportAdvice advice, ClusterRequest request, ClusterLog log)
 {
-    private const int LookMs = 1_000;
+    // A small source is copied so fast that a writer could go unnoticed.
+    private const int BetweenPassesMs = 1_000;
 
     // The shards store an address, which INFO shows.
     private static readonly Endpoint NoServer = new("file", 1);
@@ -31,19 +32,21 @@ internal sealed class OfflineImport(ImportTarget target, ImportAdvice advice, Cl
         using var source = ScanSource.Open(address, request.FromCredentials, log);
         Begin(address, source.KeyCount);
         var progress = new Progress(log, "keys", source.KeyCount);
-        long copied = 0, lookAtMs = Ambient.NowMs + LookMs;
+        long copied = 0;
         source.CopyTo(new ImportWriter(target), count =>
         {
             progress.Advance(count);
             advice.Progress.Copying(copied += count, source.KeyCount);
-            if (Ambient.NowMs < lookAtMs) return;
-            RequireRest(source);
-            lookAtMs = Ambient.NowMs + LookMs;
+            RequireRest(source.Watch());
         });
         target.Flush();
+        RequireRest(source.FindWrites());
+        if (source.MayMissWrites && !request.AcceptLoss) Compare(source, copied);
         source.RequireSameShards();
-        if (RequireRest(source) is { } change) log.Warn($"*** {change} during the copy. The cluster may lack these and later writes.");
-        else if (source.MayMissWrites) log.Warn($"*** Unknown: {ScanSource.UnknownWrites}");
+        source.RequireNoFailover();
+        if (RequireRest(source.FindWrites()) is { } change)
+            log.Warn($"*** {change} during the copy. The cluster may lack these and later writes.");
+        else if (source.MayMissWrites && request.AcceptLoss) log.Warn($"*** Unknown: {ScanSource.UnknownWrites}");
         Open();
         log.Line("The source keeps its data, and would still accept writes. The cluster does not get them.");
     }
@@ -83,7 +86,19 @@ internal sealed class OfflineImport(ImportTarget target, ImportAdvice advice, Cl
         target.AddToAll(new SourceCommand(0, SourceCommand.Words("FUNCTION FLUSH")));
     }
 
+    private void Compare(ScanSource source, long copied)
+    {
+        log.Step(">>> Comparing all keys with the source, since its counters do not show whether it was written to");
+        Ambient.Sleep(BetweenPassesMs);
+        using var scratch = new ScratchServer(databases: 1, log);
+        new SecondPass(source, target, scratch).Run(differing =>
+        {
+            advice.Progress.Copying(copied, source.KeyCount);
+            RequireRest(differing.Select(static key => $"the key {key} has changed").FirstOrDefault() ?? source.Watch());
+        });
+    }
+
     // Returns a change that the operator accepts.
-    private string? RequireRest(ScanSource source) => source.FindWrites() is not { } change ? null
-        : request.AcceptLoss ? change : throw new ImportException(TextOfChange(change, log));
+    private string? RequireRest(string? change) =>
+        change is null || request.AcceptLoss ? change : throw new ImportException(TextOfChange(change, log));
 }

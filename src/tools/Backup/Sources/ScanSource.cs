@@ -15,7 +15,7 @@ internal sealed class ScanSource : IDisposable
 {
     public const string UnknownWrites = "whether all writers have stopped, since the counters in the INFO of the source do not show it.";
 
-    private const int BatchBytes = 8 << 20, UnknownValueBytes = 256 << 10;
+    private const int BatchBytes = 8 << 20, UnknownValueBytes = 256 << 10, LookMs = 1_000;
 
     private readonly List<ScannedServer> _primaries = [];
     private readonly List<WriteWatch> _watches = [];
@@ -23,6 +23,7 @@ internal sealed class ScanSource : IDisposable
     private readonly ClusterLog _log;
     private (SourceServer Way, SourceView View)? _found;
     private string? _change;
+    private long _lookAtMs = Ambient.NowMs + LookMs;
 
     private ScanSource(Credentials login, ClusterLog log) => (_login, _log) = (login, log);
 
@@ -39,11 +40,7 @@ internal sealed class ScanSource : IDisposable
     {
         var way = new SourceServer(address, login);
         SourceView view = way.Look(SourceCopy.None);
-        if (view.Servers.Count == 0)
-        {
-            throw new ImportException($"The source does not answer at {view.Problem}. "
-                + "Its address begins with rediss:// for TLS, and redis:// without.");
-        }
+        if (view.Servers.Count == 0) throw new ImportException(ImportAdvice.ForSilentSource(view, log));
 
         // A firewall may leave only the primary-port of Hexad, which has all keys.
         if (view.Servers is [{ IsPrimary: true } port] && InfoText.Number(port.Text, "cluster_enabled") == 0)
@@ -75,35 +72,63 @@ internal sealed class ScanSource : IDisposable
             + "Run this command again.");
     }
 
+    /// <summary>A server that becomes a replica loads other keys. One whose replica is promoted learns of that only later.</summary>
+    public void RequireNoFailover()
+    {
+        string? changed = _primaries.Find(static it => InfoText.Field(it.Ask("INFO").Text, "role") != InfoText.Field(it.Info, "role"))
+            ?.Node.Address;
+        if (changed is null && _found is var (way, before))
+            changed = before.Shards.SelectMany(static it => it.Replicas).FirstOrDefault(it => IsPromoted(it, way))?.Address.ToString();
+        if (changed is null) return;
+        throw new ImportException($"The copy may lack keys, since {changed} has changed its role. Import again when the failover is over.");
+    }
+
     /// <summary>How the source has changed since it was opened; null if it has not.</summary>
     public string? FindWrites()
     {
         foreach ((ScannedServer server, WriteWatch watch) in _primaries.Zip(_watches))
         {
-            if (_change is null && watch.FindChange() is { } change) _change = $"{server.Node.Address} {change}";
+            if (watch.FindChange() is { } change) _change ??= $"{server.Node.Address} {change}";
         }
 
+        _lookAtMs = Ambient.NowMs + LookMs;
         return _change;
     }
 
-    /// <summary>Copies keys, functions and indexes, and reports the number of keys in each batch. The caller flushes the target.</summary>
-    public void CopyTo(ITransferTarget target, Action<long>? advance = null)
+    /// <summary>The same, asking at most once a second. That also keeps the other shards from closing their idle connections.</summary>
+    public string? Watch() => Ambient.NowMs < _lookAtMs ? _change : FindWrites();
+
+    /// <summary>Passes on all keys and their values, in batches. A key can come twice, or have expired.</summary>
+    public void Read(Action<SourceKey[], DumpedValue[]> take)
     {
         foreach (ScannedServer server in _primaries)
         {
-            // Before Redis 7.0 there is only PTTL.
-            bool hasDeadlines = InfoText.Number(server.Info, "redis_version") >= 7;
             // A database may have got its first key before the watch began, and a proxy may list none.
-            foreach (int database in InfoText.Databases(server.Ask("INFO", "keyspace").Text).Union([0]))
+            foreach (int database in InfoText.Databases(server.ReadKeyspace()).Union([0]))
             {
                 server.Scan(database, page =>
                 {
-                    foreach (byte[][] keys in Batches(server, page)) Copy(server, database, keys, hasDeadlines, target);
-                    advance?.Invoke(page.Length);
+                    foreach (byte[][] names in Batches(server, page))
+                        take(Array.ConvertAll(names, name => new SourceKey(database, name)), ValuesOf(server, database, names));
                 });
             }
         }
+    }
 
+    /// <summary>Copies keys, functions and indexes, and reports the number of keys in each batch. The caller flushes the target.</summary>
+    public void CopyTo(ITransferTarget target, Action<long> advance)
+    {
+        Read((keys, values) =>
+        {
+            foreach ((SourceKey key, (Reply payload, Reply deadline)) in keys.Zip(values))
+            {
+                // The key may have expired before either question.
+                if (payload.IsNull || deadline.Integer == -2) continue;
+                target.Put(new SplitKey(key.Database, key.Name, Math.Max(0, deadline.Integer)), PayloadPart.Whole(payload.Bytes));
+            }
+
+            advance(keys.Length);
+        });
         foreach (byte[] code in Libraries(text => _log.Warn($"*** {text}")).Values) target.AddLibrary(code);
         var distinct = new DistinctDefinitions(target);
         foreach (Reply command in IndexHolders().SelectMany(node => SourceIndexes.Read(node, _login, _log).Elements))
@@ -173,19 +198,32 @@ internal sealed class ScanSource : IDisposable
         }
     }
 
-    private static void Copy(ScannedServer server, int database, byte[][] keys, bool hasDeadlines, ITransferTarget target)
+    private static DumpedValue[] ValuesOf(ScannedServer server, int database, byte[][] keys)
     {
-        List<Reply> payloads = server.CallForEach("DUMP", keys);
-        List<Reply> expirations = server.CallForEach(hasDeadlines ? "PEXPIRETIME" : "PTTL", keys);
-        long baseMs = hasDeadlines ? 0 : Ambient.UnixMs;
-        foreach ((byte[] key, Reply payload, Reply expiration) in keys.Zip(payloads, expirations))
+        List<Reply> payloads = server.CallForEach("DUMP", keys), expirations = server.CallForEach(server.ExpirationCommand, keys);
+        long nowMs = Ambient.UnixMs;
+        var values = new DumpedValue[keys.Length];
+        for (int i = 0; i < keys.Length; i++)
         {
+            (Reply payload, Reply expiration) = (payloads[i], expirations[i]);
             if ((payload.IsError ? payload : expiration) is { IsError: true } error)
-                throw new ImportException($"{server.Node.Address} does not return {new SourceKey(database, key)}: {error.Text}");
-            // The key may have expired before either question.
-            if (payload.IsNull || expiration.Integer == -2) continue;
-            long deadlineMs = expiration.Integer < 0 ? 0 : baseMs + expiration.Integer;
-            target.Put(new SplitKey(database, key, deadlineMs), PayloadPart.Whole(payload.Bytes));
+                throw new ImportException($"{server.Node.Address} does not return {new SourceKey(database, keys[i])}: {error.Text}");
+            values[i] = new(payload, server.HasDeadlines || expiration.Integer < 0 ? expiration : Reply.Number(nowMs + expiration.Integer));
+        }
+
+        return values;
+    }
+
+    private static bool IsPromoted(SourceInfo replica, SourceServer way)
+    {
+        try
+        {
+            return new SourceInfo(replica.Address, way.Call(replica.Address, "INFO").Text).IsPrimary;
+        }
+        catch (ConnectionException)
+        {
+            // The copy does not need the replicas.
+            return false;
         }
     }
 }

@@ -13,6 +13,8 @@ internal sealed class ScannedServer : IDisposable
     private const int TimeoutMs = 120_000;
 
     private readonly ClusterLog _errors = ClusterLog.Quiet();
+    private string? _keyspace;
+    private long? _clockAheadMs;
 
     public ScannedServer(Endpoint address, Credentials login)
     {
@@ -24,6 +26,7 @@ internal sealed class ScannedServer : IDisposable
         }
 
         Info = info.Text;
+        HasDeadlines = InfoText.Number(Info, "redis_version") >= 7;
         Node.SetTimeout(TimeoutMs);
     }
 
@@ -32,7 +35,7 @@ internal sealed class ScannedServer : IDisposable
     /// <summary>Its reply to INFO when it was connected.</summary>
     public string Info { get; }
 
-    public List<int> Databases => InfoText.Databases(Info);
+    public List<int> Databases => InfoText.Databases(Keyspace);
 
     public long KeyCount => Databases.Sum(KeyCountOf);
 
@@ -40,7 +43,39 @@ internal sealed class ScannedServer : IDisposable
 
     public KeyGroups Groups => new GroupState(new(Info)).Groups;
 
-    public long KeyCountOf(int database) => InfoText.KeyCount(Info, database, "keys");
+    /// <summary>Before Redis 7.0 there is only PTTL.</summary>
+    public bool HasDeadlines { get; }
+
+    public string ExpirationCommand => HasDeadlines ? "PEXPIRETIME" : "PTTL";
+
+    /// <summary>The time by its clock or that of this machine, whichever is later.</summary>
+    public long LatestUnixMs => Ambient.UnixMs + (_clockAheadMs ??=
+        AskIfAllowed("TIME")?.Elements is [var seconds, _] ? Math.Max(0, (CNumber.Integer(seconds.Text) * 1000) - Ambient.UnixMs) : 0);
+
+    private bool ListsDatabases => Info.Contains("# Keyspace", StringComparison.Ordinal) || InfoText.Databases(Info).Count > 0;
+
+    private string Keyspace => _keyspace ??= ListsDatabases ? Info : ReadKeyspace();
+
+    public long KeyCountOf(int database) => InfoText.KeyCount(Keyspace, database, "keys");
+
+    /// <summary>The present lines of INFO keyspace. If the server hides them, each database is asked for its size.</summary>
+    public string ReadKeyspace()
+    {
+        if (ListsDatabases) return Ask("INFO", "keyspace").Text;
+        List<string> lines = [];
+        // Some servers accept any SELECT, and stay in their only database.
+        bool ignoresSelect = AskIfAllowed("SELECT", $"{int.MaxValue}") is not null;
+        if (ignoresSelect) Ask("SELECT", "0");
+        int database = 0;
+        do
+        {
+            if (Ask("DBSIZE").Integer is > 0 and long count) lines.Add($"db{database}:keys={count}");
+        }
+        while (!ignoresSelect && AskIfAllowed("SELECT", $"{++database}") is not null);
+
+        if (database > 1) Ask("SELECT", "0");
+        return string.Join('\n', lines);
+    }
 
     public Reply Ask(params string[] command) => Node.Ask(out Reply reply, command) ? reply : throw Failure();
 

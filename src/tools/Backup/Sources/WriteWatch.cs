@@ -27,7 +27,9 @@ internal sealed class WriteWatch(ScannedServer server)
         if (Differs("run_id", "role")) return "has restarted or had a failover";
         bool hasSaved = Differs("rdb_last_save_time", "rdb_saves");
         bool hasExpiredFields = !server.IsHexad && Differs("expired_subkeys", "expired_fields");
-        if (InfoText.Field(now, Changes) is not null && !hasSaved && !hasExpiredFields)
+        // A proxy may always show 0.
+        bool counts = InfoText.Field(now, Changes) is { } changes && (changes != "0" || CallsIn(now).Count > 0);
+        if (counts && !hasSaved && !hasExpiredFields)
             return Differs(Changes) ? $"has had {Math.Abs(InfoText.Number(now, Changes) - InfoText.Number(before, Changes))} writes" : null;
 
         Dictionary<string, long> calls = CallsIn(now), earlier = CallsIn(before);
