@@ -94,6 +94,36 @@ public sealed class ManagedImportTests
     });
 
     [Fact, Trait("length", "long")]
+    public void A_cut_over_that_is_called_off_leaves_the_source_open_and_the_copy_following() => Play(static machines =>
+    {
+        OldServers source = Prepare(machines);
+        string? step = null;
+        bool isAtStep = false;
+        machines.World.HexadStarted += tool => tool.BeforeSend = tool.Arguments is not ["service", "import", ..] ? null : (_, bytes) =>
+        {
+            if (step is null || bytes.AsSpan().IndexOf(Encoding.ASCII.GetBytes(step)) < 0) return;
+            (step, isAtStep) = (null, true);
+            Ambient.Sleep(60_000);
+        };
+        machines.Type(1, $"import {source.Url}");
+        Assert.Contains("no order", machines.Type(2, "import --call-off", exitCode: 1));
+        foreach (string next in (string[])["SCAN", "LTRIM"])
+        {
+            (step, isAtStep) = (next, false);
+            VirtualTool order = machines.Begin(3, "import --cut-over");
+            Until(() => isAtStep);
+            machines.Type(2, "import --call-off");
+            Assert.Null(source.Refusal());
+            Until(() => order.ExitCode == 1);
+            source.Call("INCR", "a");
+        }
+
+        machines.Type(2, "import --cut-over");
+        Assert.Equal("4", machines.Type(1, "cli incr a"));
+        Assert.Contains("is open", machines.Type(2, "import --call-off", exitCode: 1));
+    });
+
+    [Fact, Trait("length", "long")]
     public void A_source_at_a_loopback_address_stays_with_its_machine_and_its_copy_outlives_both() => Play(static machines =>
     {
         Form(machines, 1, "init --single-shard");
@@ -121,7 +151,9 @@ public sealed class ManagedImportTests
         machines.Type(2, "import /old.rdb");
         Assert.Equal("2", machines.Type(1, "cli incr a"));
         machines.Type(2, "import /old.rdb", exitCode: 1);
+        Assert.Contains("had no cut-over", machines.Type(2, "import --cut-over", exitCode: 1));
         machines.Type(1, "cli flushall");
+        Assert.Contains("imports nothing", machines.Type(2, "import", exitCode: 1));
 
         bool isWriting = true;
         machines.World.HexadStarted += tool => tool.BeforeSend = tool.Arguments is not ["service", "import", ..] ? null : (_, bytes) =>

@@ -27,6 +27,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
     private static readonly Flag[] Orders =
     [
         new("--cut-over", "", "Compares the data, makes the source refuse writes, and opens the cluster"),
+        new("--call-off", "", "Withdraws the order to cut over; the import goes on"),
         new("--cancel", "", "Ends the import, empties the cluster, and opens it"),
         new("--drop-copy", "", "Copies anew from a source that has lost the history of the present copy"),
     ];
@@ -92,12 +93,20 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         if (line.Has("--cancel")) return Cancel(sight);
         if (sight.Goal is not { IsActive: true } goal)
         {
-            if (sight.HasOpenCutOver || Shards().IsImporting)
+            if (sight.HasOpenCutOver || Shards() is not { IsImporting: false } shards)
                 throw new MachineException($"A command in a terminal has begun this import. First run: {line.Typed("import URL")}");
-            if (sight.Goal is { Stage: ImportStage.Done } done && !line.Has("--drop-copy")) return Recall(done);
+            if (line.Has("--call-off")) throw new MachineException("The cluster is open, so no cut-over can be called off.");
+            // A cluster that has been emptied awaits another import, for whose success the former one must not be taken.
+            if (sight.Goal is { Stage: ImportStage.Done } done && shards.KeyCount > 0 && !line.Has("--drop-copy"))
+            {
+                return done.Method == ImportMethod.Stream || !line.Has("--cut-over") ? Recall(done)
+                    : throw new MachineException($"The import from {done.Source} is over. It had no cut-over, and has closed no source.");
+            }
+
             throw new MachineException($"This cluster imports nothing. To begin: {line.Typed("import redis://HOST:PORT")}");
         }
 
+        if (line.Has("--call-off")) return CallOff(sight, goal);
         return line.Has("--cut-over") ? CutOver(sight, goal) : line.Has("--drop-copy") ? DropCopy(sight, goal) : Retry(sight, goal);
     }
 
@@ -143,7 +152,28 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         // A worker that is busy with another order has to begin again.
         if (next != goal) next = Order(node, sight, goal.Stage == ImportStage.Running ? next : next.On(goal.Machine));
         log.Step(">>> Cutting over. The service finishes or undoes that, also if this command is ended.");
+        log.Line($"To withdraw the order: {line.Typed("import --call-off")}");
         return Await(next);
+    }
+
+    private int CallOff(ImportSight sight, ImportGoal goal)
+    {
+        if (goal.Stage != ImportStage.CuttingOver)
+            throw new MachineException($"The service has no order to cut over. See: {line.Typed("status")}");
+        RequireNotOpening(sight);
+        if (line.Has("--dry-run")) return ShowPlan($"Withdraw the order to cut over, and go on following {goal.Source}");
+
+        // The present worker may still open the cluster. The next one reports only when that has ended, and reopens the source.
+        ImportGoal next = goal.In(ImportStage.Running, "Another command has called the cut-over off.") with { AcceptsLoss = false };
+        next = Order(node, sight, next.On(goal.Home ?? goal.Machine));
+        log.Step(">>> The order is withdrawn. Waiting until the import goes on.");
+        return Await(next);
+    }
+
+    private void RequireNotOpening(ImportSight sight)
+    {
+        if (sight.IsOpening)
+            throw new MachineException($"The cluster may have taken writes already. To finish: {line.Typed("import --cut-over")}");
     }
 
     private int DropCopy(ImportSight sight, ImportGoal goal)
@@ -166,8 +196,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             return new TransferCommands(request with { Import = request.Import with { Cancels = true } }, log).Import(node.Node);
         }
 
-        if (sight.IsOpening)
-            throw new MachineException($"The cluster may have taken writes already. To finish: {line.Typed("import --cut-over")}");
+        RequireNotOpening(sight);
         string plan = shards.IsImporting ? $"Delete the {shards.KeyCount} imported keys from the cluster, and open it" : "End the import";
         if (line.Has("--dry-run")) return ShowPlan(plan);
         if (goal.Stage == ImportStage.Cancelling) return Await(goal);

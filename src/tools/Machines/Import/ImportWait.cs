@@ -76,6 +76,7 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
         log.Report.Findings = [obstacle];
         log.Bad(Problem.TextOf(obstacle));
         if (goal.IsEnding) log.Line($"The service keeps the order. To wait for its result: {line.Typed("import")}");
+        if (goal.Stage == ImportStage.CuttingOver) log.Line($"To withdraw it, and keep the copy: {line.Typed("import --call-off")}");
         return 1;
     }
 

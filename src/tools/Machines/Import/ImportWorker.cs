@@ -100,7 +100,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
 
         if (_copy is { HasEnded: true } ended)
         {
-            if (ended.Reached is { } stage and not ImportStage.Watching) return goal.In(stage, ended.Output);
+            if (ended.Reached is { } stage and not ImportStage.Watching) return goal.In(stage, OutcomeOf(ended, goal));
             // A scan that has noticed writers could pass by chance at a later try.
             bool isSingleCopy = goal is { Stage: ImportStage.Running, Method: not ImportMethod.Stream };
             if (isSingleCopy && _progress.Last?.Phase == ImportPhase.Copying)
@@ -145,7 +145,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
             KeepCopying(goal, sight);
         if (_end is { HasEnded: true } ended)
         {
-            if (ended.Reached is { } stage && stage != goal.Stage) return goal.In(stage, ended.Output);
+            if (ended.Reached is { } stage && stage != goal.Stage) return goal.In(stage, OutcomeOf(ended, goal));
             _endFailure = ended.Reached is null ? ended.Error : null;
             if (Ambient.NowMs - ended.EndedAtMs > EndAgainMs) _end = null;
         }
@@ -153,6 +153,8 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
         _end ??= new ImportJob(output, new ImportWork(machine, _node.Node, goal).End);
         return goal;
     }
+
+    private string OutcomeOf(ImportJob job, ImportGoal goal) => SourceSecrets.WithPlaceholders(job.Output, machine, goal);
 
     private void Report(ImportGoal goal, ImportSight sight)
     {

@@ -76,6 +76,15 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
     public static ClusterRequest RequestWithoutSource(MachineDirectory machine) =>
         new() { Command = "import", Credentials = machine.Login, Import = new ImportOptions { ChoosesWay = true } };
 
+    /// <summary>For advice that outlasts the import, and with it the copies of its TLS files.</summary>
+    public static string WithPlaceholders(string text, MachineDirectory machine, ImportGoal goal)
+    {
+        if (!MachineSecrets.IsName(Prefix + goal.Id)) return text;
+        string path = machine.SecretFile(Prefix + goal.Id);
+        return text.Replace($"{path}.ca", "CA-FILE", StringComparison.Ordinal).Replace($"{path}.crt", "CERT-FILE", StringComparison.Ordinal)
+            .Replace($"{path}.key", "KEY-FILE", StringComparison.Ordinal);
+    }
+
     public static IEnumerable<string> NamesOn(MachineDirectory machine) => Files.ListFiles(machine.SecretsFolder)
         .Select(static file => Path.GetFileName(file)).Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal));
 
