@@ -28,7 +28,7 @@ internal sealed class ChangedKeys(ScratchServer scratch) : IDisposable
         foreach (SourceInfo primary in view.Primaries)
         {
             Connection connection = source.Connect(primary.Address);
-            var link = new ReplicaLink(connection);
+            var link = new ReplicaLink(connection) { IsToValkey = primary.IsValkey };
             _links.Add(link);
             var now = new SourceInfo(primary.Address, connection.Call("INFO").Text);
             databases.UnionWith(InfoText.Databases(now.Text));

@@ -21,10 +21,13 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
     private readonly byte[] _buffer = new byte[RoundBytes];
     private SnapshotReceiver? _receiver;
     private SourcePosition? _after;
-    private bool _isSnapshotRead;
+    private bool _isSnapshotRead, _hasAnnouncedVersion;
     private byte[] _reply = [];
     private List<SourceCommand> _commands = [];
     private long _heardAtMs = Ambient.NowMs, _acknowledgeAtMs;
+
+    /// <summary>Whether the source is a Valkey.</summary>
+    public bool IsToValkey { get; init; }
 
     /// <summary>The RDB file before the stream; null if the source continues an earlier stream.</summary>
     public Spool? Snapshot { get; private set; }
@@ -66,7 +69,7 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
         // Older servers refuse these, and work without them. Hexad and Valkey send newer types only to a replica that knows them.
         connection.Call("REPLCONF", "capa", "eof", "capa", "psync2",
             "capa", "hexad", "capa", $"features={RdbSplitter.KnownFeatures}", "capa", "original-names");
-        connection.Call("REPLCONF", "version", "9.0.0");
+        _hasAnnouncedVersion = !connection.Call("REPLCONF", "version", "9.0.0").IsError;
         connection.Write("PSYNC", after?.ReplicationId ?? "?", $"{after?.Offset + 1 ?? -1}");
         connection.Flush();
         _after = after;
@@ -171,6 +174,15 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
             (Position, Snapshot, _receiver) = (new(id, CNumber.Integer(offset), 0), new Spool(), new SnapshotReceiver(this));
         else if (_after is null || line.Split(' ') is not ["+CONTINUE", .. var rest]) End(Refusal = line.TrimStart('-'));
         else Position = rest is [var next, ..] ? _after with { ReplicationId = next } : _after;
+        if (IsAccepted && IsToValkey && _hasAnnouncedVersion) WithdrawVersion();
         return bytes[end..];
+    }
+
+    // Valkey's CLUSTER SETSLOT fails unless all replicas of version 8 or later acknowledge it. The snapshot's format is chosen by now.
+    // A replica must cause no reply, and GETACK suppresses that.
+    private void WithdrawVersion()
+    {
+        connection.Write("REPLCONF", "version", "7.2.0", "GETACK", "*");
+        connection.Flush();
     }
 }

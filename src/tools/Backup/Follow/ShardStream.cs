@@ -82,7 +82,7 @@ internal sealed class ShardStream(ShardCopy copy) : IDisposable
         try
         {
             Connection connection = source.Connect(primary.Address);
-            Link = new ReplicaLink(connection);
+            Link = new ReplicaLink(connection) { IsToValkey = primary.IsValkey };
             // The snapshot must come from the history that has been judged.
             SourceInfo now = SourceServer.Describe(connection);
             if (now.RunId != primary.RunId || now.ReplicationId != primary.ReplicationId) Close($"{primary.Address} has just changed");

@@ -8,6 +8,7 @@
 //   signs of a migration     the shard needs a new snapshot, even if the slots are back when the source is next asked
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Client;
 
 namespace Hexad.Backup;
 
@@ -19,6 +20,7 @@ internal sealed class StreamMerger(ImportTarget target, ScratchServer scratch, M
     public void Apply(ShardStream stream)
     {
         List<SourceCommand> writes = stream.Link!.TakeCommands();
+        writes.RemoveAll(write => IsMoveBetweenOthers(write, stream));
         if (stream.Primary!.Myself is not null && writes.Find(write => NeedsSnapshot(write, stream)) is { } sign)
         {
             stream.Outdate($"{stream.Primary.Address} has sent {sign.Name}, as when slots move");
@@ -39,6 +41,12 @@ internal sealed class StreamMerger(ImportTarget target, ScratchServer scratch, M
 
     /// <summary>Keys of the cluster change otherwise than by a stream.</summary>
     public void ForgetValues() => _router.DropCopies();
+
+    // Tools send CLUSTER SETSLOT slot NODE id to all primaries, and Valkey propagates it.
+    private static bool IsMoveBetweenOthers(SourceCommand write, ShardStream stream) =>
+        write is { Arguments.Length: >= 5, Name: "CLUSTER" } && write.Keyword(1) == "SETSLOT" && write.Keyword(3) == "NODE"
+        && !stream.Copy.Slots.Has(CNumber.Int32(write.Keyword(2)))
+        && !stream.Copy.Members.Any(member => write.Arguments[4].SequenceEqual(SourceCommand.Word(member.NodeId)));
 
     private static bool NeedsSnapshot(SourceCommand write, ShardStream stream) =>
         write.Name is "CLUSTER" or "TRIMSLOTS" or "SFLUSH" or "RESTORE-ASKING"
