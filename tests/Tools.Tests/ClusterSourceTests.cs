@@ -30,6 +30,15 @@ public sealed class ClusterSourceTests
     }, replicas: isSingleShard ? 2 : 0, isSingleShard);
 
     [Fact]
+    public void The_cut_over_tries_a_script_on_each_primary() => Play(static scene =>
+    {
+        var source = new SourceCluster(scene);
+        scene.Follow();
+        source.CutOver();
+        Assert.All(source.Nodes, static node => Assert.Contains("errorstat_NOREPLICAS", Ask(node.Endpoint, "INFO errorstats")));
+    });
+
+    [Fact]
     public void A_library_or_index_stays_while_any_shard_has_it() => Play(static scene =>
     {
         var source = new SourceCluster(scene);

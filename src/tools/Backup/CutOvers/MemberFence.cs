@@ -1,6 +1,9 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
+using Hexad.Core;
 
 namespace Hexad.Backup;
 
@@ -13,7 +16,7 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
 {
     public const string Count = "min-replicas-to-write";
 
-    private const string MaxLag = "min-replicas-max-lag", ClientName = "hexad-cut-over";
+    private const string MaxLag = "min-replicas-max-lag", ClientName = "hexad-cut-over", ProbeKey = "hexad:probe";
     private const long Added = 1_000_000;
 
     private Connection? _connection;
@@ -80,9 +83,10 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
         Call("CONFIG", "SET", Count, $"{Added + former}");
         FormerCount = former;
         if (isOff) Call("CONFIG", "SET", MaxLag, "10");
-        // In early releases of Redis 6.2, scripts pass this refusal. The probe changes nothing.
-        if (!Ask("EVAL", "return redis.call('LTRIM', KEYS[1], 0, -1)", "1", "hexad:probe").IsError)
-            throw new ConnectionException(ConnectionFault.Refused, "its scripts can still write");
+        // In early releases of Redis 6.2, scripts pass this refusal.
+        Reply probe = WriteByScript(ProbeKey);
+        if (probe.IsError && probe.StartsWith("MOVED "u8) && OwnKey() is { } key) probe = WriteByScript(key);
+        if (!probe.IsError) throw new ConnectionException(ConnectionFault.Refused, "its scripts can still write");
     }
 
     public bool IsClosed() => Option(Count) >= Added;
@@ -111,6 +115,18 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
     {
         _connection?.Dispose();
         _connection = null;
+    }
+
+    // It changes nothing.
+    private Reply WriteByScript(string key) => Ask("EVAL", "return redis.call('LTRIM', KEYS[1], 0, -1)", "1", key);
+
+    // A name in a slot of this node; null if it has none.
+    private string? OwnKey()
+    {
+        if (!NodeView.TryParse(Call("CLUSTER", "NODES").Text, out List<NodeView> nodes)) return null;
+        if (nodes.Find(static node => node.IsMyself) is not { Slots.Count: > 0 } myself) return null;
+        return Enumerable.Range(0, int.MaxValue).Select(static number => $"{ProbeKey}:{number}")
+            .First(key => myself.Slots.Has(SlotIndex.Of(SourceCommand.Word(key)).Value));
     }
 
     private long Option(string name) => Call("CONFIG", "GET", name).Elements is [_, var value]
