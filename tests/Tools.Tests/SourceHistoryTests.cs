@@ -78,6 +78,50 @@ public sealed class SourceHistoryTests
         Assert.Equal("3", Ask(scene.Cluster, "GET a"));
     });
 
+    [Theory]
+    [InlineData("appendonly yes", "INCR a", "2 1")]
+    [InlineData("", "SET c 1", "1 1")]
+    public void A_source_that_restarts_with_its_data_and_another_history_is_copied(string option, string write, string all) => Play(scene =>
+    {
+        scene.Source.Install($"protected-mode no\nrepl-diskless-sync-delay 0\nappendfsync always\n{option}");
+        Ambient.Sleep(100);
+        scene.Write("MSET a 1 b 1", "SAVE");
+        scene.Follow();
+        scene.Write("SET brief 1 PX 3000");
+        Ambient.Sleep(2000);
+        scene.Follower.SetPaused(true);
+        Restart(scene.Source);
+        scene.Write(write);
+        ITool tool = scene.Import("--cluster-cut-over");
+        Ambient.Sleep(1500);
+        scene.Follower.SetPaused(false);
+        Finish(tool);
+        Assert.Equal(all, Ask(scene.Cluster, "MGET a b"));
+        Assert.DoesNotContain(Consent, scene.Follower.Output);
+    });
+
+    [Fact]
+    public void A_source_that_has_lost_its_append_only_file_needs_consent_although_its_keys_are_written_again() => Play(static scene =>
+    {
+        const string Options = "protected-mode no\nrepl-diskless-sync-delay 0\nappendonly yes";
+        scene.Source.Install(Options);
+        Ambient.Sleep(100);
+        scene.Write("INCR a", "INCR a");
+        scene.Follow();
+        scene.Follower.Kill();
+        scene.Source.Install($"{Options}\nappenddirname other");
+        Ambient.Sleep(100);
+        foreach (string write in (string[])["INCR a", $"SET b {new string('x', 1000)}"])
+        {
+            scene.Write(write);
+            scene.StartFollower();
+            scene.AwaitOutput(Consent);
+            scene.Follower.Kill();
+        }
+
+        Assert.Equal("2", Ask(scene.Cluster, "GET a"));
+    });
+
     private static void Restart(Machine server)
     {
         server.Disable();

@@ -26,7 +26,7 @@ internal sealed class Comparison : IDisposable
     private readonly ChangedKeys _changes;
     private readonly ValueComparer _values;
     private readonly int _timeoutMs;
-    private readonly List<SourceKey> _firstRepaired = [];
+    private readonly List<SourceKey> _firstRepaired = [], _firstSkipped = [];
     private KeySet _marked = new();
     private long _repairedCount, _skippedCount, _keyCount, _libraryCount;
 
@@ -42,7 +42,7 @@ internal sealed class Comparison : IDisposable
 
     public void NoteChanges() => _changes.Receive();
 
-    /// <summary>The part before the pause. <paramref name="awaitOffsets"/> returns when the cluster has reached a view.</summary>
+    /// <summary>Compares all keys once. <paramref name="awaitOffsets"/> returns when the cluster has reached a view.</summary>
     public void Mark(Action<SourceView> awaitOffsets) => WithSource(() =>
     {
         _reader.Connect(_source);
@@ -56,7 +56,11 @@ internal sealed class Comparison : IDisposable
             foreach (SourceKey key in _reader.Missing(page)) _marked.Add(key);
             NoteChanges();
         }
+    });
 
+    /// <summary>The rounds just before the pause, which go on while they get shorter.</summary>
+    public void Narrow(Action<SourceView> awaitOffsets) => WithSource(() =>
+    {
         for (long round = 0, lastMs = long.MaxValue; round < MaxRounds; round++)
         {
             long beganMs = Ambient.NowMs;
@@ -91,8 +95,14 @@ internal sealed class Comparison : IDisposable
     {
         if (_repairedCount > 0)
             _log.Warn($"*** {_repairedCount} keys differed, and were repaired. Among them: {string.Join(", ", _firstRepaired)}");
-        if (_skippedCount == 0) _log.Good($"[OK] All {_keyCount} keys and {_libraryCount} function libraries are equal.");
-        else _log.Warn($"*** The pause was too short to compare {_skippedCount} keys again after their last writes. All others are equal.");
+        if (_skippedCount == 0)
+        {
+            _log.Good($"[OK] All {_keyCount} keys and {_libraryCount} function libraries are equal.");
+            return;
+        }
+
+        _log.Warn($"*** The pause was too short to compare {_skippedCount} keys that had just been written. The cluster has applied those "
+            + $"writes, but the values are unchecked. Among them: {string.Join(", ", _firstSkipped)}. All others are equal.");
     }
 
     public void Dispose()
@@ -146,13 +156,18 @@ internal sealed class Comparison : IDisposable
         }
 
         _skippedCount += changed.Count;
-        foreach (SourceKey key in changed.Read().TakeWhile(_ => Ambient.NowMs < endMs).Where(Fits))
+        foreach (SourceKey key in changed.Read().TakeWhile(_ => Ambient.NowMs < endMs || _firstSkipped.Count < NamedKeys).Where(Fits))
         {
             _skippedCount--;
             yield return key;
         }
 
-        bool Fits(SourceKey key) => Ambient.NowMs + _values.KnownBytesOf(key) / ComparedBytesPerMs < endMs;
+        bool Fits(SourceKey key)
+        {
+            bool fits = Ambient.NowMs + _values.KnownBytesOf(key) / ComparedBytesPerMs < endMs;
+            if (!fits && _firstSkipped.Count < NamedKeys) _firstSkipped.Add(key);
+            return fits;
+        }
     }
 
     private void RepairPage(SourceKey[] keys, Func<SourceView> readClosed, Action<SourceView> awaitOffsets)

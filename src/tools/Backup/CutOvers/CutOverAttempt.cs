@@ -17,6 +17,9 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     private const int PauseLimitMs = 2_400, ComparesUntilMs = 1_200, PauseTimeoutMs = 700;
     private const int KeepsUpMs = 300, MaxCatchUps = 10, DrainedMs = 6_000, PollMs = 10, LookMs = 500;
 
+    // Meanwhile the follower finds out whether a primary has restarted with its data.
+    private const int LossLooks = 12;
+
     private readonly List<string> _risks = [];
     private SourceView _view = new(SourceKind.Server, []);
     private Comparison? _comparison;
@@ -64,15 +67,9 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             _comparison.Mark(AwaitOffsets);
         }
 
-        for (int count = 0; count < MaxCatchUps; count++)
-        {
-            _view = Look(SourceFence.TimeoutMs);
-            long beganMs = Ambient.NowMs;
-            AwaitOffsets(_view);
-            if (Ambient.NowMs - beganMs < KeepsUpMs) return _view;
-        }
-
-        log.Warn("*** The cluster stays behind, so writes will pause for longer.");
+        CatchUp();
+        // This comes last, since a look waits for silent members, and all that changes from here on is left for the pause.
+        _comparison?.Narrow(AwaitOffsets);
         return _view;
     }
 
@@ -122,9 +119,23 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             throw new ImportException($"The primary {lost.Address} does not answer: {lost.Failure!.Message}.", ImportFault.Stale);
     }
 
+    private void CatchUp()
+    {
+        for (int count = 0; count < MaxCatchUps; count++)
+        {
+            _view = Look(SourceFence.TimeoutMs);
+            long beganMs = Ambient.NowMs;
+            AwaitOffsets(_view);
+            if (Ambient.NowMs - beganMs < KeepsUpMs) return;
+        }
+
+        log.Warn("*** The cluster stays behind, so writes will pause for longer.");
+    }
+
     // Waits for the first copy, and for the end of a failover or a slot move.
     private void AwaitSettledSource()
     {
+        int losses = 0;
         for ((string? Text, long SinceMs) problem = (null, Ambient.NowMs); ; Ambient.Sleep(LookMs))
         {
             long beganMs = Ambient.NowMs;
@@ -137,7 +148,8 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             problem.Text = _view.Problem;
             bool isLate = Ambient.NowMs - problem.SinceMs > PatienceMs;
             bool isGone = !_view.Primaries.Any() && (request.AcceptLoss || _view.Servers.Count == 0);
-            if (loss is null && !isGone && !isLate) continue;
+            losses = loss is null ? 0 : losses + 1;
+            if (losses < LossLooks && !isGone && !isLate) continue;
             if ((loss ?? _view.Problem) is not { } reason) throw NoProgress();
             Accept($"The source {(isGone ? "does not answer" : "cannot be followed")} ({reason.TrimEnd('.')}). "
                 + "If it is lost, the cluster may lack its last writes, or parts of them.");

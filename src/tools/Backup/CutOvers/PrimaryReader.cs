@@ -79,8 +79,12 @@ internal sealed class PrimaryReader(SourceView view) : IDisposable
     public void Dispose() => _connections.ForEach(static connection => connection.Dispose());
 
     // Any other error, such as a redirection, may pass.
-    private static Reply Checked(Reply reply) => !reply.IsError ? reply : throw new ImportException($"The source replies: {reply.Text}.",
-        reply.StartsWith("ERR "u8) || reply.StartsWith("NOPERM "u8) ? ImportFault.Fatal : ImportFault.Stale);
+    private static Reply Checked(Reply reply)
+    {
+        if (!reply.IsError) return reply;
+        ImportFault fault = reply.StartsWith("ERR "u8) || reply.StartsWith("NOPERM "u8) ? ImportFault.Fatal : ImportFault.Stale;
+        throw new ImportException($"The source replies: {reply.Text}.", fault) { IsReplyOfSource = true };
+    }
 
     private int ShardOf(SourceKey key) => _shardOfSlot[SlotIndex.Of(key.Name).Value];
 

@@ -25,6 +25,7 @@ internal sealed class Follower
     private readonly FollowerStatus _status;
     private readonly MergedDefinitions _definitions;
     private readonly StreamMerger _merger;
+    private readonly RestartCheck _restarts;
     private readonly List<ShardStream> _streams = [];
     private SourceView _view = new(SourceKind.Server, []);
 
@@ -40,6 +41,7 @@ internal sealed class Follower
         _status = new FollowerStatus(target, advice, log);
         _definitions = new MergedDefinitions(target, scratch, _streams);
         _merger = new StreamMerger(target, scratch, _definitions);
+        _restarts = new RestartCheck(target, source, log);
     }
 
     /// <summary>The operator's consent to replace what the source has lost. It does not cover losses after the start.</summary>
@@ -188,8 +190,10 @@ internal sealed class Follower
         if (_streams.Exists(static stream => stream.IsDraining)) return;
         if (view.Shards.Count > 1 && view.Primaries.Any(static primary => primary.HasKeyGroups))
             throw new ImportException($"A cluster with key groups cannot be followed. {_advice.OtherWay}");
+        string? doubt = null;
+        foreach (ShardStream stream in _streams) doubt ??= _restarts.Review(stream, view);
         CopyPlan plan = CopyPlan.For(Copy, view, DropsCopy);
-        (_view, _loss, DropsCopy) = (view, plan.Loss, false);
+        (_view, _loss, DropsCopy) = (view, doubt is null ? plan.Loss : null, false);
         ShardStream[] next = [.. plan.Copies.Select(it => _streams.Find(old => ReferenceEquals(old.Copy, it.Former)) ?? new(it.Copy))];
         foreach (ShardStream gone in _streams.Except(next)) gone.Dispose();
         _streams.Clear();
@@ -199,7 +203,8 @@ internal sealed class Follower
         // INFO and the advice of other commands name the address of the claim.
         if (_target.OwnRun is not null && _target.Shards[0].Role.Source is { } named
             && new Endpoint(named.Host, named.Port) != FirstPrimary) Claim();
-        _status.Show(_streams, view, _loss);
+        if (doubt is null) _status.Show(_streams, view, _loss);
+        else _status.Wait(doubt);
         foreach ((ShardStream stream, PlannedCopy planned) in next.Zip(plan.Copies))
         {
             bool hasTurn = stream.Copy.State == CopyState.Following || next.Count(static it => it.AwaitsSnapshot) < MaxSnapshots;

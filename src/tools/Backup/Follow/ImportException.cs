@@ -19,4 +19,7 @@ internal enum ImportFault
 internal sealed class ImportException(string message, ImportFault fault = ImportFault.Fatal) : Exception(message)
 {
     public ImportFault Fault => fault;
+
+    /// <summary>Whether the source has refused a read, so that the cluster and the streams are as before.</summary>
+    public bool IsReplyOfSource { get; init; }
 }

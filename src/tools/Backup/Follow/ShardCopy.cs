@@ -48,7 +48,11 @@ internal enum CopiedHistory
 /// <param name="NodeId">Empty without a cluster.</param>
 /// <param name="RunId">The process that had the data; empty if it has never answered.</param>
 /// <param name="MissedLooks">How often in a row the primary has been seen without it, about once a second.</param>
-internal sealed record StoredMember(Endpoint Address, string NodeId = "", string RunId = "", int MissedLooks = 0);
+internal sealed record StoredMember(Endpoint Address, string NodeId = "", string RunId = "", int MissedLooks = 0)
+{
+    /// <summary>Whether that is this member, perhaps as another process.</summary>
+    public bool IsPlaceOf(SourceInfo server) => server.Address == Address || server.Myself?.Id == NodeId;
+}
 
 /// <summary>The copy of one shard of the source, with that shard's history and members.</summary>
 internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
@@ -64,6 +68,9 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
     /// <summary>The names of the shard's libraries and indexes, if the source has other shards too.</summary>
     public ImmutableHashSet<string> Definitions { get; init; } = [];
 
+    /// <summary>The length of the primary's append-only file at the last look; 0 without one, or if it has lost that since.</summary>
+    public long AppendOnlyBytes { get; init; }
+
     public bool HasAllSlots => Slots.Ranges is [{ First: 0, Last: SlotIndex.Count - 1 }];
 
     public static ShardCopy Read(ref FieldReader fields)
@@ -76,7 +83,13 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
             members[i] = new(new(fields.Utf8Text(), fields.UpTo(ushort.MaxValue)), fields.Text(), fields.Text(), fields.UpTo(int.MaxValue));
         string[] names = new string[fields.Count()];
         for (int i = 0; i < names.Length; i++) names[i] = fields.Text();
-        return new ShardCopy(state, slots ?? SlotRanges.Empty) { Position = position, Members = members, Definitions = [.. names] };
+        return new ShardCopy(state, slots ?? SlotRanges.Empty)
+        {
+            Position = position,
+            Members = members,
+            Definitions = [.. names],
+            AppendOnlyBytes = fields.Number(),
+        };
     }
 
     public void Write(FieldWriter fields)
@@ -88,6 +101,7 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
             fields.Utf8Text(it.Address.Host).Number(it.Address.Port).Text(it.NodeId).Text(it.RunId).Number(it.MissedLooks);
         fields.Number(Definitions.Count);
         foreach (string name in Definitions.Order(StringComparer.Ordinal)) fields.Text(name);
+        fields.Number(AppendOnlyBytes);
     }
 
     /// <summary>The same copy, once its stream cannot be continued.</summary>
@@ -118,6 +132,10 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
 
     public bool WasPrimary(SourceInfo server) => Members is [var primary, ..] && primary.RunId == server.RunId;
 
+    /// <summary>Whether that is the primary after a restart, with an append-only file that has not shrunk.</summary>
+    public bool HasKeptItsFile(SourceInfo server) =>
+        AppendOnlyBytes > 0 && server.AppendOnlyBytes >= AppendOnlyBytes && Members[0].IsPlaceOf(server) && !WasPrimary(server);
+
     /// <summary>A replica leaves its primary just before it takes over, so members are forgotten only after a long time.</summary>
     public ShardCopy WithMembersOf(SourceShard shard)
     {
@@ -127,6 +145,10 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
         IEnumerable<StoredMember> others = shard.Replicas.Concat(shard.Rivals).Select(static it => it.Address)
             .Concat(shard.Absent.Select(static it => it.Address)).Select(static address => new StoredMember(address));
         StoredMember[] all = [.. current, .. missed, .. others];
-        return this with { Members = [.. all.DistinctBy(static it => it.Address).Where(static it => it.MissedLooks < ForgottenLooks)] };
+        return this with
+        {
+            Members = [.. all.DistinctBy(static it => it.Address).Where(static it => it.MissedLooks < ForgottenLooks)],
+            AppendOnlyBytes = shard.Primary!.AppendOnlyBytes,
+        };
     }
 }

@@ -34,6 +34,9 @@ internal sealed record SourceInfo(Endpoint Address, string Text)
 
     public long KeyCount => InfoText.Databases(Text).Sum(database => InfoText.KeyCount(Text, database, "keys"));
 
+    /// <summary>The length of its append-only file; 0 without one.</summary>
+    public long AppendOnlyBytes => Math.Max(0, InfoText.Number(Text, "aof_current_size"));
+
     public bool IsSentinel => InfoText.Field(Text, "sentinel_masters") is not null;
 
     public bool IsValkey => InfoText.Field(Text, "valkey_version") is not null;
