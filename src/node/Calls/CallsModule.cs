@@ -88,6 +88,9 @@ public sealed class CallsModule : IModule
     /// <summary>Whether this node has no slots and knows no other: it is new, or has been removed.</summary>
     public bool IsAlone => IsStarted && Nodes.Count == 1 && Myself.Slots.Count == 0;
 
+    /// <summary>Whether the next primary may be that of a single shard. That holds until a conversion has ended.</summary>
+    public bool HasSingleShardMembers => _cluster.Machine.Layout is not null;
+
     /// <summary>Whether this node is a primary that may serve its slots now.</summary>
     public bool IsServing => _cluster.IsServingPrimary && !_node.IsLoading && _serving.Commit.Gate.MayServe;
 

@@ -149,7 +149,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     private Caller? CallerOf(ref CommandContext call, Session session, bool mayRunLate = false)
     {
         bool isRepeated = Indexes.IsLoading || (Serving.Dispatcher.ClientOf(session).Flags & SessionFlags.Primary) != 0
-            || IsImport(session);
+            || IsImport(session) || Serving.Services.RepeatsSingleShard;
         bool mayWait = MayWait(call, session, mayRunLate);
         if (Cluster is null || mayWait || isRepeated) return new Caller(Serving, session, call.Reply, mayWait) { IsRepeated = isRepeated };
         call.Reply.Error(SearchErrors.CannotWait);
@@ -209,7 +209,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     private void Flush(CommandRow flush)
     {
         if (Definitions.IsEmpty) return;
-        if (Cluster is null) Definitions.RemoveDefinitions();
+        if (Cluster is null || Serving.Services.RepeatsSingleShard) Definitions.RemoveDefinitions();
         else Cluster.Flushing(flush);
     }
 }

@@ -49,6 +49,9 @@ internal sealed class FirstCopy(StorageModule storage, ShardStore store, SourceW
         CopyPiece piece = _pieces.Peek();
         if (piece.Slots.IsEmpty || !piece.Slots.Without(store.Owned.Without(store.State.Stored.Slots)).IsEmpty)
             return "The slots of this shard have changed during their copy";
+
+        // A single shard cannot empty some slots, and would delete the earlier pieces.
+        if (writes.WhyNoSlots is { } reason && CountOf(piece.Slots) < CountOf(store.Owned)) return reason;
         if (_rest is null && piece.IsFirst)
         {
             DropUnfinishedValues();

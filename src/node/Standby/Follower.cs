@@ -91,6 +91,7 @@ internal sealed class Follower(
         if (rules is null || !store.MayWrite) return;
         rules.EndCopy(store.Owned);
         if (source is not null) _watch.Advance(rules, source);
+        else if (store.State.Role == StandbyRole.Stopped) _watch.NoteShape(rules);
         if (IsTooFarAhead) return;
         if (_arrived is var (pull, page)) Store(rules, pull, page);
         if (rules.HasDue || copy.HasPieces) serving.Background.SlotMoves.Wake(_job ??= Apply);

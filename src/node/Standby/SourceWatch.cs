@@ -86,8 +86,8 @@ internal sealed class SourceWatch(NodeState node, ServingModule serving, ShardSt
         (_link, _heard, _unstored, _askedAt, _shardedAt) = (null, null, null, null, null);
     }
 
-    // A converted successor must know the source's shape even if it never reaches the source.
-    private void NoteShape(StandbyShard rules)
+    /// <summary>A converted successor must know the source's shape even if it never reaches the source, or has stopped.</summary>
+    public void NoteShape(StandbyShard rules)
     {
         StandbySource source = store.State.Source!;
         bool isUndivided = node.Options.IsSharded ? source.IsUndivided : store.IsConverting;
@@ -97,6 +97,6 @@ internal sealed class SourceWatch(NodeState node, ServingModule serving, ShardSt
             isUndivided = _shardedAt is not { } stamp || (isUndivided && rules.Report(store.Owned).Applied < stamp);
         }
 
-        if (isUndivided != source.IsUndivided) rules.Follow(source with { IsUndivided = isUndivided });
+        rules.NoteSourceShape(isUndivided);
     }
 }

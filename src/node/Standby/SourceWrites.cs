@@ -44,6 +44,10 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
 
     string? ILongCall.StopReason => serving.Atomic.StopReason;
 
+    /// <summary>Why this shard cannot take the copies and changes of single slots, or null.</summary>
+    public string? WhyNoSlots => node.Options.IsSharded && !store.IsConverting ? null
+        : "The source has been divided, and this single shard has yet to be converted";
+
     private bool HasSlotsOfSource => node.Options.IsSharded && store.State.Source is not { IsUndivided: true };
 
     /// <summary>A unit that can take as long as a script has taken at the source. Like that, it serves the bus and the probes.</summary>
@@ -59,8 +63,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     {
         Arguments call = Parse(change.Command.Span);
         if (WhyUnfit(call, change.Database, out CommandRow row) is { } reason) return reason;
-        if (change.Slot != 0 && (!node.Options.IsSharded || store.IsConverting))
-            return "The source has been divided, and this single shard has yet to be converted";
+        if (change.Slot != 0 && WhyNoSlots is { } unconverted) return unconverted;
         int slot = SlotOf(change, row, call);
         return slot == change.Slot ? null : $"The source has a key in hash slot {change.Slot} that belongs to slot {slot} here";
     }

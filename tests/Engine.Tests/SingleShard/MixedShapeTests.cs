@@ -119,11 +119,11 @@ public sealed class MixedShapeTests
     [InlineData(false)]
     public void With_shared_ports_a_standby_that_is_behind_passes_the_division_without_a_copy(bool isConvertedFirst)
     {
-        TwoRegions scene = new TwoRegions(sourceShards: 0, shards: 0, change: static options => options.PrimaryPortShared = true).Follow();
+        TwoRegions scene = WithSharedPorts().Follow();
         Region source = scene.Source;
         if (isConvertedFirst)
         {
-            ConvertStandby();
+            ConvertAll(scene.Standby);
             scene.Standby.Run("CLUSTER STANDBY STOP");
         }
 
@@ -144,18 +144,100 @@ public sealed class MixedShapeTests
         if (!isConvertedFirst)
         {
             scene.Standby.AwaitStatus("cause", "unsupported");
-            ConvertStandby();
+            ConvertAll(scene.Standby);
         }
 
         scene.Follow().AssertEqual();
         Assert.All(scene.Standby.Hosts, static host => Assert.Equal(0, host.Node.Standby!.TotalCopiedSlots));
         source.Until(() => scene.Standby.Hosts.TrueForAll(static host => !host.Node.Standby!.State.Source!.IsUndivided));
+    }
 
-        void ConvertStandby()
+    [Fact]
+    public void A_single_shard_takes_no_copy_of_a_divided_source_until_it_is_converted()
+    {
+        TwoRegions scene = WithSharedPorts();
+        Assert.Equal(Ok, scene.Source.Call(["MSET", .. Enumerable.Range(0, 400).Select(static number => $"{number}")]));
+        Assert.Equal(Ok, scene.Standby.Ask(scene.Standby[0], "CONFIG SET maxmemory 1"));
+        Assert.Equal(Ok, scene.Standby.Run($"CLUSTER STANDBY FOLLOW {scene.Source.Address}"));
+        ConvertAll(scene.Source);
+        Assert.Equal("copying", scene.Standby.Status("state"));
+        Assert.Equal(Ok, scene.Standby.Ask(scene.Standby[0], "CONFIG SET maxmemory 0"));
+        scene.Net.Run(3000);
+
+        ConvertAll(scene.Standby);
+        scene.AssertEqual();
+    }
+
+    [Fact]
+    public void A_standby_that_is_converted_while_it_is_stopped_gets_a_whole_flush_of_the_single_shard()
+    {
+        TwoRegions scene = WithSharedPorts().Follow();
+        scene.Write(2);
+        scene.CatchUp();
+        Assert.StartsWith(":", scene.Standby.Run("CLUSTER STANDBY STOP"));
+        Assert.Equal(Ok, scene.Source.Run("FLUSHALL"));
+        ConvertAll(scene.Standby);
+        ConvertAll(scene.Source);
+        Assert.Equal(Ok, scene.Source.Run("SET last 1"));
+
+        Assert.Equal("stopped", scene.Standby.Status("state"));
+        scene.Follow().AssertEqual();
+    }
+
+    [Theory]
+    [InlineData("FT.CREATE new SCHEMA t TEXT; FT.ALTER new SCHEMA ADD u TAG; FT.ALIASADD it new; FT.DROPINDEX old DD; FT.DICTADD words a")]
+    [InlineData("FLUSHALL")]
+    public void A_converted_standby_gets_the_indexes_of_a_single_shard(string calls)
+    {
+        TwoRegions scene = WithSharedPorts().Follow();
+        Assert.Equal(Ok, scene.Source.Run("FT.CREATE old SCHEMA t TEXT"));
+        ConvertAll(scene.Standby);
+        Assert.All($"HSET first t x; {calls}; HSET last u y".Split("; "), call => Assert.DoesNotMatch("^-", scene.Source.Run(call)));
+        AssertSameIndexes();
+        Restart(scene.Net, scene.Standby.Primaries.Single(), Sharded);
+        ConvertAll(scene.Source);
+        Assert.Equal(Ok, scene.Source.Run("FT.CREATE later SCHEMA t TEXT"));
+        AssertSameIndexes();
+
+        void AssertSameIndexes()
         {
-            Assert.Equal(Ok, scene.Standby.Run(Convert));
-            foreach (NetHost host in scene.Standby.Hosts) Restart(scene.Net, host, Sharded);
+            scene.AssertEqual();
+            Assert.Equal("none", scene.Standby.Status("cause"));
+            Assert.All(["FT._LIST", "FT.SEARCH it @u:{y}", "FT.DICTDUMP words"],
+                call => Assert.Equal(scene.Source.Run(call), scene.Standby.Run(call)));
         }
+    }
+
+    [Fact]
+    public void A_converted_spare_brings_back_no_index_that_the_single_shard_has_dropped()
+    {
+        var scene = new ShardScene(isDurable: true, SharePorts);
+        Assert.Equal(Ok, scene.Ask(scene.Add(7004, SharePorts), "CLUSTER MEET 127.0.0.1 7001"));
+        scene.Net.Run(5000);
+        Assert.Equal(Ok, scene.Ask(scene[0], Convert));
+        for (int index = 3; index > 0; index--) Restart(scene.Net, scene[index], Sharded);
+        AskAsPrimary(scene[1], "FT.CREATE old SCHEMA t TEXT");
+        AskAsPrimary(scene[0], "FT.DROPINDEX old");
+
+        Restart(scene.Net, scene[0], Sharded);
+        Assert.Equal("*0\r\n", scene.Ask(ShardScene.Relayed(scene[1]), "FT._LIST"));
+
+        void AskAsPrimary(NetHost host, string call)
+        {
+            Assert.Equal(Ok, scene.Ask(host, "CLUSTER FAILOVER"));
+            scene.Net.Run(3000);
+            Assert.Equal(Ok, scene.Ask(ShardScene.Relayed(host), call));
+            scene.Net.Run(3000);
+        }
+    }
+
+    private static TwoRegions WithSharedPorts() =>
+        new(sourceShards: 0, shards: 0, change: static options => options.PrimaryPortShared = true);
+
+    private static void ConvertAll(Region region)
+    {
+        Assert.Equal(Ok, region.Run(Convert));
+        foreach (NetHost host in region.Hosts) Restart(region.Net, host, Sharded);
     }
 
     private static void WriteAcrossSlots(Region source)

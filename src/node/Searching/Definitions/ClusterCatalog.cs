@@ -47,6 +47,9 @@ internal sealed class ClusterCatalog
     private bool IsPrimary =>
         _calls.Myself.IsPrimary && (_module.Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
 
+    // A single shard changes definitions without versions, and tells no spare. Those that this one kept would come back later.
+    private bool IsSpareOfSingleShard => _calls.HasSingleShardMembers && !_calls.Myself.ServesSlots;
+
     private bool IsOfStandby => _module.Serving.Standby is { TakesDefinitions: true };
 
     private FlushNote? RecentFlush => _flush is { } flush && _module.Node.Now.Monotonic < flush.Until ? flush.Note : null;
@@ -201,7 +204,7 @@ internal sealed class ClusterCatalog
     // A peer that is invited, and has another catalog, asks back. A long difference comes in several answers.
     private void CompareWith(ClusterNode peer, bool invites)
     {
-        if (!_comparing.Add(peer)) return;
+        if (IsSpareOfSingleShard || !_comparing.Add(peer)) return;
         Catalog asked = _own.Current;
         _calls.RequestFromNode(peer, Comparison(asked, forChange: false, invites), answer =>
         {
@@ -263,7 +266,8 @@ internal sealed class ClusterCatalog
     private void ServeMerge(IncomingRpc incoming)
     {
         List<CatalogEntry>? entries = CatalogEntry.Decode(incoming.Body);
-        if (!IsOfStandby || _calls.OwnerOf(DecidingSlot) is not { IsMyself: true }) _own.Merge(entries ?? []);
+        bool hasThoseOfSource = IsOfStandby && _calls.OwnerOf(DecidingSlot) is { IsMyself: true };
+        if (!hasThoseOfSource && !IsSpareOfSingleShard) _own.Merge(entries ?? []);
         if (entries is null) incoming.Fail(SearchErrors.BadMessage);
         else incoming.Respond([]);
     }

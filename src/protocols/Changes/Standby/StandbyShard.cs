@@ -58,6 +58,14 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
         Become(new Transition(hasCopy ? StandbyRole.Following : StandbyRole.Copying, source));
     }
 
+    /// <summary>Sets <see cref="StandbySource.IsUndivided"/>. A standby that has stopped stays so.</summary>
+    public void NoteSourceShape(bool isUndivided)
+    {
+        Invariant.That(state.Role.IsStandby());
+        if (isUndivided != state.Source!.IsUndivided)
+            Become(state.LastTransition with { Source = state.Source with { IsUndivided = isUndivided } });
+    }
+
     /// <summary>Whether a sealed shard has exactly the data with which a cluster was promoted at a stamp.</summary>
     public bool MayFollowAfter(StandbySource source, ChangeStamp stamp, ChangeEra ownEra) => state.Role == StandbyRole.Sealed
         && source.Era == ownEra.AfterPromotionAt(stamp) && (state.Stamp <= stamp || !Obeys(StandbyRule.NoLaterWrites));
