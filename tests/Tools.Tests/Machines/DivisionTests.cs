@@ -55,13 +55,24 @@ public sealed class DivisionTests
         Assert.DoesNotContain("single shard", machines.Join(9));
         Assert.Contains("26379", machines.Type(9, "connect"));
         Ambient.Sleep(15_000);
-        machines[10].Disk.MakeFolder("/keys");
-        machines[10].Disk.Place("/keys/backup.key", Encoding.UTF8.GetBytes(machines.FileOn(1, "secrets/backup.key")!));
+        byte[] key = Encoding.UTF8.GetBytes(machines.FileOn(1, "secrets/backup.key")!);
+        PlaceKey(10);
         foreach (int number in Enumerable.Range(1, 9)) machines[number].PowerFailure();
         FormThree(machines, 10, $"init --from-backup {Url} --key-file /keys/backup.key");
         Assert.Equal(jobs, machines.Type(11, "cli -e -n 15 lrange jobs 0 -1"));
         Assert.False(IsSingleShard(machines, 11));
         Assert.Contains("26379", machines.Type(11, "cli -p 6380 config get sentinel-port"));
+
+        // The data of that time lacks the key groups.
+        PlaceKey(13);
+        machines.Type(13, $"init --from-backup {Url} --key-file /keys/backup.key --until {earlierMs}");
+        Assert.True(IsSingleShard(machines, 13));
+
+        void PlaceKey(int number)
+        {
+            machines[number].Disk.MakeFolder("/keys");
+            machines[number].Disk.Place("/keys/backup.key", key);
+        }
     });
 
     [Fact]
@@ -72,7 +83,9 @@ public sealed class DivisionTests
         machines.Type(1, "cli -e mset a 1 b 2");
         VirtualTool scale = machines.Begin(1, Divide);
         AwaitRestarts(machines, 2);
-        Assert.Matches("(?s)Division: step 2 of 4.*scale --cancel", machines.Type(1, "status", exitCode: 1));
+        string status = machines.Type(1, "status", exitCode: 1);
+        Assert.Matches("(?s)Division: step 2 of 4.*scale --cancel", status);
+        Assert.DoesNotContain("The option", status);
         machines.Type(2, "scale --cancel");
         Assert.Contains("the operator has canceled it", AssertExit(1, scale));
         machines.Type(1, "cli --cluster key-groups 10.1.0.1:6380 add mail=mail:");
@@ -133,21 +146,21 @@ public sealed class DivisionTests
         }
     }
 
-    private static void FormThree(SimulatedMachines machines, int first, string init)
+    internal static void FormThree(SimulatedMachines machines, int first, string init)
     {
         machines.Type(first, init);
         for (int number = first + 1; number < first + 3; number++) machines.Type(number, $"join {machines.Type(first, "token")}");
         machines.Type(first, "status --wait");
     }
 
-    private static void Form(SimulatedMachines machines)
+    internal static void Form(SimulatedMachines machines)
     {
         FormThree(machines, 1, Init);
         machines.Join(4);
         machines.Join(5);
     }
 
-    private static bool IsSingleShard(SimulatedMachines machines, int number) =>
+    internal static bool IsSingleShard(SimulatedMachines machines, int number) =>
         machines.Type(number, "cli -e -p 6380 info cluster").Contains("cluster_single_shard:1");
 
     private static int[] AwaitRestarts(SimulatedMachines machines, int count)

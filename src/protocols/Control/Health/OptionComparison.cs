@@ -17,6 +17,9 @@ public static class OptionComparison
         "mptcp", "repl-mptcp", "rdbchecksum", "tcp-backlog", "cluster-single-shard", "redis-version", "ts-num-threads",
     ];
 
+    /// <summary>Those that the conversion of a single shard changes.</summary>
+    public static string[] OfShape => ["cluster-single-shard", "cluster-databases", "databases"];
+
     /// <summary>Whether copy-config sets an option. The secrets of the bus have to change in an order.</summary>
     public static bool CanBeCopied(string name) =>
         !FixedAtStart.Contains(name) && name is not ("cluster-bus-secret" or "cluster-bus-accepted-secret");
@@ -29,6 +32,10 @@ public static class OptionComparison
     public static IEnumerable<Finding> Findings(IReadOnlyList<ObservedNode> nodes, CommandText commands)
     {
         IEnumerable<string> names = nodes.SelectMany(static node => node.Options.Keys).Distinct();
+
+        // The manager changes them node by node, and status reports its division.
+        if (nodes.Any(static node => Membership.IsConverting(node) && ManagerStatus.In(node.Info) is not null))
+            names = names.Except(OfShape);
         foreach (string name in names.Where(SharedOptions.Has).Order(StringComparer.Ordinal))
         {
             List<ObservedNode> knowing = [.. nodes.Where(node => node.Options.ContainsKey(name))];

@@ -1,7 +1,7 @@
 // How a single shard becomes a sharded cluster. Each region has a division of its own, with the same id:
 //
 //   Grouping ─▶ Restarting ─▶ Prepared ─▶ Finishing ─▶ Spreading ─▶ Done
-//      └────────────┴────────────┴─▶ Undoing ─▶ Undone
+//      └────────────┴────────────┴───────────┴─▶ Undoing ─▶ Undone      (from Finishing only after a promotion of the standby)
 //
 // The region of the command leads. It restarts machines when all others are Prepared, and its last one when they are Spreading. They
 // restart their last one when it is Finishing. The line stays in the goal afterwards, for machines and regions that were away.
@@ -67,6 +67,9 @@ public sealed record Division(long Id, int Shards, int Replicas, KeyGroups Group
 
     public bool CanBeCalledOff => Stage <= DivisionStage.Prepared && (Leads || !IsFinal(Elsewhere));
 
+    /// <summary>Whether the last restart waits for a region that has gone back. That begins again only while it is a standby.</summary>
+    public bool AwaitsUndoneRegion => Leads && Stage == DivisionStage.Finishing && Turn.Length == 0 && IsCalledOff(Elsewhere);
+
     public bool WantsShardedNodes => Stage is >= DivisionStage.Restarting and <= DivisionStage.Done;
 
     public static bool IsFinal(DivisionStage? stage) => stage is >= DivisionStage.Finishing and <= DivisionStage.Done;
@@ -111,6 +114,13 @@ public sealed record Division(long Id, int Shards, int Replicas, KeyGroups Group
     {
         Invariant.That(CanBeCalledOff);
         return this with { Stage = DivisionStage.Undoing, Turn = "", Reason = reason };
+    }
+
+    /// <summary>For a leader whose last restart would wait for ever, since its successor has called the division off.</summary>
+    public Division Abandon(string reason)
+    {
+        Invariant.That(AwaitsUndoneRegion);
+        return this with { Stage = DivisionStage.Undoing, Reason = reason };
     }
 
     /// <summary>The nodes end their conversion by themselves if the last one that has not restarted is removed.</summary>

@@ -12,6 +12,8 @@ namespace Hexad.Control;
 internal sealed class DivisionRound(
     Division division, ManagedSurvey survey, NodeHealth health, FencedSteps steps, Func<Step, Decision> unlessBackingOff)
 {
+    private const string WritesHaveMoved = "this region no longer takes the writes";
+
     private readonly ObservedCluster _cluster = survey.Cluster;
 
     // Spares first, and the primary last, so that its clients are moved only once.
@@ -22,12 +24,19 @@ internal sealed class DivisionRound(
 
     private bool IsAnyConverting => _cluster.Nodes.Any(Membership.IsConverting);
 
+    private bool RefusesWrites => StandbyStatus.Of(_cluster) is { IsWritable: false };
+
     /// <summary>A change of direction, whatever the state of the cluster; null if there is none.</summary>
     public GoalChange? Turnabout()
     {
         if (!Division.IsFinal(division.Stage) && _cluster.Nodes.Any(HasFinishedConversion))
             return Change(division.FinishEarly(), "The division goes on, since no node of the single shard is left");
+        if (division.AwaitsUndoneRegion && RefusesWrites && _cluster.IsSingleShard && !_cluster.Nodes.Any(HasFinishedConversion))
+            return Change(division.Abandon(WritesHaveMoved), $"The division is called off: {WritesHaveMoved}");
         if (!division.CanBeCalledOff) return null;
+
+        // The standby would get the shards, and its source would be converted before it.
+        if (division.Leads && RefusesWrites) return CallOff(WritesHaveMoved);
         if (Division.IsCalledOff(division.Elsewhere)) return CallOff("another region has given it up, or is lost");
         return health.With(Condition.Lost).FirstOrDefault() is { } lost ? CallOff($"{_cluster.Name(lost)} was lost") : null;
     }

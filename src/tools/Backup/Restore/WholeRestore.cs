@@ -14,7 +14,11 @@ namespace Hexad.Backup;
 public sealed record ChosenBackup(string Place, string? Position);
 
 /// <summary>A point, with the newest users and options of the whole backup, if it has any, and the time when they were saved.</summary>
-public sealed record BackupSurvey(ChosenBackup Point, byte[]? Settings, long SettingsUnixMs);
+public sealed record BackupSurvey(ChosenBackup Point, byte[]? Settings, long SettingsUnixMs)
+{
+    /// <summary>The time of the data; null for a backup of one time.</summary>
+    public long? DataUnixMs { get; init; }
+}
 
 /// <summary>A restore that is chosen before its cluster exists, and gives that exactly the key groups of the backup.</summary>
 public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
@@ -82,7 +86,10 @@ public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
         string LaterRestore(string options) => log.Commands.Restore("", $"{Invocation.Word(path)} {options}");
         if (time.FlushesBeforeLatest is { } flushes) new FlushAdvice(request, log).NameLast(flushes, LaterRestore);
         SettingsRecord? newest = NewestSettings(history, index);
-        return new BackupSurvey(new ChosenBackup(path, $"{point.Position}"), newest?.Settings, newest?.UnixMs ?? 0);
+        return new BackupSurvey(new ChosenBackup(path, $"{point.Position}"), newest?.Settings, newest?.UnixMs ?? 0)
+        {
+            DataUnixMs = point.Stamp,
+        };
     }
 
     // Damage at the end of a backup must not keep an earlier time from being restored.

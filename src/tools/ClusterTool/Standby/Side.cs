@@ -66,6 +66,9 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
     public bool IsOrdinaryPort() => _node is { IsSingleShard: false } && _node.TryRequest(out Reply info, out _, "INFO", "cluster")
         && InfoText.Field(info.Text, "cluster_enabled") == "1";
 
+    /// <summary>Whether it is a single shard on its way to a sharded cluster; null after an error.</summary>
+    public bool? IsConverting() => Ask(out Reply info, "INFO", "cluster") ? InfoText.Number(info.Text, "cluster_converting") == 1 : null;
+
     /// <summary>Sends a subcommand of CLUSTER STANDBY.</summary>
     public bool AskStandby(out Reply reply, params string[] words) => Ask(out reply, ["CLUSTER", "STANDBY", .. words]);
 

@@ -31,9 +31,13 @@ internal sealed record SideComparison(string[] UserNames, string[] OptionNames, 
     {
         if (ConfigDifference.Of(standby, source, out fault) is not { } difference) return null;
         if (VersionOf(standby, out fault) is not { } own || VersionOf(source, out fault) is not { } other) return null;
+        string[] options = [.. difference.Options.Select(static option => option.Key).Concat(difference.OtherOptions).Where(IsShared)];
+
+        // A standby is converted before its source.
+        if (options.Contains("cluster-single-shard")) options = [.. options.Except(OptionComparison.OfShape)];
         return new SideComparison(
             [.. difference.Users.Select(ConfigDifference.NameIn).Concat(difference.SurplusUsers).Order(StringComparer.Ordinal)],
-            [.. difference.Options.Select(static option => option.Key).Concat(difference.OtherOptions).Where(IsShared)], own, other);
+            options, own, other);
     }
 
     // Sides with different numbers of shards have nodes of different sizes. A primary-port hides its cluster.

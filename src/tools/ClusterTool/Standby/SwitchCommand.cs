@@ -91,6 +91,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (!from.AskStandby(out Reply described, "DESCRIBE", via.Host, $"{via.Port}"))
             return Fail($"{from} could not follow {via}. If its nodes need another address, add {log.Option("via")} HOST:PORT.");
         if (described.Find("era")?.Integer > 0) return Fail($"At {via}, the nodes of {from} reach a cluster that is no standby.");
+        if (!DoShapesFit(from, to, isStandbySharded: described.Find("sharded")?.Integer == 1)) return false;
         if (!AreNodesReady(from, to, via) || !new LastReaders(from, request, log).MayBegin()) return false;
 
         StandbyStatus? status = null;
@@ -99,6 +100,14 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (status is null || IsClose()) return status is not null;
         return Fail(StandbyText.Trouble($"{to}", status, log.Commands)?.ToLine()
             ?? $"{StandbyText.Lag(status)}. Writes would pause for that long. Try again when it is below a second.");
+    }
+
+    // A standby is converted first, and a single shard cannot follow it afterwards.
+    private bool DoShapesFit(Side from, Side to, bool isStandbySharded)
+    {
+        if (from.IsConverting() is not { } isSourceConverting || to.IsConverting() is not { } isStandbyConverting) return false;
+        return !isSourceConverting || !(isStandbySharded || isStandbyConverting)
+            || Fail($"The single shard of {from} is being divided, and might not be able to follow {to}. Finish or cancel the division.");
     }
 
     private bool AreNodesReady(Side from, Side to, Endpoint via)

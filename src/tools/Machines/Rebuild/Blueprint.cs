@@ -19,6 +19,9 @@ internal sealed record Blueprint
     /// <summary>A text of <see cref="MachineSettings.Format"/>, with the values that the cluster has now.</summary>
     public required string Shape { get; init; }
 
+    /// <summary>When the last division began, or 0. Earlier data lacks the key groups that its calls need on several shards.</summary>
+    public long DivisionUnixMs { get; init; }
+
     public required int MachineCount { get; init; }
 
     /// <summary>Those of all machines, the most common first.</summary>

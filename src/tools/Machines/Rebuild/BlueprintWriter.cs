@@ -47,6 +47,7 @@ internal sealed class BlueprintWriter(MachineDirectory machine, NodeSession node
         return new Blueprint
         {
             Shape = shape.Format(),
+            DivisionUnixMs = shape.IsDivided ? goal.Division?.Id ?? 0 : 0,
             MachineCount = goal.Machines.Count,
             HostNames = shape.HostNames,
             Ports = node.Known(ClientPorts.Entry) ?? "",

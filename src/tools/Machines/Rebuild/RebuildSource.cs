@@ -56,6 +56,8 @@ internal sealed class RebuildSource
 
     private bool HasPassword => _blueprint?.Secrets.ContainsKey(MachineSecrets.Password) == true;
 
+    private bool PrecedesDivision => _survey.DataUnixMs < _blueprint?.DivisionUnixMs;
+
     /// <summary>Null if the command line names none.</summary>
     public static RebuildSource? Read(CommandLine line) => PlaceIn(line) is { } place ? new RebuildSource(line, place) : null;
 
@@ -87,15 +89,20 @@ internal sealed class RebuildSource
     }
 
     /// <summary>The settings of the former cluster, for a new one; null if the backup lacks them.</summary>
-    public MachineSettings? ShapeFor(string cluster, string address) => _blueprint is null ? null
-        : MachineSettings.Parse(_blueprint.Shape, "The backup") with
+    public MachineSettings? ShapeFor(string cluster, string address)
+    {
+        if (_blueprint is null) return null;
+        var latest = MachineSettings.Parse(_blueprint.Shape, "The backup");
+        return latest with
         {
+            IsDivided = latest.IsDivided && !PrecedesDivision,
             Cluster = cluster,
             Address = address,
             HostNames = _blueprint.HostNames,
             Zone = "",
             StandbyOf = "",
         };
+    }
 
     /// <summary>Replaces new secrets with those of the backup.</summary>
     public void AddSecrets(Dictionary<string, string> secrets, string cluster)
@@ -189,6 +196,7 @@ internal sealed class RebuildSource
         if (HasPassword) yield return "The applications keep their password and ca.crt.";
         if (_doubt is not null) yield return $"Warning: {_doubt} Logins count only under the newest key, since others may be stolen.";
         if (_blueprint is null) yield break;
+        if (PrecedesDivision) yield return "It is a single shard, since that time precedes the division and its key groups.";
         if (_blueprint.HostNames.Count > 0) yield return $"It keeps the host names {string.Join(", ", _blueprint.HostNames)}";
         if (_blueprint.MachineCount > machineCount) yield return $"It had {_blueprint.MachineCount} machines. More can join afterwards.";
         if (ShapeFor(settings.Cluster, settings.Address) is { } former

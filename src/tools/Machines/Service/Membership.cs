@@ -164,6 +164,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         MachineSettings settings = machine.Settings;
         ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal));
         List<Endpoint> source = Read(SourceFile);
+        DividedSettings.RequireShapeOfSource(machine, source);
         if (new ManagedCluster(machine.Nodes[0], machine.Login, log).Form(goal, !settings.IsCache && source.Count == 0) is { } error)
             throw new MachineException(error);
         // The cluster stores it, so those of earlier releases keep their size, and their room for data.

@@ -67,7 +67,9 @@ internal sealed class InitCommand(CommandLine line)
             throw new MachineException("A cache keeps no log of changes, which a backup and a standby need.");
         if (line.Has("--single-shard")) settings = settings with { IsDivided = false };
         if (settings.IsUndivided) RequireSingleShardFits(settings, source);
-        else if (settings.HasSpares && settings.NodeCount * (ClusterGoal.FewestMachines - 1) <= settings.ReplicaCount)
+        // Three machines of a divided cluster may have its three copies, as before the division.
+        else if (settings is { IsDivided: false, HasSpares: true }
+            && settings.NodeCount * (ClusterGoal.FewestMachines - 1) <= settings.ReplicaCount)
             throw new MachineException("Three machines would have no spare node. Raise --nodes, or add --no-spares.");
         _new.Reserve(settings).Dispose();
         if (source is not null) MachinePorts.CheckSource(source.Settings);
