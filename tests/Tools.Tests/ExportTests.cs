@@ -42,6 +42,18 @@ public sealed class ExportTests
         }
     }, replicas: isSingleShard ? 2 : 0, isSingleShard);
 
+    [Fact, Trait("length", "long")]
+    public void The_report_says_how_to_open_a_target_that_a_cut_over_has_closed() => Play(static scene =>
+    {
+        scene.Follow();
+        scene.CutOver(copies: 1);
+        string export = $"export {scene.Cluster} redis://{scene.Source}", remedy = "CONFIG SET min-replicas-to-write 0";
+        Assert.Contains(remedy, Finish(scene.Start($"{export} --cluster-dry-run"), exitCode: 1));
+        scene.Write(remedy);
+        Finish(scene.Start(export));
+        Assert.Equal("3", Ask(scene.Source.Endpoint, "DBSIZE"));
+    });
+
     [Fact]
     public void No_key_library_or_file_is_overwritten_without_the_flag() => Play(static scene =>
     {

@@ -28,6 +28,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             Warn("ambiguous-library", $"The shards have different libraries named {name}. That of the first shard is exported.");
         foreach (TargetPrimary primary in target.Server?.Primaries ?? []) CheckMemory(primary, snapshot.MemoryBytes);
         if (target.Receiver is not { } server) return !_hasObstacle;
+        foreach (TargetPrimary primary in server.Primaries) CheckWritable(primary);
         CheckOverwrites(server);
         CheckIndexesOf(server);
         CheckClock(server);
@@ -122,6 +123,15 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             Obstacle("memory", $"{need}, and has {HistoryListing.SizeText(freeBytes)} of its {limit} left.",
                 request.AllowEviction, $"{log.Option("allow-eviction")} tries it, although the target may evict any of its keys.");
         }
+    }
+
+    private void CheckWritable(TargetPrimary primary)
+    {
+        if (InfoText.Field(primary.Info, "min_slaves_good_slaves") is not { } good
+            || primary.Call("CONFIG GET min-replicas-to-write").Elements is not [_, var needed]
+            || CNumber.Integer(good) >= CNumber.Integer(needed.Text)) return;
+        Obstacle("closed", $"{primary.Address} refuses writes, since it has {good} of {needed.Text} replicas.", isAccepted: false,
+            "If a cut-over has closed it, run CONFIG SET min-replicas-to-write 0 and CONFIG REWRITE there and on its replicas.");
     }
 
     private void CheckOverwrites(TargetServer server)
