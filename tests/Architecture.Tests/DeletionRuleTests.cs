@@ -16,7 +16,6 @@ public sealed partial class DeletionRuleTests
         ["PruneCommand.cs"] = 2, // its empty request
         ["RebuildPlan.cs"] = 1, // the plan, when it is done
         ["ScratchServer.cs"] = 1, // a dump in the scratch folder
-        ["SearchDefinitions.cs"] = 1, // a temporary file
         ["Spool.cs"] = 1, // the temporary files of an import
         ["SpoolFolder.cs"] = 1, // a note of the service
     };
