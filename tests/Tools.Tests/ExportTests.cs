@@ -162,6 +162,22 @@ public sealed class ExportTests
     });
 
     [Fact]
+    public void A_replica_of_the_target_that_is_promoted_meanwhile_fails_the_export() => Play(static scene =>
+    {
+        Ask(scene.Cluster, "MSET a 1 b 2 c 3");
+        Machine replica = scene.Add($"replicaof {scene.Source.Host} {scene.Source.Endpoint.Port}");
+        scene.Until(() => Ask(scene.Source.Endpoint, "INFO replication").Contains("state=online", StringComparison.Ordinal));
+        var tool = (VirtualTool)scene.Start($"export {scene.Cluster} {Url}");
+        tool.BeforeSend = (_, request) =>
+        {
+            if (request.AsSpan().IndexOf("PSYNC"u8) >= 0) Ask(replica.Endpoint, "REPLICAOF NO ONE");
+        };
+        Assert.Contains("may have taken over", Finish(tool, exitCode: 1));
+        Export(scene, $"redis://{replica.Host} --cluster-replace");
+        Assert.Equal("1 2 3", Ask(replica.Endpoint, "MGET a b c"));
+    });
+
+    [Fact]
     public void A_pause_of_the_operator_outlasts_the_export() => Play(static scene =>
     {
         Array.ForEach(scene.Nodes, static node => Ask(node.Endpoint, "CLIENT PAUSE 60000 WRITE"));

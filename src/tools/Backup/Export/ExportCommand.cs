@@ -133,6 +133,7 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
 
     private bool HasKeptAll(TargetServer server, ServerWriter writer)
     {
+        foreach (TargetPrimary primary in server.Primaries) primary.RequireNoFailover();
         foreach (string definition in writer.RefusedDefinitions)
             log.Bad($"[ERR] The target has got the keys, but refuses a definition. Adapt it, and create it there: {definition}");
         if (server.CountEvictions() is > 0 and long count)

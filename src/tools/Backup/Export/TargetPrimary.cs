@@ -90,6 +90,15 @@ internal sealed class TargetPrimary : IDisposable
         _unsentBytes = 0;
     }
 
+    /// <summary>In a failover by Sentinel, the former primary accepts writes for some seconds after its replica has left it.</summary>
+    public void RequireNoFailover()
+    {
+        string now = Call("INFO replication").Text;
+        if (InfoText.Field(now, "role") != InfoText.Field(Info, "role")
+            || InfoText.Number(now, "connected_slaves") < InfoText.Number(Info, "connected_slaves"))
+            throw new ImportException($"{Address} has lost its role or a replica, so another server may have taken over without the keys.");
+    }
+
     public void Dispose() => _connection.Dispose();
 
     private (Connection Connection, string Info) Connect()
