@@ -83,7 +83,7 @@ public sealed class SourceHistoryTests
     [InlineData("", "SET c 1", "1 1")]
     public void A_source_that_restarts_with_its_data_and_another_history_is_copied(string option, string write, string all) => Play(scene =>
     {
-        scene.Source.Install($"protected-mode no\nrepl-diskless-sync-delay 0\nappendfsync always\n{option}");
+        scene.Source.Install($"protected-mode no\nrepl-diskless-sync-delay 0\nappendfsync always\nenable-debug-command yes\n{option}");
         Ambient.Sleep(100);
         scene.Write("MSET a 1 b 1", "SAVE");
         scene.Follow();
@@ -91,7 +91,8 @@ public sealed class SourceHistoryTests
         Ambient.Sleep(2000);
         scene.Follower.SetPaused(true);
         Restart(scene.Source);
-        scene.Write(write);
+        // Unlike Redis, this server can keep its history through a restart.
+        scene.Write("DEBUG CHANGE-REPL-ID", write);
         ITool tool = scene.Import("--cluster-cut-over");
         Ambient.Sleep(1500);
         scene.Follower.SetPaused(false);

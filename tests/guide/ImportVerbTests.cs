@@ -24,6 +24,7 @@ public sealed class ImportVerbTests : MachinesScene
         hexad service restart --yes
         old incr stock
         hexad import --cut-over --dir b
+        hexad import | grep CA-FILE | grep CERT-FILE | grep KEY-FILE
         hexad cli incr stock     # prints 3
         hexad cli config get maxmemory-policy     # prints volatile-lru
         old incr stock | grep NOREPLICAS
