@@ -19,7 +19,7 @@ public sealed class ImportVerbTests : MachinesScene
         old --wait 60 set stock 1
         hexad cli flushall
         hexad import rediss://127.0.0.1:6401 --password-file password --cacert old.crt --cert old.crt --key old.key --with-settings
-        cmp old.key b/secrets/import-*.key
+        until cmp old.key b/secrets/import-*.key; do sleep 0.5; done
         rm old.key old.crt
         hexad service restart --yes
         old incr stock

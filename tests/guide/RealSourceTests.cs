@@ -48,7 +48,7 @@ public sealed class RealSourceTests : PageScene
             from='rediss://127.0.0.1:7003 --cluster-from-cacert crt'
             import --cluster-follow > follower 2>&1 &
             await grep -q 'Following localhost:7000' follower
-            says OK old 7002 cluster setslot 0 node $(old 7000 cluster myid)
+            await says OK old 7002 cluster setslot 0 node $(old 7000 cluster myid)
             {{move}}
             await says 'myself.* 3300-3399' old 7001 cluster nodes
             old 7001 del {b}gone
