@@ -133,7 +133,13 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
 
     private bool HasKeptAll(TargetServer server, ServerWriter writer)
     {
-        foreach (TargetPrimary primary in server.Primaries) primary.RequireNoFailover();
+        foreach (TargetPrimary primary in server.Primaries.Where(static primary => primary.MayHaveFailedOver()))
+        {
+            string doubt = $"{primary.Address} has lost its role or a replica, so another server may have taken over without the keys.";
+            if (!request.AcceptLoss) throw new ImportException($"{doubt} If the load drops replicas, add {log.Option("accept-loss")}.");
+            log.Warn($"*** {doubt}");
+        }
+
         foreach (string definition in writer.RefusedDefinitions)
             log.Bad($"[ERR] The target has got the keys, but refuses a definition. Adapt it, and create it there: {definition}");
         if (server.CountEvictions() is > 0 and long count)

@@ -91,12 +91,11 @@ internal sealed class TargetPrimary : IDisposable
     }
 
     /// <summary>In a failover by Sentinel, the former primary accepts writes for some seconds after its replica has left it.</summary>
-    public void RequireNoFailover()
+    public bool MayHaveFailedOver()
     {
         string now = Call("INFO replication").Text;
-        if (InfoText.Field(now, "role") != InfoText.Field(Info, "role")
-            || InfoText.Number(now, "connected_slaves") < InfoText.Number(Info, "connected_slaves"))
-            throw new ImportException($"{Address} has lost its role or a replica, so another server may have taken over without the keys.");
+        return InfoText.Field(now, "role") != InfoText.Field(Info, "role")
+            || InfoText.Number(now, "connected_slaves") < InfoText.Number(Info, "connected_slaves");
     }
 
     public void Dispose() => _connection.Dispose();
