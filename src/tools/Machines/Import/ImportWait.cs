@@ -51,7 +51,7 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
         if (ordered == ImportStage.CuttingOver && goal.Stage == ImportStage.Running)
         {
             log.Line(goal.Outcome);
-            return log.Fail($"There was no cut-over, and the import goes on. See: {line.Typed("status")}");
+            return log.Fail($"The order to cut over has ended without success. For the state of the import, see: {line.Typed("status")}");
         }
 
         if (!goal.IsActive)
@@ -60,7 +60,7 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
             log.Report.Results.Add([("state", $"{goal.Stage}".ToLowerInvariant()), ("text", goal.Outcome)]);
             if (ordered == ImportStage.Cancelling)
                 return goal.Stage == ImportStage.Cancelled ? 0 : log.Fail("The cluster was open already, and keeps its keys.");
-            return goal.Stage == ImportStage.Done ? 0 : log.Fail("Another command has ended the import.");
+            return goal.Stage == ImportStage.Done ? 0 : log.Fail("Another command has ended the import. The cluster is open.");
         }
 
         if (ordered == ImportStage.Cancelling || goal.Stage != ImportStage.Running || reading?.Phase != ImportPhase.Following) return null;

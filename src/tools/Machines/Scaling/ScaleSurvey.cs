@@ -113,10 +113,11 @@ internal sealed record ScaleSurvey(
     public AdvisedCommand Scale(params Argument[] arguments) => Commands.ForMachine("scale", arguments).If(Precondition.Chosen);
 
     /// <summary>The command that gives another region nodes of this size.</summary>
-    public static Remedy ScaleOf(RegionSize region, long nodeBytes) => "'"
-        + (CommandText.Plain.ForMachine("scale", ScaleVerb.NodeMemory, Megabytes(nodeBytes)).If(Precondition.Chosen)
-            with { Machine = region.Machine })
-        + $"' on {region.Machine}";
+    public static Remedy ScaleOf(RegionSize region, long nodeBytes)
+    {
+        AdvisedCommand scale = CommandText.Plain.ForMachine("scale", ScaleVerb.NodeMemory, Megabytes(nodeBytes)).If(Precondition.Chosen);
+        return "'" + (scale with { Machine = region.Machine }) + $"' on {region.Machine}";
+    }
 
     public Finding Busy(string reason) => Finding.Risk(FindingCode.ClusterBusy, "", "The cluster is busy with another change.", reason,
         "Try again after its end. To see what is left: " + Commands.ForMachine("status"));
