@@ -85,7 +85,7 @@ public sealed class SourceHistoryTests
     {
         scene.Source.Install($"protected-mode no\nrepl-diskless-sync-delay 0\nappendfsync always\nenable-debug-command yes\n{option}");
         Ambient.Sleep(100);
-        scene.Write("MSET a 1 b 1", "SAVE");
+        scene.Write("MSET a 1 b 1", "MSET d 1 e 1 f 1 g 1 h 1 i 1 j 1 k 1 l 1", "SAVE");
         scene.Follow();
         scene.Write("SET brief 1 PX 3000");
         Ambient.Sleep(2000);
@@ -121,6 +121,23 @@ public sealed class SourceHistoryTests
         }
 
         Assert.Equal("2", Ask(scene.Cluster, "GET a"));
+    });
+
+    [Fact]
+    public void A_source_that_returns_with_an_older_and_larger_append_only_file_needs_consent() => Play(static scene =>
+    {
+        const string Options = "protected-mode no\nrepl-diskless-sync-delay 0\nappendonly yes\nappendfsync always";
+        scene.Source.Install(Options);
+        Ambient.Sleep(100);
+        scene.Write("SET a new");
+        scene.Follow();
+        scene.Follower.SetPaused(true);
+        scene.Source.Install(Options);
+        Ambient.Sleep(100);
+        scene.Write($"SET a {new string('x', 5000)}", "SET a old");
+        scene.Follower.SetPaused(false);
+        scene.AwaitOutput(Consent);
+        Assert.Equal("new", Ask(scene.Cluster, "GET a"));
     });
 
     private static void Restart(Machine server)

@@ -50,6 +50,27 @@ public sealed class ManagedImportTests
     });
 
     [Fact, Trait("length", "long")]
+    public void A_restarted_source_with_one_older_value_needs_consent() => Play(static machines =>
+    {
+        Machine source = Prepare(machines).Machines[0];
+        string others = string.Join(' ', Enumerable.Range(0, 20).Select(static number => $"key:{number} 1"));
+        StartWith($"MSET a new {others}");
+        machines.Type(1, $"import redis://{source}");
+        Action mend = machines.World.Cut([.. Enumerable.Range(1, 3).Select(number => new VirtualMachine(machines[number]))], [source]);
+        StartWith($"SET a {new string('x', 5000)}", $"MSET a old {others}");
+        mend();
+        AwaitStatus(machines, 1, "--drop-copy");
+        Assert.Equal("new", machines.Type(2, "cli get a"));
+
+        void StartWith(params string[] writes)
+        {
+            source.Install("protected-mode no\nrepl-diskless-sync-delay 0\nappendonly yes\nappendfsync always");
+            Ambient.Sleep(100);
+            ImportScene.Ask(source.Endpoint, writes);
+        }
+    });
+
+    [Fact, Trait("length", "long")]
     public void The_import_moves_to_the_machine_that_reaches_the_source_and_takes_a_new_login() => Play(static machines =>
     {
         OldServers source = Prepare(machines);

@@ -47,6 +47,8 @@ internal sealed class Follower
     /// <summary>The operator's consent to replace what the source has lost. It does not cover losses after the start.</summary>
     public bool DropsCopy { get; set; }
 
+    public RestartProof RestartProof { get; init; }
+
     private SourceCopy Copy => new([.. _streams.Select(static stream => stream.Copy)]);
 
     private Endpoint FirstPrimary => Copy.Members.FirstOrDefault()?.Address ?? _source.Typed;
@@ -191,7 +193,7 @@ internal sealed class Follower
         if (view.Shards.Count > 1 && view.Primaries.Any(static primary => primary.HasKeyGroups))
             throw new ImportException($"A cluster with key groups cannot be followed. {_advice.OtherWay}");
         string? doubt = null;
-        foreach (ShardStream stream in _streams) doubt ??= _restarts.Review(stream, view);
+        foreach (ShardStream stream in _streams) doubt ??= _restarts.Review(stream, view, RestartProof);
         CopyPlan plan = CopyPlan.For(Copy, view, DropsCopy);
         (_view, _loss, DropsCopy) = (view, doubt is null ? plan.Loss : null, false);
         ShardStream[] next = [.. plan.Copies.Select(it => _streams.Find(old => ReferenceEquals(old.Copy, it.Former)) ?? new(it.Copy))];

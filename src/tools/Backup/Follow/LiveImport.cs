@@ -80,7 +80,8 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
             return log.Fail($"The source has keys in database {last}, and the cluster has {databases}. Raise its cluster-databases.");
         if (request.DryRun) return ShowPlan($"Copy {view.KeyCount} keys from {view}, and follow its writes");
         using var scratch = new ScratchServer(databases, log);
-        new Follower(target, source, scratch, _advice, log) { DropsCopy = request.Import.DropsCopy }.Run();
+        RestartProof proof = request.Import.ChoosesWay ? RestartProof.AllValues : RestartProof.MostValues;
+        new Follower(target, source, scratch, _advice, log) { DropsCopy = request.Import.DropsCopy, RestartProof = proof }.Run();
         return ReportEnd();
     }
 

@@ -1,8 +1,5 @@
 // A server that restarts from its append-only file has a new history, and so has Redis 6.2 after any restart. Its snapshot may replace the
-// copy without the operator's consent in two cases:
-//
-//   its append-only file has not shrunk, and it has nearly all of a sample of the keys      its clients may have changed them since
-//   it has each key with the same value                                                     nothing can be lost
+// copy without the operator's consent only with a RestartProof.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -10,6 +7,18 @@ using Hexad.Client;
 using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
+
+internal enum RestartProof
+{
+    /// <summary>The source has each key with the same value, so nothing can be lost.</summary>
+    AllValues,
+
+    /// <summary>
+    /// Nearly all of a sample suffice too, if the append-only file has not shrunk. That keeps an unattended --cluster-follow going while
+    /// clients write, but a slightly older file passes as well.
+    /// </summary>
+    MostValues,
+}
 
 internal sealed class RestartCheck(ImportTarget target, SourceServer source, ClusterLog log)
 {
@@ -19,7 +28,7 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
     private readonly HashSet<string> _refusedRuns = [];
 
     /// <summary>Gives a copy the new history of its primary if that has the data. Returns why that is not known yet, or null.</summary>
-    public string? Review(ShardStream stream, SourceView view)
+    public string? Review(ShardStream stream, SourceView view, RestartProof proof)
     {
         ShardCopy copy = stream.Copy;
         if (view.Shards.FirstOrDefault(it => it.HasExactly(copy.Slots)) is not { Primary: { } primary } shard) return null;
@@ -31,7 +40,8 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         {
             using var reader = new PrimaryReader(view with { Shards = [shard] });
             reader.Connect(source);
-            hasData = copy.HasKeptItsFile(primary) ? HasMostKeys(reader, stream, primary) : HasAllValues(reader, stream);
+            hasData = (proof == RestartProof.MostValues && copy.HasKeptItsFile(primary) && HasMostValues(reader, stream, primary))
+                || HasAllValues(reader, stream);
         }
         catch (Exception e) when (e is ConnectionException or ImportException { IsReplyOfSource: true, Fault: ImportFault.Stale })
         {
@@ -57,11 +67,15 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         return null;
     }
 
-    private bool HasMostKeys(PrimaryReader reader, ShardStream stream, SourceInfo primary)
+    private bool HasMostValues(PrimaryReader reader, ShardStream stream, SourceInfo primary)
     {
         if (!target.CanScan()) return IsMost(primary.KeyCount, target.Shards.Sum(static shard => shard.KeyCount));
         SourceKey[] sample = [.. KeysOf(stream).Take(SampleKeys)];
-        return IsMost(sample.Length - CountUnexpired([.. reader.Missing(sample)]), sample.Length);
+        using var scratch = new ScratchServer(databases: 1, log);
+        var values = new ValueComparer(reader, target, scratch);
+        SourceKey[] differing = [.. values.Pages(sample).SelectMany(page => values.Differing(page))];
+        int equalCount = sample.Length - differing.Length;
+        return equalCount > 0 && IsMost(equalCount, equalCount + CountUnexpired(differing));
 
         static bool IsMost(long part, long all) => part * 100 >= all * KeptPercent;
     }
