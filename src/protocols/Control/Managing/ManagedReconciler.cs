@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Core;
 
 namespace Hexad.Control;
@@ -14,6 +15,9 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
 
     // A step can fail because the cluster has changed since it was observed.
     private const int ReportedFailureCount = 3;
+
+    // The readers of applications are not registered, and a shard that has given its slots away has the only copies of its last changes.
+    private const int ReadersGraceMs = 5_000;
 
     private readonly NodeHealth _health = new(lostIds);
     private readonly Dictionary<Intent, Attempt> _attempts = [];
@@ -56,6 +60,9 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
         return step.Intent!;
     }
 
+    private static bool TakesHistoryAway(Step step) =>
+        step.Intent is Intent.Remove && step.Orders.Any(static order => order.Arguments is [_, "READERS", ..]);
+
     private ManagerRound Observe(ClusterGoal goal, Membership membership, Fence fence, long nowMs, Roster? roster)
     {
         var survey = new ManagedSurvey(goal, membership, roster ?? new Roster([]));
@@ -67,6 +74,8 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
 
     private Decision UnlessBackingOff(Step step, long nowMs)
     {
+        if (TakesHistoryAway(step) && _attempts.Any(it => it.Key is Intent.MoveSlots && nowMs < it.Value.EndedMs + ReadersGraceMs))
+            return new Wait(WaitReason.NotInSync, "readers get some seconds for the last changes of the moved slots");
         if (!_attempts.TryGetValue(IntentOf(step), out Attempt? last)) return step;
         if (last.FailureCount >= ReportedFailureCount && Failure.Length == 0) Failure = $"{step.Text}. {last.Error}";
         return nowMs < last.EndedMs + last.BackoffMs ? last.Outcome : step;
