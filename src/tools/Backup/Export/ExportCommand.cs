@@ -133,9 +133,11 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
 
     private bool HasKeptAll(TargetServer server, ServerWriter writer)
     {
-        foreach (TargetPrimary primary in server.Primaries.Where(static primary => primary.MayHaveFailedOver()))
+        foreach (TargetPrimary primary in server.Primaries)
         {
-            string doubt = $"{primary.Address} has lost its role or a replica, so another server may have taken over without the keys.";
+            if (primary.IsDemoted()) throw new ImportException($"{primary.Address} has become a replica, and its successor may lack keys.");
+            if (!primary.HasLostReplica()) continue;
+            string doubt = $"{primary.Address} has lost a replica, so another server may have taken over without the keys.";
             if (!request.AcceptLoss) throw new ImportException($"{doubt} If the load drops replicas, add {log.Option("accept-loss")}.");
             log.Warn($"*** {doubt}");
         }

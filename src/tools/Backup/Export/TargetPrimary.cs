@@ -91,12 +91,10 @@ internal sealed class TargetPrimary : IDisposable
     }
 
     /// <summary>In a failover by Sentinel, the former primary accepts writes for some seconds after its replica has left it.</summary>
-    public bool MayHaveFailedOver()
-    {
-        string now = Call("INFO replication").Text;
-        return InfoText.Field(now, "role") != InfoText.Field(Info, "role")
-            || InfoText.Number(now, "connected_slaves") < InfoText.Number(Info, "connected_slaves");
-    }
+    public bool HasLostReplica() =>
+        InfoText.Number(Call("INFO replication").Text, "connected_slaves") < InfoText.Number(Info, "connected_slaves");
+
+    public bool IsDemoted() => InfoText.Field(Call("INFO replication").Text, "role") != InfoText.Field(Info, "role");
 
     public void Dispose() => _connection.Dispose();
 

@@ -128,7 +128,7 @@ public static class ClusterCommands
         new("export", 2, "host:port url_or_file.rdb", "Copies all data to a Redis or Valkey server or cluster, or to one dump.",
             ("for <arg>", "What loads the file: a URL, or a name such as redis-7.2 or valkey-9.1"),
             ("replace", "Overwrites the file, or keys and function libraries of the same names"),
-            ("accept-loss", "Leaves out what the target cannot hold"),
+            ("accept-loss", "Leaves out what the target cannot hold, and lets it lose a replica"),
             ("allow-eviction", "Goes on although the target's memory may not suffice"),
             ("to-cacert <file>", "CA certificates to verify a target at rediss:// with"),
             ("to-cert <file>", "Client certificate for the target"), ("to-key <file>", "Private key of that certificate")),

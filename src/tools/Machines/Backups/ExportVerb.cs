@@ -17,7 +17,7 @@ internal static class ExportVerb
         [
             new("--for", "SERVER", "What loads the file: a URL, or a name such as redis-7.2 (default: the oldest Redis that can)"),
             new("--replace", "", "Overwrites the file, or keys and function libraries of the same names"),
-            new("--accept-loss", "", "Leaves out what the target cannot hold"),
+            new("--accept-loss", "", "Leaves out what the target cannot hold, and lets it lose a replica"),
             new("--allow-eviction", "", "Goes on although the target's memory may not suffice"),
             new("--user", "NAME", "The user at the target, if the URL has none"),
             new("--password-file", "FILE", "Has the target's password"),
