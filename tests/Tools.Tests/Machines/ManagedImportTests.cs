@@ -109,7 +109,7 @@ public sealed class ManagedImportTests
         source.Machines[0].Disable();
         source.Machines[0].Enable();
         Assert.Contains("hexad import --cut-over --accept-loss", AwaitStatus(machines, 2, "may have the only copy"));
-        Assert.Contains("no cut-over", machines.Type(2, "import --cut-over", exitCode: 1));
+        Assert.Contains("without success", machines.Type(2, "import --cut-over", exitCode: 1));
         machines.Type(2, "import --cut-over --accept-loss");
         Assert.Equal("3", machines.Type(2, "cli incr b"));
     });

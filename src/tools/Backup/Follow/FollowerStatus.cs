@@ -51,7 +51,7 @@ internal sealed class FollowerStatus(ImportTarget target, ImportAdvice advice, C
         advice.Progress.NeedsConsent(loss);
         Warn($"{loss}. The cluster may have the only copy, and keeps it. The import goes on if a member with that history takes over.\n"
             + (target.Copy.HasAllSlots ? $"To open the cluster with what it has: {advice.CutOver} {log.Option("accept-loss")}\n" : "")
-            + $"To delete that copy, and take what the source has now: {advice.DropCopy}");
+            + $"That copy lacks all later writes. To delete it, and take what the source has now: {advice.DropCopy}");
     }
 
     private void ShowLag(IReadOnlyList<ShardStream> streams, SourceView view)

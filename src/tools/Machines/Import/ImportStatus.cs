@@ -72,8 +72,8 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
             { Phase: ImportPhase.NeedsConsent } reading => Finding.Fault(FindingCode.ImportNeedsConsent, goal.Machine,
                 $"The cluster may have the only copy of the data of {goal.Source}.", reading.Reason,
                 (goal.Method != ImportMethod.Stream ? "Give the source its data back, and run: " + Chosen()
-                    : "To keep this copy, and open the cluster: " + Chosen("--cut-over", "--accept-loss"))
-                + "\n    To replace it by what the source has now: "
+                    : "To open the cluster with this copy, which lacks all later writes: " + Chosen("--cut-over", "--accept-loss"))
+                + "\n    To replace it by what the source has now, as after a restart that has kept all data: "
                 + commands.ForMachine("import", "--drop-copy").If(Precondition.DataUnneeded)),
             { Phase: ImportPhase.Waiting } reading => Stuck(reading.Reason,
                 "The service keeps trying. If the source has another address or login: " + Chosen(Placeholder.Url) + WithoutSource(goal)),
