@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Life;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -31,6 +32,7 @@ public sealed class DivisionTests
         machines.Type(1, "cli -e mset price 10 stock 3");
         Ambient.Sleep(1000);
         long earlierMs = Ambient.UnixMs - 500;
+        string undividedMemory = machines.Type(1, "cli -e config get maxmemory");
         machines.Type(1, "cli -e flushall");
         machines.Type(1, Undeclared);
 
@@ -38,6 +40,7 @@ public sealed class DivisionTests
         (List<string> acknowledged, long longestWaitMs) = WriteUntil(machines, () => scale.HasEnded);
         Assert.Matches("(?s)From step 3 on.*can outgrow the standby.*Shards: 2 of 2", AssertExit(0, scale));
         machines.Type(1, Undeclared);
+        Assert.DoesNotContain("silent or failing", scale.Output);
         Assert.InRange(longestWaitMs, 0, 3000);
         Assert.Contains("Shards: 2, spares: 1", machines.Type(1, "status --wait"));
         Assert.Contains("Shards: 1, spares: 0", machines.Type(6, "status --wait"));
@@ -54,6 +57,7 @@ public sealed class DivisionTests
         machines.Type(1, Init);
         Assert.DoesNotContain("single shard", machines.Join(9));
         Assert.Contains("26379", machines.Type(9, "connect"));
+        machines.Type(1, "cli -e config set maxmemory 1gb");
         Ambient.Sleep(15_000);
         byte[] key = Encoding.UTF8.GetBytes(machines.FileOn(1, "secrets/backup.key")!);
         PlaceKey(10);
@@ -65,7 +69,8 @@ public sealed class DivisionTests
 
         // The data of that time lacks the key groups.
         PlaceKey(13);
-        machines.Type(13, $"init --from-backup {Url} --key-file /keys/backup.key --until {earlierMs}");
+        FormThree(machines, 13, $"init --from-backup {Url} --key-file /keys/backup.key --until {earlierMs}");
+        Assert.Equal(undividedMemory, machines.Type(13, "cli -e config get maxmemory"));
         Assert.True(IsSingleShard(machines, 13));
 
         void PlaceKey(int number)
@@ -113,6 +118,24 @@ public sealed class DivisionTests
         machines.Type(1, "status --wait");
         Assert.Equal("1\n2", machines.Type(3, "cli -e mget a b"));
         AssertRestoreWithoutEachNewDump(machines);
+    });
+
+    [Fact]
+    public void A_key_group_that_is_added_after_the_plan_stays_and_calls_it_off() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Type(1, "status --wait");
+        var machine = new MachineDirectory(Root);
+        AssertExit(0, new VirtualTool(machines.World, _ => HoldSlots() ? 0 : 1) { Machine = machines[1] });
+        VirtualTool scale = machines.Begin(1, Divide);
+        Assert.True(Polling.Until(() => scale.Output.Contains("slots stay in place"), 60_000), scale.Output);
+        machines.Type(1, "cli --cluster key-groups 10.1.0.1:6380 add mail=mail:");
+        machines.Type(1, "cli --cluster manage 10.1.0.1:6380 resume");
+        Assert.Contains("the key groups were changed", AssertExit(1, scale));
+        Assert.Contains("mail=mail:", machines.Type(1, "cli -e -p 6380 info cluster"));
+
+        bool HoldSlots() => new ManagedCluster(machine.Nodes[0], machine.Login, ClusterLog.Quiet())
+            .Amend(static goal => goal with { SlotHolds = [SlotLease.Beginning(1, Ambient.UnixMs)] });
     });
 
     [Fact]

@@ -24,7 +24,6 @@ public sealed class DivisionForecast
     private const int ManyEntries = 8;
 
     private readonly InfoFields _report;
-    private readonly KeyGroups _present;
     private readonly ReportedRelation[] _required, _useful, _all;
     private readonly HashSet<string> _ids;
     private readonly List<string> _failing = [];
@@ -32,7 +31,7 @@ public sealed class DivisionForecast
 
     public DivisionForecast(InfoFields report, KeyGroups present, int shardCount)
     {
-        (_report, _present, _proposal) = (report, present, new GroupProposal(present));
+        (_report, Present, _proposal) = (report, present, new GroupProposal(present));
         (_required, _useful) = ([.. ReportedRelation.AllOf(report, "required")], [.. ReportedRelation.AllOf(report, "useful")]);
         _all = [.. _required, .. _useful, .. ReportedRelation.AllOf(report, "none")];
         _ids = ReportedRelation.IdPrefixes(_all);
@@ -50,6 +49,8 @@ public sealed class DivisionForecast
         FailingNames = [.. listedNames.Union(unmended.SelectMany(static relation => relation.Calls))];
         Slower = [.. Described(_all.Except(unmended).Where(relation => _proposal.GroupOf(relation.Prefixes) is null))];
     }
+
+    public KeyGroups Present { get; }
 
     public long WatchedMs => _report.Number("watched_ms") ?? 0;
 
@@ -128,5 +129,5 @@ public sealed class DivisionForecast
 
     private long BytesOf(KeyGroup group) =>
         GroupProposal.PrefixesOf(group).Sum(prefix => _all.Max(relation => relation.BytesOf(prefix)) ?? 0)
-        + GroupProposal.PartsOf(group, _present).Sum(part => _report.Number($"group_bytes_{part.Name}") ?? 0);
+        + GroupProposal.PartsOf(group, Present).Sum(part => _report.Number($"group_bytes_{part.Name}") ?? 0);
 }

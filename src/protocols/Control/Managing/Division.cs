@@ -49,6 +49,12 @@ public sealed record Division(long Id, int Shards, int Replicas, KeyGroups Group
 
     public DivisionStage Stage { get; private init; }
 
+    /// <summary>The <see cref="KeyGroups.Digest"/> of the groups from which the leader's plan was made.</summary>
+    public string FormerGroups { get; init; } = "";
+
+    /// <summary>The <c>maxmemory</c> of the leader's single shard, which a rebuild of its data needs; 0 for no limit.</summary>
+    public long FormerNodeBytes { get; init; }
+
     /// <summary>The id of the region whose division this one follows; empty if it leads.</summary>
     public string Leader { get; init; } = "";
 
@@ -82,8 +88,10 @@ public sealed record Division(long Id, int Shards, int Replicas, KeyGroups Group
     /// <summary>Reads the words after <see cref="Keyword"/>; null if this release does not know them.</summary>
     public static Division? Parse(string[] words)
     {
-        if (words is not [var id, var stage, var shards, var replicas, var leader, var elsewhere, var turn, var groups, var reason])
+        if (words is not [var id, var stage, var shards, var replicas, var leader, var elsewhere, var turn, var groups,
+            var formerGroups, var formerBytes, var reason])
             return null;
+        if (InfoFields.NumberIn(formerBytes) is not (>= 0 and long formerNodeBytes)) return null;
         if (InfoFields.NumberIn(id) is not { } number || Codes.Parse<DivisionStage>(stage) is not { } known) return null;
         if (InfoFields.NumberIn(shards) is not (> 0 and <= ClusterGoal.MaxNodes and long shardCount)) return null;
         if (InfoFields.NumberIn(replicas) is not (>= 0 and < ClusterGoal.MaxNodes and long replicaCount)) return null;
@@ -92,6 +100,8 @@ public sealed record Division(long Id, int Shards, int Replicas, KeyGroups Group
         return new Division(number, (int)shardCount, (int)replicaCount, target)
         {
             Stage = known,
+            FormerGroups = formerGroups,
+            FormerNodeBytes = formerNodeBytes,
             Leader = leader,
             Elsewhere = Codes.Parse<DivisionStage>(elsewhere),
             Turn = turn,
@@ -101,7 +111,7 @@ public sealed record Division(long Id, int Shards, int Replicas, KeyGroups Group
 
     public string Encode() => string.Create(CultureInfo.InvariantCulture,
         $"{Keyword} {Id} {Codes.Of(Stage)} {Shards} {Replicas} {Leader} {(Elsewhere is { } other ? Codes.Of(other) : "")} {Turn} "
-        + $"{Uri.EscapeDataString(Groups.ToString())} {Uri.EscapeDataString(Reason)}");
+        + $"{Uri.EscapeDataString(Groups.ToString())} {FormerGroups} {FormerNodeBytes} {Uri.EscapeDataString(Reason)}");
 
     /// <summary>Enters the next stage.</summary>
     public Division Advance()

@@ -13,6 +13,7 @@ internal sealed class DivisionRound(
     Division division, ManagedSurvey survey, NodeHealth health, FencedSteps steps, Func<Step, Decision> unlessBackingOff)
 {
     private const string WritesHaveMoved = "this region no longer takes the writes";
+    private const string GroupsHaveChanged = "the key groups were changed after its plan";
 
     private readonly ObservedCluster _cluster = survey.Cluster;
 
@@ -61,15 +62,19 @@ internal sealed class DivisionRound(
     private static bool HasFinishedConversion(ObservedNode node) =>
         node is { Serves: true, IsSingleShard: false, IsLoading: false } && !Membership.IsConverting(node);
 
+    private static KeyGroups GroupsOf(ObservedNode node) => KeyGroupsField.Read(node.Info["cluster_key_groups"]);
+
     private static Wait AwaitRegion(string text) => new(WaitReason.OtherRegion, text);
 
     private Decision AddGroups()
     {
         if (_cluster.Nodes.Any(static node => node.Info["cluster_key_groups_changing"] == "1"))
             return new Wait(WaitReason.NotInSync, "the nodes rewrite their files for the new key groups");
-        if (_cluster.Nodes.All(node => KeyGroupsField.Read(node.Info["cluster_key_groups"]).Equals(division.Groups)))
+        if (_cluster.Nodes.All(node => GroupsOf(node).Equals(division.Groups)))
             return Advance("The shard has its key groups");
         if (!division.Leads) return new Wait(WaitReason.NotInSync, "the key groups of the source have yet to arrive");
+        KeyGroups present = GroupsOf(Primary);
+        if (present.Digest != division.FormerGroups && !present.Equals(division.Groups)) return CallOff(GroupsHaveChanged);
 
         // The nodes may still be in an earlier attempt.
         if (IsAnyConverting) return EndConversion();
@@ -78,6 +83,8 @@ internal sealed class DivisionRound(
 
     private Decision Prepare()
     {
+        // The nodes accept other groups until they are converting. A standby would wait for the planned ones for ever.
+        if (division.Leads && !GroupsOf(Primary).Equals(division.Groups)) return CallOff(GroupsHaveChanged);
         if (!_cluster.Nodes.All(Membership.IsConverting)) return Send(new Intent.BeginConversion(), "SINGLE-SHARD", "CONVERT", "FORCE");
         if (division.Leads && division.Elsewhere < DivisionStage.Prepared) return AwaitRegion("the standby restarts its machines first");
         return _toRestart.Length > 1 ? RestartNext() : Advance("All machines but one have restarted");

@@ -115,6 +115,8 @@ internal sealed class ManagerRound(
     {
         if (health.With(Condition.Failing).Select(_cluster.Name).Order(StringComparer.Ordinal).ToArray() is [_, ..] failing)
         {
+            if (failing is [var only] && _goal.Division is { } division && health[division.Turn] == Condition.Failing)
+                return new Wait(WaitReason.Restart, $"{only} restarts for the division. After {_goal.DelayMs / 1000} s, it counts as lost");
             return new Wait(WaitReason.SilentNode, $"these nodes are silent or failing: {string.Join(", ", failing)}. After "
                 + $"{_goal.DelayMs / 1000} s, their copies are replaced");
         }

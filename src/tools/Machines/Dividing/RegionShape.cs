@@ -51,6 +51,11 @@ internal sealed record RegionShape(string Id, ClusterGoal Goal, bool IsSharded)
     {
         if (IsSharded || other.Goal.Division is not { Leads: true, WantsShardedNodes: true } leading) return null;
         if (StageOf(leading.Id) is not null && !Division.IsFinal(leading.Stage)) return null;
-        return new Division(leading.Id, Shards: 1, Goal.Replicas, leading.Groups) { Leader = other.Id, Elsewhere = leading.Stage };
+        return new Division(leading.Id, Shards: 1, Goal.Replicas, leading.Groups)
+        {
+            FormerNodeBytes = leading.FormerNodeBytes,
+            Leader = other.Id,
+            Elsewhere = leading.Stage,
+        };
     }
 }

@@ -22,6 +22,9 @@ internal sealed record Blueprint
     /// <summary>When the last division began, or 0. Earlier data lacks the key groups that its calls need on several shards.</summary>
     public long DivisionUnixMs { get; init; }
 
+    /// <summary>The <c>maxmemory</c> at that time, or 0.</summary>
+    public long UndividedNodeBytes { get; init; }
+
     public required int MachineCount { get; init; }
 
     /// <summary>Those of all machines, the most common first.</summary>

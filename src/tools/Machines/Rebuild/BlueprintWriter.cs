@@ -48,6 +48,7 @@ internal sealed class BlueprintWriter(MachineDirectory machine, NodeSession node
         {
             Shape = shape.Format(),
             DivisionUnixMs = shape.IsDivided ? goal.Division?.Id ?? 0 : 0,
+            UndividedNodeBytes = goal.Division?.FormerNodeBytes ?? 0,
             MachineCount = goal.Machines.Count,
             HostNames = shape.HostNames,
             Ports = node.Known(ClientPorts.Entry) ?? "",

@@ -96,6 +96,7 @@ internal sealed class RebuildSource
         return latest with
         {
             IsDivided = latest.IsDivided && !PrecedesDivision,
+            NodeMemoryBytes = PrecedesDivision && _blueprint.UndividedNodeBytes is > 0 and long bytes ? bytes : latest.NodeMemoryBytes,
             Cluster = cluster,
             Address = address,
             HostNames = _blueprint.HostNames,

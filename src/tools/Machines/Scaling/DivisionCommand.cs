@@ -37,6 +37,8 @@ internal static class DivisionCommand
 
         var division = new Division(Ambient.UnixMs, shardCount, plan.Replicas, plan.Groups)
         {
+            FormerGroups = plan.PresentGroups.Digest,
+            FormerNodeBytes = survey.Size.NodeMemoryBytes,
             Elsewhere = check.HasOtherRegions ? DivisionStage.Grouping : null,
         };
         ClusterLog log = LogOf(line);

@@ -18,6 +18,8 @@ internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, Div
     /// <summary>All key groups that the cluster is to have.</summary>
     public KeyGroups Groups => forecast.Target;
 
+    public KeyGroups PresentGroups => forecast.Present;
+
     /// <summary>As many of the present ones as the machines have nodes for, but as many as writes need.</summary>
     public int Replicas => Enumerable.Range(1, _present.Replicas)
         .LastOrDefault(count => count <= survey.WriteQuorum || survey.MachinesFor(shardCount, count) <= survey.Staying.Length, 1);
