@@ -38,6 +38,20 @@ public sealed class DrainCheckTests
         Assert.Null(_cluster.Goal.Find("a"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Readers_get_some_seconds_after_the_last_move_of_slots(bool replacesManager)
+    {
+        _cluster.Nodes.ForEach(static node => node.Info = "changes_enabled:1\nfacts_version:1");
+        _cluster.Set("a", MachineState.Draining);
+        for (int round = 0; round < 300 && _cluster.Shards.Length == 4; round++) _cluster.Round();
+        if (replacesManager) _cluster.ReplaceManager();
+        Assert.Contains("readers get some seconds", _cluster.Settle().Text);
+        Assert.DoesNotContain("RESET", _cluster.Actions);
+        Assert.IsType<Done>(_cluster.Pass(5000));
+    }
+
     [Fact]
     public void A_drain_removes_no_node_after_another_machine_has_died()
     {

@@ -22,6 +22,9 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     private readonly NodeHealth _health = new(lostIds);
     private readonly Dictionary<Intent, Attempt> _attempts = [];
 
+    // A new manager counts from its first observation, since its predecessor may just have emptied a shard.
+    private (int Count, long SinceMs) _shards;
+
     public IReadOnlyList<string> LostIds => [.. _health.LostIds];
 
     /// <summary>A step that the last decision still wanted, and that keeps failing, with its error; empty if there is none.</summary>
@@ -67,6 +70,8 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     {
         var survey = new ManagedSurvey(goal, membership, roster ?? new Roster([]));
         _health.Observe(survey, nowMs);
+        int shardCount = survey.Cluster.Nodes.Count(static node => node.Serves);
+        if (shardCount != _shards.Count) _shards = (shardCount, nowMs);
         foreach ((Intent intent, Attempt attempt) in _attempts)
             if (nowMs - attempt.EndedMs > 2 * LongestBackoffMs) _attempts.Remove(intent);
         return new ManagerRound(survey, _health, fence, step => UnlessBackingOff(step, nowMs), commands);
@@ -74,7 +79,7 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
 
     private Decision UnlessBackingOff(Step step, long nowMs)
     {
-        if (TakesHistoryAway(step) && _attempts.Any(it => it.Key is Intent.MoveSlots && nowMs < it.Value.EndedMs + ReadersGraceMs))
+        if (TakesHistoryAway(step) && nowMs < _shards.SinceMs + ReadersGraceMs)
             return new Wait(WaitReason.NotInSync, "readers get some seconds for the last changes of the moved slots");
         if (!_attempts.TryGetValue(IntentOf(step), out Attempt? last)) return step;
         if (last.FailureCount >= ReportedFailureCount && Failure.Length == 0) Failure = $"{step.Text}. {last.Error}";
