@@ -14,7 +14,8 @@ public sealed class DrainCheckTests
     [Theory]
     [InlineData(Full + "allkeys-lru", false, "allow-eviction, and lose")]
     [InlineData(Full + "allkeys-lru", true, "accepted")]
-    [InlineData(Full + "noeviction", true, "evicts no keys")]
+    [InlineData(Full + "noeviction", true, "begins with allkeys")]
+    [InlineData(Full + "volatile-lru", true, "begins with allkeys")]
     [InlineData("used_memory_dataset:900\nfacts_disk_free_bytes:10", true, "no room")]
     public void Only_a_cache_shrinks_below_its_data_and_only_with_the_flag(string info, bool allowsEviction, string outcome)
     {
@@ -50,6 +51,15 @@ public sealed class DrainCheckTests
         Assert.Contains("readers get some seconds", _cluster.Settle().Text);
         Assert.DoesNotContain("RESET", _cluster.Actions);
         Assert.IsType<Done>(_cluster.Pass(5000));
+    }
+
+    [Fact]
+    public void The_permission_to_evict_moves_no_slots_once_the_policy_spares_some_keys()
+    {
+        _cluster.Nodes.ForEach(static node => node.Info = Full + "volatile-lru");
+        _cluster.Goal = _cluster.Goal.With(_cluster.Goal.Machines[0] with { State = MachineState.Draining, AllowsEviction = true });
+        Assert.DoesNotContain("--allow-eviction", Assert.IsType<Wait>(_cluster.Settle()).Text);
+        Assert.DoesNotContain("IMPORT", _cluster.Actions);
     }
 
     [Fact]

@@ -46,12 +46,12 @@ public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, Observ
     private string? LackOfMemory(ManagedMachine machine, ManagedMachine[] others, CommandText commands, bool allowsEviction)
     {
         long room = CapacityOf(Goal.ShardsFor(others));
-        bool canEvict = Cluster.Nodes.All(ShardRoom.CanEvict);
+        bool canEvict = Cluster.Nodes.All(ShardRoom.CanEvictAnyKey);
         if (room >= CapacityBytes || UsedBytes <= room || (allowsEviction && canEvict)) return null;
         string flag = commands.IsOnMachine ? "--allow-eviction" : commands.Option("allow-eviction");
         return $"The cluster uses {UsedBytes >> 20} MB, and without {machine.Name} only {room >> 20} MB fit. Let another one join first."
             + (canEvict ? $" Or add {flag}, and lose the keys that do not fit."
-                : allowsEviction ? " Its maxmemory-policy evicts no keys." : "");
+                : allowsEviction ? $" {flag} needs a maxmemory-policy that begins with allkeys." : "");
     }
 
     // The manager judges each move by itself. This finds a drain that cannot end, however the data is spread.

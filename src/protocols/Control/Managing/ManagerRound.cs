@@ -240,13 +240,13 @@ internal sealed class ManagerRound(
         BalancingMove part = plan.Moves[0] with { Slots = [.. plan.Moves[0].Slots.Take(SlotsAtOnce)] };
         if (Doubt(MembersOf(part.TargetId)) is { } doubt) return doubt;
         bool allowsEviction = _goal.Machines.Any(static machine => machine.AllowsEviction) || _resize is { AllowsEviction: true };
-        var room = new ShardRoom(new ObservedCluster(_placed), allowsEviction);
+        var room = new ShardRoom(new ObservedCluster(_placed), allowsEviction && _placed.All(ShardRoom.CanEvictAnyKey));
         if ((room.Lack(plan) ?? room.LackOfDisk(part)) is not { } lack) return unlessBackingOff(_steps.Import(part));
         return plan.Moves.Any(move => _cluster.Find(move.SourceId)!.SlotBytes is null) ? new NeedsSlotBytes()
             : new Wait(WaitReason.NoRoom, $"slots cannot move: {lack}{(room.Lack(plan) is null ? "" : EvictionAdvice())}");
     }
 
-    private string EvictionAdvice() => _goal.Has(MachineState.Draining) && _placed.All(ShardRoom.CanEvict)
+    private string EvictionAdvice() => _goal.Has(MachineState.Draining) && _placed.All(ShardRoom.CanEvictAnyKey)
         ? ". To go on, and lose the keys that do not fit, repeat the drain with --allow-eviction" : "";
 
     /// <summary>The step for a move of a node, or why it may not begin.</summary>
