@@ -109,6 +109,18 @@ public sealed class ResizePlanTests
     }
 
     [Theory]
+    [InlineData(3, 1500, 1, "hexad scale --node-memory 1500mb")]
+    [InlineData(3, 2048, 1, "--successor-of")]
+    [InlineData(6, 1024, 1, "hexad token")]
+    [InlineData(6, 1024, 0, "hexad scale --shards 6")]
+    public void A_smaller_standby_is_advised_what_its_machines_allow(int shards, int megabytes, int replicas, string command)
+    {
+        ScaleSurvey survey = With(Survey("123456 standby_state:following"), goal => goal with { Replicas = replicas });
+        survey = survey with { Regions = [new RegionSize("east", "e1", TakesWrites: true, shards, megabytes * Megabyte)] };
+        Assert.Contains(command, Assert.Single(new SizeFindings(survey).OfRegions()).Remedy.Commands[0].Text);
+    }
+
+    [Theory]
     [InlineData(1024, 1, "hexad scale --node-memory 1536mb")]
     [InlineData(1536, 0, "hexad scale --shards 6")]
     [InlineData(1536, 1, "hexad token")]

@@ -31,12 +31,7 @@ internal sealed class GrowthAdvice(ScaleSurvey survey)
             return "Most of the fullest shard is in one key group, which more shards do not divide. " + larger;
         if (cluster.IsSingleShard) return OfSingleShard(larger);
         int shardCount = survey.MostShards(_size.Replicas);
-        if (shardCount > _size.Shards)
-        {
-            return StandbysFirst(_size with { Shards = shardCount }) + "The machines have nodes for more shards: "
-                + (Remedy)survey.Scale(ScaleVerb.Shards, $"{shardCount}");
-        }
-
+        if (shardCount > _size.Shards) return UseNodes(shardCount);
         return Join(survey.MachinesFor(_size.Shards + 1, _size.Replicas) - survey.Staying.Length);
     }
 
@@ -48,9 +43,23 @@ internal sealed class GrowthAdvice(ScaleSurvey survey)
         ScaleSurvey.ScaleOf(standby, NodeBytesLike(source.Shards, source.NodeMemoryBytes, standby.Shards))
         + (standby.Shards < source.Shards ? ", which may need larger machines, or let more machines join there" : "");
 
+    /// <summary>How this standby comes to hold as much as its source, with the memory that its machines have.</summary>
+    public Remedy Match(RegionSize source)
+    {
+        long nodeBytes = NodeBytesLike(source.Shards, source.NodeMemoryBytes, _size.Shards);
+        Remedy memory = survey.Scale(ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(nodeBytes));
+        if (!survey.Staying.Any(machine => survey.IsTooSmall(machine, nodeBytes))) return "To hold as much: " + memory;
+        if (survey.State.Cluster.IsSingleShard || source.Shards <= _size.Shards) return LargerMachines + ". Then: " + memory;
+        int missingCount = survey.MachinesFor(source.Shards, _size.Replicas) - survey.Staying.Length;
+        return missingCount > 0 ? Join(missingCount) : UseNodes(source.Shards);
+    }
+
     /// <summary>The memory of each node with which <paramref name="ownShards"/> hold as much as some others, rounded up.</summary>
     public static long NodeBytesLike(int shards, long nodeBytes, int ownShards) =>
         long.CreateSaturating(Math.Ceiling((double)nodeBytes * shards / ownShards));
+
+    private Remedy UseNodes(int shardCount) => StandbysFirst(_size with { Shards = shardCount })
+        + "The machines have nodes for more shards: " + (Remedy)survey.Scale(ScaleVerb.Shards, $"{shardCount}");
 
     private Remedy OfSingleShard(Remedy larger)
     {

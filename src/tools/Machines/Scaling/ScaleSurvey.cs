@@ -98,6 +98,10 @@ internal sealed record ScaleSurvey(
 
     public long? MemoryOf(ManagedMachine machine) => Services[machine.Name].Report?.MemoryBytes;
 
+    /// <summary>False for a machine that has not reported its memory.</summary>
+    public bool IsTooSmall(ManagedMachine machine, long nodeBytes) =>
+        MemoryOf(machine) < NewMachine.NeededBytes(nodeBytes, machine.Addresses.Count);
+
     /// <summary>The most shards for which the machines have nodes, beside the spares.</summary>
     public int MostShards(int replicas) =>
         State.Cluster.IsSingleShard ? 1 : (State.Goal with { Replicas = replicas }).ShardsFor(Staying);

@@ -6,7 +6,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>What <c>hexad status</c> says about the size of a cluster.</summary>
+/// <summary>What <c>hexad status</c> reports about the size of a cluster.</summary>
 internal sealed class SizeFindings(ScaleSurvey survey)
 {
     // From the second share on, memory-full is a risk.
@@ -60,15 +60,13 @@ internal sealed class SizeFindings(ScaleSurvey survey)
         foreach (RegionSize standby in survey.Standbys.Where(it => it.IsKnown && _size.NodeMemoryBytes > 0 && it.IsSmallerThan(_size)))
         {
             yield return TooSmall(standby.Name, $"The standby {standby.Name}", standby.CapacityBytes, _size.CapacityBytes,
-                "Run " + GrowthAdvice.Enlargement(standby, _size) + ".");
+                $"'hexad scale' on {standby.Machine} prints the step that suits its machines.");
         }
 
         foreach (RegionSize source in survey.Sources.Where(static it => it is { TakesWrites: true, NodeMemoryBytes: > 0 }))
         {
             if (!source.IsLargerThan(_size)) continue;
-            long nodeBytes = GrowthAdvice.NodeBytesLike(source.Shards, source.NodeMemoryBytes, _size.Shards);
-            yield return TooSmall("", "This standby", _size.CapacityBytes, source.CapacityBytes,
-                "To hold as much: " + survey.Scale(ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(nodeBytes)));
+            yield return TooSmall("", "This standby", _size.CapacityBytes, source.CapacityBytes, _advice.Match(source));
         }
     }
 

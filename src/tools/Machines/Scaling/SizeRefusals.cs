@@ -151,7 +151,7 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
     {
         if (request.NodeMemoryBytes is not { } nodeBytes || nodeBytes <= _present.NodeMemoryBytes) yield break;
         ManagedMachine[] small = [.. State.Goal.Machines.Where(machine => machine.State != MachineState.Lost
-            && survey.MemoryOf(machine) < NewMachine.NeededBytes(nodeBytes, machine.Addresses.Count))];
+            && survey.IsTooSmall(machine, nodeBytes))];
         if (small is not [var first, ..]) yield break;
         string names = string.Join(", ", small.Select(static machine => machine.Name));
         Remedy remedy = small.All(static machine => !machine.Stays)
