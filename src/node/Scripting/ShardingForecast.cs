@@ -13,7 +13,7 @@ internal sealed class ShardingForecast(NodeState node, ShardObserver observer)
     private const int FirstKey = 3;
 
     // The number of a script's keys is not known in advance.
-    private const int WordsOfSample = 32;
+    private const int ArgumentsOfSample = 32;
 
     private readonly KeySlots _slots = node.KeySlots;
     private readonly KeyTrace _keys = new(node.KeySlots);
@@ -45,7 +45,7 @@ internal sealed class ShardingForecast(NodeState node, ShardObserver observer)
         (_slot, _restartCount, _commonSlot, _hasEffect, _strain, _failedAt) = (slot, 0, null, false, Strain.Apart, null);
         // A script in MULTI cannot start again, and so reaches a group only by its declared keys.
         (_isAlone, _canReachGroup) = (run.MayRestart, run.MayRestart || keyCount > 0);
-        _isMeasured = observer.MaySample(run.Name, WordsOfSample);
+        _isMeasured = observer.MaySample(run.Name, ArgumentsOfSample);
         _keys.Clear();
         _copied.Clear();
         _work.Clear();

@@ -62,6 +62,14 @@ public sealed class ObservedCallTests
     }
 
     [Fact]
+    public void Other_data_under_the_prefix_queues_is_not_drawn_into_the_group_of_Sidekiq()
+    {
+        Play("SETRANGE queues-archive:@ 10000 x", 200);
+        Play("LPUSH queue:low x; BRPOP queue:high queue:low 2", 300);
+        Assert.Null(Forecast().Target.GroupOf("queues-archive:1"u8));
+    }
+
+    [Fact]
     public void A_wide_prefix_of_transfers_does_not_widen_the_group_of_a_script()
     {
         Play("SET app:account:@ 0", 2000);

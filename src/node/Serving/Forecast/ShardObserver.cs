@@ -18,7 +18,7 @@ public sealed class ShardObserver(NodeState node, ServingModule serving)
 
     private readonly KeyTrace _keys = new(node.KeySlots);
     private readonly FrequentKeys _frequent = new();
-    private readonly CallBudget _sampledWords = new(burst: 4096, perSecond: 32_000), _advice = new(burst: 4, perSecond: 1);
+    private readonly CallBudget _samples = new(burst: 4096, perSecond: 32_000), _advice = new(burst: 4, perSecond: 1);
     private readonly CallBudget[] _listings = Array.ConvertAll(ObservedCalls.Needs, static _ => new CallBudget(burst: 64, perSecond: 1));
 
     public ObservedCalls Calls { get; } = new();
@@ -26,8 +26,8 @@ public sealed class ShardObserver(NodeState node, ServingModule serving)
     /// <summary>What a call could move between slots. On a small machine, it is less than the option.</summary>
     public long MaxBytes => Math.Min(node.Options.ClusterTransactionMaxBytes, serving.Services.Propagation.AssuredBytes / 3);
 
-    /// <summary>Whether a call with so many words may be looked at closely. A rare one always may.</summary>
-    public bool MaySample(string name, int wordCount) => _sampledWords.TryTake(name, wordCount, node.Now.Monotonic);
+    /// <summary>Whether a call with this number of arguments may be looked at closely. A rare one always may.</summary>
+    public bool MaySample(string name, int argumentCount) => _samples.TryTake(name, argumentCount, node.Now.Monotonic);
 
     /// <summary>Counts and lists a call that several shards would refuse, and for which no group is proposed.</summary>
     public void CountFailing(string kind, string name)
@@ -55,6 +55,9 @@ public sealed class ShardObserver(NodeState node, ServingModule serving)
         bool computes = row.AcrossSlots == AcrossSlots.Compute, isCounted = row.MayWrite && _frequent.DrawSample();
         if (!IsLarge(bytes) && !((computes || isCounted) && MaySample(row.FullName, call.Count))) return;
         _keys.Clear();
+        // Pipelines are not observed. Sidekiq sends SADD queues with each job, which would cost a second commit in another slot.
+        if (row.FullName == "brpop" && call.Count > 3 && call[1].StartsWith("queue:"u8) && !call[1].Contains((byte)'{'))
+            _keys.Add("queues"u8, measured: null);
         _keys.Add(row, call, computes ? session.Db : null);
         NoteTrace(row.FullName, bytes + _keys.ValueBytes, isCounted);
     }

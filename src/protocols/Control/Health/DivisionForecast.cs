@@ -88,10 +88,6 @@ public sealed class DivisionForecast
     // As in "the script NAME, which calls KEYS".
     private static string NameIn(string failingCall) => failingCall.Split(',')[0].Split(' ')[^1];
 
-    // The shard does not observe pipelines. Sidekiq sends SADD queues with each job, which would cost a second commit in another slot.
-    private static string[] WithPipelinedKeys(ReportedRelation relation) =>
-        relation.Calls.Contains("brpop") && relation.Prefixes is ["queue:"] ? ["queues", "queue:"] : relation.Prefixes;
-
     private string[] Unlisted(string need) => _report[$"{need}_unlisted"]?.Split('|') ?? [];
 
     private bool IsDominant(long bytes) => bytes > Math.Max(LeastDominantBytes, DataBytes / 2);
@@ -124,7 +120,7 @@ public sealed class DivisionForecast
     {
         bool isOneOfMany = relation.Calls is [not "MULTI" and var call] && Overflowed.Contains(call)
             && _all.Count(other => other.Calls.Contains(call)) > ManyEntries;
-        return isOneOfMany || relation.Prefixes.Any(_ids.Contains) ? null : _proposal.With(WithPipelinedKeys(relation));
+        return isOneOfMany || relation.Prefixes.Any(_ids.Contains) ? null : _proposal.With(relation.Prefixes);
     }
 
     private long BytesOf(KeyGroup group) =>
