@@ -44,6 +44,15 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         if (KnownGoal() is null) throw new MachineException("The cluster is not set up, or not managed. See 'hexad status'.");
     }
 
+    /// <summary>For a long wait, during which a rotation may replace the machine's password, or its drain delete it.</summary>
+    public ManagedCluster Manage(ClusterLog log)
+    {
+        Credentials login = machine.Login;
+        return new ManagedCluster(Node, Current, log);
+
+        Credentials Current() => login = login with { Password = machine.FindSecret(MachineSecrets.NodePassword) ?? login.Password };
+    }
+
     public List<NodeView> Views() => NodeView.TryParse(Call("CLUSTER", "NODES").Text, out List<NodeView> views)
         ? views : throw new MachineException($"{Node} has sent an invalid list of nodes.");
 

@@ -10,12 +10,18 @@ namespace Hexad.ClusterTool;
 /// Reads and changes the goal of a managed cluster, which the <see cref="ManageLoop"/> then pursues. Each call can be repeated. False or
 /// null means an error, which is printed.
 /// </summary>
-public sealed class ManagedCluster(Endpoint member, Credentials credentials, ClusterLog log)
+public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, ClusterLog log)
 {
     private const int RetryMs = 250;
 
     // The node that the caller has named may be drained meanwhile.
     private Endpoint[] _members = [member];
+
+    /// <summary>For a login that does not change.</summary>
+    public ManagedCluster(Endpoint member, Credentials credentials, ClusterLog log)
+        : this(member, () => credentials, log)
+    {
+    }
 
     /// <summary>For how long a change is repeated while the shard of slot 0 commits nothing.</summary>
     public int PatienceMs { get; init; } = 15_000;
@@ -26,7 +32,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     {
         if (goal.Machines.Count < ClusterGoal.FewestMachines) return $"A cluster needs {ClusterGoal.FewestMachines} machines.";
         if (goal.Fault is { } fault) return fault;
-        var formation = new Formation(goal, credentials, log);
+        var formation = new Formation(goal, login(), log);
         _members = [formation.First];
         bool hasGoal = Peek(out _) is not null
             || (formation.CreateShards(logsChanges) && Change((present, _) => present ?? formation.Goal));
@@ -92,7 +98,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     /// <summary>Observes the cluster. That works without a quorum too, from a node's own copy of the goal.</summary>
     public ManagedState? Read()
     {
-        using var watch = new NodeWatch(() => credentials);
+        using var watch = new NodeWatch(login);
         ManagedState? state = Read(watch, out string fault);
         if (state is null) log.Fail(fault);
         return state;
@@ -109,7 +115,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     /// <summary>Prints what the manager does until a condition holds. It fails after this time without progress.</summary>
     public bool Await(Func<ManagedState, bool> isDone, int patienceMs)
     {
-        using var watch = new NodeWatch(() => credentials);
+        using var watch = new NodeWatch(login);
         HashSet<string> printed = [];
         for (long progressMs = Ambient.NowMs; ; Ambient.Sleep(2 * RetryMs))
         {
@@ -142,7 +148,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         bool hasAnswer = false;
         foreach (Endpoint endpoint in _members)
         {
-            using ClusterNode? node = ClusterNode.LoadAny(endpoint, quiet, credentials);
+            using ClusterNode? node = ClusterNode.LoadAny(endpoint, quiet, login());
             if (node is null) continue;
             ClusterFacts facts = FactsOf(node);
             Dictionary<string, string>? committed = readsCopy ? null : TryRead(facts.Read, quiet);
@@ -228,7 +234,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     /// <summary>Replaces the present goal, together with other values; null if another change has come first.</summary>
     private bool? Write(ClusterFacts facts, string? present, ClusterGoal goal, Dictionary<string, string?> values)
     {
-        if (GoalAmendment.Add(values, present, goal, credentials) is { } refusal) return Refuse(refusal);
+        if (GoalAmendment.Add(values, present, goal, login()) is { } refusal) return Refuse(refusal);
         if (values[ClusterGoal.Entry] == present) return true;
         return facts.TryAmend(values, new Dictionary<string, string?> { [ClusterGoal.Entry] = present }) ? true : null;
     }
@@ -238,7 +244,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     {
         for (long startMs = Ambient.NowMs; ; Ambient.Sleep(RetryMs))
         {
-            using ClusterNode? node = ClusterNode.LoadAny(_members[0], log, credentials);
+            using ClusterNode? node = ClusterNode.LoadAny(_members[0], log, login());
             if (node is null) return false;
             try
             {

@@ -33,7 +33,7 @@ internal static class DrainCommand
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
         var log = new ClusterLog(line.Console, line.Commands with { IsOnMachine = true });
-        var cluster = new ManagedCluster(node.Node, machine.Login, log);
+        ManagedCluster cluster = node.Manage(log);
         if (line.Has("--cancel"))
         {
             if (!cluster.CancelDrain(name, out bool isLeaving)) return 1;

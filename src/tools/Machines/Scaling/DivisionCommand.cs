@@ -42,7 +42,7 @@ internal static class DivisionCommand
             Elsewhere = check.HasOtherRegions ? DivisionStage.Grouping : null,
         };
         ClusterLog log = LogOf(line);
-        var cluster = new ManagedCluster(node.Node, line.Machine.Login, log);
+        ManagedCluster cluster = node.Manage(log);
         if (cluster.Amend(goal => Begin(goal, survey.State.Goal, division, log))) Await(cluster, division.Id, DivisionStage.Done, log);
         return ScaleOutput.End(line, proposal, log.Report);
     }
@@ -53,7 +53,7 @@ internal static class DivisionCommand
         node.RequireCluster();
         Division known = survey.State.Goal.Division ?? throw new MachineException("No division is under way.");
         ClusterLog log = LogOf(line);
-        var cluster = new ManagedCluster(node.Node, line.Machine.Login, log);
+        ManagedCluster cluster = node.Manage(log);
         if (!line.Has(ScaleVerb.DryRun))
         {
             if (cluster.Amend(goal => CallOff(goal, known.Id, log))) Await(cluster, known.Id, DivisionStage.Undone, log);
@@ -99,7 +99,7 @@ internal static class DivisionCommand
         var proposal = new ScaleProposal([.. DivisionStatus.Lines(survey.State)], []);
         ScaleOutput.Print(line, proposal);
         ClusterLog log = LogOf(line);
-        if (!line.Has(ScaleVerb.DryRun)) Await(new ManagedCluster(node.Node, line.Machine.Login, log), open.Id, DivisionStage.Done, log);
+        if (!line.Has(ScaleVerb.DryRun)) Await(node.Manage(log), open.Id, DivisionStage.Done, log);
         return ScaleOutput.End(line, proposal, log.Report);
     }
 

@@ -43,7 +43,7 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
         if (mayAsk) Consent.Require(line, proposal.Warnings);
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
-        var cluster = new ManagedCluster(node.Node, line.Machine.Login, _log);
+        ManagedCluster cluster = node.Manage(_log);
         if (cluster.Amend(goal => Amended(goal, change)))
         {
             if (change is null) _log.Line("There is nothing to change.");
