@@ -47,7 +47,7 @@ internal sealed class ClusterCatalog
     private bool IsPrimary =>
         _calls.Myself.IsPrimary && (_module.Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
 
-    // A single shard changes definitions without versions, and tells no spare. Those that this one kept would come back later.
+    // A single shard changes definitions without versions, and notifies no spare. Those that this one kept would come back later.
     private bool IsSpareOfSingleShard => _calls.HasSingleShardMembers && !_calls.Myself.ServesSlots;
 
     private bool IsOfStandby => _module.Serving.Standby is { TakesDefinitions: true };

@@ -40,8 +40,6 @@ public sealed class ObservedCalls
 
     internal static readonly GroupNeed[] Needs = Enum.GetValues<GroupNeed>();
 
-    private const int MaxNameLength = 64;
-
     private readonly RelatedKeys[] _lists = Array.ConvertAll(Needs, static _ => new RelatedKeys { Expires = false });
     private readonly List<FailingCall> _failing = [];
     private long _failingChangeCount;
@@ -55,7 +53,7 @@ public sealed class ObservedCalls
 
     public void Add(FailingCall call)
     {
-        if (call.Name.Length > MaxNameLength) call = call with { Name = call.Name[..MaxNameLength] };
+        call = call with { Name = KeyRelation.Shortened(call.Name) };
         if (_failing.Contains(call)) return;
         if (_failing.Count == MaxFailing)
         {

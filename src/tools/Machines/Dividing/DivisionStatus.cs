@@ -5,7 +5,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>What <c>hexad status</c> says about a <see cref="Division"/>.</summary>
+/// <summary>What <c>hexad status</c> reports about a <see cref="Division"/>.</summary>
 internal static class DivisionStatus
 {
     // For one that was called off, which may have happened without a terminal.

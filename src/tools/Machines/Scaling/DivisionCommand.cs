@@ -41,7 +41,7 @@ internal static class DivisionCommand
             FormerNodeBytes = survey.Size.NodeMemoryBytes,
             Elsewhere = check.HasOtherRegions ? DivisionStage.Grouping : null,
         };
-        ClusterLog log = LogOf(line);
+        ClusterLog log = ScaleOutput.LogOf(line);
         ManagedCluster cluster = node.Manage(log);
         if (cluster.Amend(goal => Begin(goal, survey.State.Goal, division, log))) Await(cluster, division.Id, DivisionStage.Done, log);
         return ScaleOutput.End(line, proposal, log.Report);
@@ -52,7 +52,7 @@ internal static class DivisionCommand
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         Division known = survey.State.Goal.Division ?? throw new MachineException("No division is under way.");
-        ClusterLog log = LogOf(line);
+        ClusterLog log = ScaleOutput.LogOf(line);
         ManagedCluster cluster = node.Manage(log);
         if (!line.Has(ScaleVerb.DryRun))
         {
@@ -79,8 +79,6 @@ internal static class DivisionCommand
             [.. it.Groups.All.Select(static group => string.Join(',', GroupProposal.PrefixesOf(group).Order(StringComparer.Ordinal)))];
     }
 
-    private static ClusterLog LogOf(CommandLine line) => new(ScaleOutput.ConsoleOf(line), line.Commands with { IsOnMachine = true });
-
     private static IEnumerable<string> Steps(CommandLine line, bool hasStandby) =>
     [
         "",
@@ -98,7 +96,7 @@ internal static class DivisionCommand
             return ScaleOutput.Show(line, new ScaleProposal([], [survey.Busy("Another division has yet to end.")]));
         var proposal = new ScaleProposal([.. DivisionStatus.Lines(survey.State)], []);
         ScaleOutput.Print(line, proposal);
-        ClusterLog log = LogOf(line);
+        ClusterLog log = ScaleOutput.LogOf(line);
         if (!line.Has(ScaleVerb.DryRun)) Await(node.Manage(log), open.Id, DivisionStage.Done, log);
         return ScaleOutput.End(line, proposal, log.Report);
     }

@@ -10,7 +10,7 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
 {
     private const int PatienceMs = 300_000, NextRoundMs = 3000, LookEveryMs = 200;
 
-    private readonly ClusterLog _log = new(ScaleOutput.ConsoleOf(line), line.Commands with { IsOnMachine = true });
+    private readonly ClusterLog _log = ScaleOutput.LogOf(line);
 
     public int Run(ResizeRequest request)
     {

@@ -6,7 +6,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>What <c>hexad scale</c> has to say.</summary>
+/// <summary>What <c>hexad scale</c> reports.</summary>
 /// <param name="Lines">For people.</param>
 /// <param name="Refusals">Why nothing was changed, each with the way on.</param>
 internal sealed record ScaleProposal(IReadOnlyList<string> Lines, IReadOnlyList<Finding> Refusals)
@@ -24,8 +24,7 @@ internal sealed record ScaleProposal(IReadOnlyList<string> Lines, IReadOnlyList<
 /// <summary>Prints a <see cref="ScaleProposal"/> as text, and with <c>--json</c> as the document of the cluster tool.</summary>
 internal static class ScaleOutput
 {
-    /// <summary>Where the text for people goes.</summary>
-    public static ToolConsole ConsoleOf(CommandLine line) => line.Has(ScaleVerb.Json) ? line.Console.OnStandardError() : line.Console;
+    public static ClusterLog LogOf(CommandLine line) => new(ConsoleOf(line), line.Commands with { IsOnMachine = true });
 
     /// <summary>The whole output of a command that changes nothing; returns its exit code.</summary>
     public static int Show(CommandLine line, ScaleProposal proposal)
@@ -62,4 +61,7 @@ internal static class ScaleOutput
         ("kind", kind), ("shards", size.Shards), ("replicas", size.Replicas), ("node_memory", size.NodeMemoryBytes),
         ("backlog", size.BacklogBytes), ("capacity", size.NodeMemoryBytes == 0 ? null : size.CapacityBytes),
     ];
+
+    /// <summary>Where the text for people goes.</summary>
+    private static ToolConsole ConsoleOf(CommandLine line) => line.Has(ScaleVerb.Json) ? line.Console.OnStandardError() : line.Console;
 }

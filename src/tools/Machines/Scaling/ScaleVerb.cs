@@ -45,9 +45,7 @@ internal static class ScaleVerb
         {
             if (line.Has(NodeMemory) || line.Has(Replicas))
                 throw new MachineException($"A division takes only {Shards}. Change the memory or the replicas before it, or afterwards.");
-            string? work = survey.State.Goal.IsResizing ? "Its size is changing." : survey.HasImport ? "An import is under way." : null;
-            return work is null ? DivisionCommand.Run(line, survey, shardCount)
-                : ScaleOutput.Show(line, new ScaleProposal([], [survey.Busy(work)]));
+            return DivisionCommand.Run(line, survey, shardCount);
         }
 
         return new ResizeCommand(line, survey).Run(request);
