@@ -98,7 +98,7 @@ public sealed partial class AdviceTests
         ["tools/Machines/RotateCommand.cs"] = (2, "Machines_and_secrets_are_replaced"),
         ["tools/Machines/Regions/RegionsCommand.cs"] = (1, "A_forgotten_region_stays_forgotten"),
         ["tools/Machines/Theft/TheftRecord.cs"] = (1, "Nothing_that_was_struck_or_stolen_returns"),
-        ["tools/Machines/Theft/RestartCheck.cs"] = (1, "Nodes_that_would_start_without_data"),
+        ["tools/Machines/Theft/JointRestart.cs"] = (1, "Nodes_that_would_start_without_data"),
         ["tools/Machines/Certificates/CertificateCommand.cs"] = (1, "Nodes_call_each_other_with_the_certificate_of_the_cluster"),
         ["tools/Client/Certificates/CertificateCheck.cs"] = (1, "A_key_works_once_its_passphrase_is_removed"),
         ["tools/Up/PairHints.cs"] = (1, "Up_prints_the_present_roles_and_the_way_out"),

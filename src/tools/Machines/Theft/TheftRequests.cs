@@ -35,7 +35,7 @@ internal static class TheftRequests
         [.. new StoredLines(machine).Restore(Array.ConvertAll(ConfigText.Lines(options), StoredLine.Parse), ConfigText.Lines(users))];
 
     public static string[] AnswerPrepareRestart(MachineDirectory machine) =>
-        [.. RestartCheck.Prepare(machine).Select(static node => $"{node}")];
+        [.. JointRestart.Prepare(machine).Select(static node => $"{node}")];
 
     public static string[] AnswerBucket(MachineDirectory machine)
     {

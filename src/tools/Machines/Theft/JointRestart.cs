@@ -6,7 +6,7 @@ using Hexad.Client;
 namespace Hexad.Machines;
 
 /// <summary>After a theft, all nodes restart at once, so none can get its data back from another.</summary>
-internal static class RestartCheck
+internal static class JointRestart
 {
     private const string NewList = "After an edit of a node.conf, run the command without --confirm, or the edit is undone.";
 
