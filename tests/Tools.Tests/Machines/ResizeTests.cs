@@ -201,23 +201,22 @@ public sealed class ResizeTests
         Until(() => scale.Output.Contains(">>>"));
         machines.Type(1, "cli --cluster manage 10.1.0.1:6380 pause 1h");
         AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", "rotate --stolen none"));
-        Assert.False(scale.HasEnded, scale.Output);
-        machines.Type(1, "cli --cluster manage 10.1.0.1:6380 resume");
         Assert.Contains("The cluster has 1 shard", AssertExit(0, scale));
     });
 
-    [Theory]
-    [InlineData("switch 10.1.0.1:6379 10.1.0.4:6379")]
-    [InlineData("key-groups 10.1.0.1:6380 add mail=mail: --cluster-move-keys")]
-    public void A_switch_or_a_move_of_keys_that_overlaps_a_change_loses_nothing(string command) => Play(machines =>
+    [Fact]
+    public void A_change_waits_for_a_move_of_keys_and_outlasts_a_switch_of_regions() => Play(static machines =>
     {
         Form(machines, "--nodes 2");
         DivisionTests.FormThree(machines, 4, $"init --standby-of {machines.Type(1, "token")}");
         machines.Type(1, "cli -e mset mail:a 1 mail:b 2 mail:c 3 mail:d 4");
-        VirtualTool other = machines.Begin(1, $"cli --cluster {command} --cluster-yes");
-        Until(() => other.Output.Contains(">>>"));
-        machines.Type(2, "scale --shards 1 --node-memory 256mb --force");
-        AssertExit(0, other);
+        VirtualTool move = machines.Begin(1, "cli --cluster key-groups 10.1.0.1:6380 add mail=mail: --cluster-move-keys --cluster-yes");
+        Until(() => move.Output.Contains(">>>"));
+        VirtualTool scale = machines.Begin(2, "scale --shards 1 --node-memory 256mb");
+        AssertExit(0, move);
+        Until(() => scale.Output.Contains("Move slots"));
+        machines.Type(1, "cli --cluster switch 10.1.0.1:6379 10.1.0.4:6379 --cluster-yes");
+        AssertExit(0, scale);
         foreach (int number in (int[])[1, 4])
         {
             machines.Type(number, "status --wait");

@@ -39,15 +39,16 @@ public sealed class DrainCheckTests
         Assert.Null(_cluster.Goal.Find("a"));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Readers_get_some_seconds_after_the_last_move_of_slots(bool replacesManager)
+    [Fact]
+    public void A_new_manager_gives_readers_some_seconds_before_it_removes_a_node()
     {
         _cluster.Nodes.ForEach(static node => node.Info = "changes_enabled:1\nfacts_version:1");
         _cluster.Set("a", MachineState.Draining);
-        for (int round = 0; round < 300 && _cluster.Shards.Length == 4; round++) _cluster.Round();
-        if (replacesManager) _cluster.ReplaceManager();
+        _cluster.Fails = static order => order.Arguments is [_, "READERS", ..];
+        Assert.Equal(WaitReason.Readers, Assert.IsType<Wait>(_cluster.Pass(5000)).Reason);
+
+        _cluster.Fails = static _ => false;
+        _cluster.ReplaceManager();
         Assert.Contains("readers get some seconds", _cluster.Settle().Text);
         Assert.DoesNotContain("RESET", _cluster.Actions);
         Assert.IsType<Done>(_cluster.Pass(5000));
