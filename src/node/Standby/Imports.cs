@@ -44,6 +44,8 @@ internal sealed class Imports(
 
     private ImportReport CarryOut(ImportOrder order, StandbyShard rules) => order.Step switch
     {
+        ImportStep.Read when order is { ExpectedRun: 0, Commands.Count: 0 } =>
+            Describe() with { Mark = Mark with { Position = Mark.Position?.ForVersion06() } },
         ImportStep.Read when IsImporting || order.Commands.Count == 0 => Read(order),
         ImportStep.Open when store.State.Role.AcceptsWrites() => Describe(),
         ImportStep.Claim or ImportStep.Restart when IsImporting && Mark.Run == order.Mark.Run => Describe(),

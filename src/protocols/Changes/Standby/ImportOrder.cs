@@ -42,7 +42,14 @@ public enum ImportOutcome
 }
 
 /// <summary>A position in the replication stream of a server, with the database that is selected there.</summary>
-public sealed record SourcePosition(string ReplicationId, long Offset, int Database);
+public sealed record SourcePosition(string ReplicationId, long Offset, int Database)
+{
+    /// <summary>Between the id of one followed server and the rest of the tool's text.</summary>
+    public const char IdSeparator = '|';
+
+    /// <summary>The tool of version 0.6.0 expects a plain id, and takes any position for that of a whole copy.</summary>
+    public SourcePosition? ForVersion06() => Offset < 0 ? null : this with { ReplicationId = ReplicationId.Split(IdSeparator)[0] };
+}
 
 /// <summary>How far a shard has imported. The record is in one unit of the stream with the writes that it counts.</summary>
 /// <param name="Run">The random number of the tool that may write.</param>
@@ -75,6 +82,9 @@ public sealed record ImportOrder(int Slot, ImportStep Step, long ExpectedRun = 0
 {
     /// <summary>The <see cref="JsonVersion"/> of Valkey's module.</summary>
     public const int ValkeyJson = -1;
+
+    /// <summary>The <see cref="ExpectedRun"/> of a read that asks for the state. The tool of version 0.6.0 sends 0.</summary>
+    public const long AnyRun = -1;
 
     /// <summary>The mark after the step. A claim takes only its run.</summary>
     public ImportMark Mark { get; init; } = ImportMark.None;

@@ -60,7 +60,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         Array.Fill(_shardOfSlot, -1);
         for (int slot; (slot = Array.IndexOf(_shardOfSlot, -1)) >= 0;)
         {
-            ImportReport report = Send([new ImportOrder(slot, ImportStep.Read)])[0];
+            ImportReport report = ReadShard(slot);
             foreach ((int first, int last, _) in report.Slots.Ranges) _shardOfSlot.AsSpan(first..(last + 1)).Fill(shards.Count);
             shards.Add(report);
         }
@@ -70,7 +70,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     }
 
     /// <summary>Needs no other shard.</summary>
-    public ImportReport ReadFirstShard() => Send([new ImportOrder(Slot: 0, ImportStep.Read)])[0];
+    public ImportReport ReadFirstShard() => ReadShard(slot: 0);
 
     /// <summary>Makes this command the only writer.</summary>
     public void Claim(Endpoint source)
@@ -198,6 +198,8 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         while (reader.TryRead(out Reply reply))
             yield return reply.IsError ? throw new ImportException($"A shard replies: {reply.Text}", ImportFault.FailedWrite) : reply;
     }
+
+    private ImportReport ReadShard(int slot) => Send([new ImportOrder(slot, ImportStep.Read, ImportOrder.AnyRun)])[0];
 
     private ImportOrder OrderFor(int shard, ImportStep step) => new(Shards[shard].Slots.Ranges[0].First, step, Shards[shard].Mark.Run);
 

@@ -1,7 +1,7 @@
 // What an importing cluster has of its source. Each of its shards stores all of this in its mark, in one unit with the writes.
 //
-// Nodes do not look into the replication id of a mark, so that carries the encoded form, also on nodes of version 0.6.0. The tool of that
-// version stored a plain id, which is read as the copy of one server.
+// The replication id of a mark can be any text, so that carries the encoded form, also on nodes of version 0.6.0. The tool of that version
+// stores a plain id, which is read as the copy of one server. Later nodes show it only the plain id, so that it can cut over.
 using System;
 using System.Buffers.Text;
 using System.Collections.Generic;
@@ -55,7 +55,9 @@ internal sealed record SourceCopy(IReadOnlyList<ShardCopy> Shards)
     }
 
     /// <summary>The form in a mark. INFO shows its offset.</summary>
-    public SourcePosition ToPosition() => new(Encode(), HasAllSlots ? Progress : -1, Database: 0);
+    public SourcePosition ToPosition() => Shards is [{ State: CopyState.Following, Position: { } one, Members: [{ NodeId: "" }, ..] }]
+        ? one with { ReplicationId = $"{one.ReplicationId}{SourcePosition.IdSeparator}{Encode()}" }
+        : new(Encode(), HasAllSlots ? Progress : -1, Database: 0);
 
     /// <summary>Whether the source is at rest, and the cluster follows just its primaries, each for just its slots.</summary>
     public bool Matches(SourceView view) =>
@@ -67,7 +69,7 @@ internal sealed record SourceCopy(IReadOnlyList<ShardCopy> Shards)
     /// <summary>Null unless the stream of this primary is followed, for just its slots.</summary>
     public SourcePosition? PositionIn(SourceShard shard) => Shards.FirstOrDefault(copy => copy.Follows(shard))?.Position;
 
-    /// <summary>Says which primary no longer has what was copied; null if there is none.</summary>
+    /// <summary>Names the primaries that no longer have what was copied; null if there is none.</summary>
     public string? LossIn(SourceView view) => CopyPlan.For(this, view, dropsLost: false).Loss;
 
     private static SourceCopy Combine(IReadOnlyList<ImportReport> reports, bool isExact)
@@ -93,7 +95,8 @@ internal sealed record SourceCopy(IReadOnlyList<ShardCopy> Shards)
     private static SourceCopy StoredIn(ImportReport report, bool isExact)
     {
         if (report.Mark.Position is not { ReplicationId: var text }) return None;
-        SourceCopy copy = text.Contains(':') ? Decode(text) : OfOneServer(report, CopyState.Following);
+        SourceCopy copy = text.Contains(':') ? Decode(text.Split(SourcePosition.IdSeparator)[^1])
+            : OfOneServer(report, CopyState.Following);
         // While a snapshot is loaded, the writes after the mark are all of that snapshot.
         bool hasLaterWrites = !report.Mark.IsExact && !copy.Shards.Any(static shard => shard.State == CopyState.Loading);
         return isExact && hasLaterWrites ? new([.. copy.Shards.Select(static shard => shard.Interrupted())]) : copy;
