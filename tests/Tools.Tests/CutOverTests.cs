@@ -238,14 +238,63 @@ public sealed class CutOverTests
     });
 
     [Fact]
-    public void The_service_says_so_if_a_changed_value_is_too_large_for_the_pause() => Play(static scene =>
+    public void The_service_tries_again_if_a_changed_value_is_too_large_for_the_pause() => Play(static scene =>
     {
-        scene.Write("CONFIG SET rdbcompression no", "SETRANGE a 7000000 x");
+        scene.Write("CONFIG SET rdbcompression no", "SETRANGE a 10000000 x");
         scene.Follow();
-        ClusterReport report = Ambient.ResultOf(StartAsService(scene, beforePause: () => scene.Write("APPEND a y", "SET b 1")));
-        Assert.Contains(report.Warnings, static warning => warning.Contains("too short to compare 1 keys", StringComparison.Ordinal));
-        Assert.Equal("7000003", Ask(scene.Cluster, "APPEND a z"));
+        // The stream lacks one of the writes, which only the comparison can find.
+        ClusterReport report = Ambient.ResultOf(StartAsService(scene, () => scene.Write(Unreplicated("append a y"), "APPEND a y")));
+        Assert.Empty(report.Errors);
+        Assert.Equal("10000004", Ask(scene.Cluster, "APPEND a z"));
     });
+
+    [Theory]
+    [InlineData("PING", false, true)]
+    [InlineData("INCR b", true, true)]
+    [InlineData("INCR b", false, false)]
+    [InlineData("SUBSCRIBE __sentinel__:hello", true, false)]
+    public void A_detached_replica_stops_the_cut_over_only_if_it_takes_over(string command, bool hasWriters, bool opens) => Play(scene =>
+    {
+        Machine replica = FollowAndDetachReplica(scene);
+        using var client = Connection.Open(replica.Endpoint);
+        client.Call(command.Split(' '));
+        ITool tool = scene.Import("--cluster-cut-over --cluster-patience 5");
+        while (!tool.WaitForExit(700)) Ask(scene.Source.Endpoint, hasWriters ? "INCR a" : "PING");
+        Assert.Contains(opens ? $"{replica} is a primary too" : "are primaries", Finish(tool, exitCode: opens ? 0 : 1));
+        Assert.Equal((opens, opens, false), (IsOpen(scene), IsClosed(scene.Source), IsClosed(replica)));
+        if (opens) Assert.Equal(Ask(scene.Source.Endpoint, "GET a"), Ask(scene.Cluster, "GET a"));
+    });
+
+    [Fact]
+    public void At_a_terminal_the_operator_decides_about_a_detached_replica() => Play(static scene =>
+    {
+        FollowAndDetachReplica(scene);
+        Finish(scene.ImportAtTerminal(cutsOver: true, "no"), exitCode: 1);
+        Assert.Equal((false, false), (IsOpen(scene), IsClosed(scene.Source)));
+        Finish(scene.ImportAtTerminal(cutsOver: true, "yes"));
+        Assert.Equal("2", Ask(scene.Cluster, "INCR a"));
+    });
+
+    [Theory]
+    [InlineData("list")]
+    [InlineData("kill")]
+    public void The_report_and_the_cut_over_warn_of_a_login_that_cannot_disconnect_other_runners(string right) => Play(scene =>
+    {
+        Assert.DoesNotContain("refuses CLIENT", Finish(scene.Import("--cluster-follow --cluster-dry-run")));
+        scene.Write($"ACL SETUSER default -client|{right}");
+        scene.Follow();
+        Assert.Contains("refuses CLIENT", scene.Follower.Output);
+        Assert.Contains("refuses CLIENT", scene.CutOver(copies: 1));
+    });
+
+    private static Machine FollowAndDetachReplica(ImportScene scene)
+    {
+        Machine replica = scene.Add($"replicaof {scene.Source.Host} {Machine.Port}");
+        scene.Write("SET a 1", "WAIT 1 0");
+        scene.Follow();
+        Ask(replica.Endpoint, "REPLICAOF NO ONE");
+        return replica;
+    }
 
     private static Task<ClusterReport> StartAsService(ImportScene scene, Action beforePause)
     {

@@ -1,6 +1,10 @@
 using System;
+using System.IO;
 using System.Linq;
+using System.Text;
+using Hexad.Backup;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Life;
 using Xunit;
 
@@ -64,6 +68,20 @@ internal sealed class ImportScene(VirtualWorld world)
     public ITool Start(string command) => world.StartTool(["--cluster", .. command.Split(' '), "--cluster-yes"], "");
 
     public ITool Import(string options) => Start($"import {Cluster} --cluster-from redis://10.0.1.1 {options}");
+
+    /// <summary>Follows or cuts over at a terminal, at which the operator gives this answer.</summary>
+    public ITool ImportAtTerminal(bool cutsOver, string answer)
+    {
+        var request = new ClusterRequest { Command = "import", From = $"{Source}", Follow = !cutsOver };
+        Endpoint cluster = Cluster;
+        return new VirtualTool(world, output =>
+        {
+            using var input = new MemoryStream(Encoding.UTF8.GetBytes(answer + "\n"));
+            var terminal = new ToolConsole(input, output, output) { InputIsTerminal = true, OutputIsTerminal = true };
+            var log = new ClusterLog(terminal, ClusterLog.CommandsFor());
+            return new TransferCommands(request with { Import = new() { CutsOver = cutsOver } }, log).Import(cluster);
+        });
+    }
 
     public void StartFollower() => Follower = Import("--cluster-follow");
 

@@ -1,6 +1,8 @@
 using System;
+using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.Life;
+using Hexad.Wire;
 using Xunit;
 using static Hexad.Tools.Tests.ImportScene;
 
@@ -123,21 +125,72 @@ public sealed class SourceHistoryTests
         Assert.Equal("2", Ask(scene.Cluster, "GET a"));
     });
 
-    [Fact]
-    public void A_source_that_returns_with_an_older_and_larger_append_only_file_needs_consent() => Play(static scene =>
+    [Theory]
+    [InlineData("yes", null)]
+    [InlineData("no", null)]
+    [InlineData("yes", "yes")]
+    [InlineData("yes", "no")]
+    public void A_restarted_source_whose_values_have_all_changed_is_copied_unless_declined(string aof, string? answer) => Play(scene =>
     {
-        const string Options = "protected-mode no\nrepl-diskless-sync-delay 0\nappendonly yes\nappendfsync always";
-        scene.Source.Install(Options);
+        scene.Source.Install($"protected-mode no\nrepl-diskless-sync-delay 0\nappendonly {aof}\nappendfsync always");
         Ambient.Sleep(100);
-        scene.Write("SET a new");
+        scene.Write("SET a 1", "SAVE");
         scene.Follow();
-        scene.Follower.SetPaused(true);
-        scene.Source.Install(Options);
-        Ambient.Sleep(100);
-        scene.Write($"SET a {new string('x', 5000)}", "SET a old");
-        scene.Follower.SetPaused(false);
+        scene.Follower.Kill();
+        Restart(scene.Source);
+        scene.Write("INCR a");
+        ITool tool = answer is null ? scene.Import("--cluster-follow") : scene.ImportAtTerminal(cutsOver: false, answer);
+        scene.Until(() => tool.Output.Contains(answer == "no" ? Consent : ">>> Following", StringComparison.Ordinal));
+        Assert.Contains("may differ from the copy", tool.Output);
+        Assert.Equal(answer == "no" ? "1" : "2", Ask(scene.Cluster, "GET a"));
+    });
+
+    [Fact]
+    public void A_source_that_has_started_empty_needs_consent_although_most_values_are_written_again() => Play(static scene =>
+    {
+        scene.Write("MSET a 1 b 1 c 1");
+        scene.Follow();
+        scene.Follower.Kill();
+        Restart(scene.Source);
+        scene.Write("MSET a 1 b 1");
+        scene.StartFollower();
         scene.AwaitOutput(Consent);
-        Assert.Equal("new", Ask(scene.Cluster, "GET a"));
+        Assert.Equal("1", Ask(scene.Cluster, "GET c"));
+    });
+
+    [Fact]
+    public void All_shards_that_have_lost_their_history_are_named() => Play(static scene =>
+    {
+        var source = new SourceCluster(scene);
+        scene.Follow();
+        source.Nodes[1..].ForEach(Restart);
+        scene.AwaitOutput($"{source.Nodes[1]}, {source.Nodes[2]} do not have the history");
+        Assert.Equal("1 1 1", Ask(scene.Cluster, "MGET a b c"));
+    });
+
+    [Fact]
+    public void The_tool_of_0_6_0_sees_no_position_before_the_copy_is_whole_and_then_that_of_the_source() => Play(static scene =>
+    {
+        scene.Write("CONFIG SET rdb-key-save-delay 500000", "MSET a 1 b 1 c 1");
+        scene.StartFollower();
+        scene.Until(() => MarkFor(ImportOrder.AnyRun).Position is not null);
+        scene.Follower.SetPaused(true);
+        Assert.Null(MarkFor(0).Position);
+        scene.Follower.SetPaused(false);
+        scene.Write("SELECT 3", "SET d 1");
+        scene.Until(() => Ask(scene.Cluster, "SELECT 3", "GET d") == "1");
+        string info = Ask(scene.Source.Endpoint, "INFO replication");
+        scene.Until(() => MarkFor(0).Position?.Offset >= InfoText.Number(info, "master_repl_offset"));
+        Assert.Equal(InfoText.Field(info, "master_replid"), MarkFor(0).Position!.ReplicationId);
+
+        ImportMark MarkFor(long run)
+        {
+            using var connection = Connection.Open(scene.Nodes[0].Endpoint);
+            byte[] order = new FieldWriter().Number(0).Bytes(new ImportOrder(Slot: 0, ImportStep.Read, run).Encode()).ToArray();
+            byte[][] command = ["CLUSTER"u8.ToArray(), "STANDBY"u8.ToArray(), "IMPORT"u8.ToArray(), order];
+            connection.Write(command);
+            return ImportReport.Decode(connection.Read().Elements[0].Bytes)!.Mark;
+        }
     });
 
     private static void Restart(Machine server)

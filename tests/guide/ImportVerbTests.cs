@@ -18,6 +18,7 @@ public sealed class ImportVerbTests : MachinesScene
         old() { hexad cli -h 127.0.0.9 -p 6400 -a "$(cat password)" "$@"; }
         old --wait 60 set stock 1
         hexad cli flushall
+        (echo REDIS0011 | hexad import /dev/stdin 2>&1 || true) | grep 'is a pipe'
         hexad import rediss://127.0.0.1:6401 --password-file password --cacert old.crt --cert old.crt --key old.key --with-settings
         until cmp old.key b/secrets/import-*.key; do sleep 0.5; done
         rm old.key old.crt

@@ -33,7 +33,7 @@ public sealed record ImportReading(ImportPhase Phase)
 
     public long LagBytes { get; init; }
 
-    /// <summary>Why it does not go on.</summary>
+    /// <summary>Why it does not go on. While it follows, why a cut-over would have to wait.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>By the monotonic clock.</summary>
@@ -48,10 +48,16 @@ public sealed class ImportProgress
     /// <summary>Null until the import has noted something.</summary>
     public ImportReading? Last => _last;
 
+    /// <summary>What a cut-over is doing, or null.</summary>
+    public string? Step { get; set; }
+
+    /// <summary>Why its last attempt has failed, or null.</summary>
+    public string? Setback { get; set; }
+
     public void Copying(long keyCount, long totalKeys) => _last = new(ImportPhase.Copying) { KeyCount = keyCount, TotalKeys = totalKeys };
 
-    public void Following(long keyCount, long? lagMs, long lagBytes) =>
-        _last = new(ImportPhase.Following) { KeyCount = keyCount, LagMs = lagMs, LagBytes = lagBytes };
+    public void Following(long keyCount, long? lagMs, long lagBytes, string? problem) =>
+        _last = new(ImportPhase.Following) { KeyCount = keyCount, LagMs = lagMs, LagBytes = lagBytes, Reason = problem ?? "" };
 
     public void Waiting(string reason) => _last = new(ImportPhase.Waiting) { Reason = reason };
 

@@ -109,6 +109,8 @@ public sealed class ManagedImportTests
         source.Machines[0].Disable();
         source.Machines[0].Enable();
         Assert.Contains("hexad import --cut-over --accept-loss", AwaitStatus(machines, 2, "may have the only copy"));
+        Assert.Contains("would be held up", machines.Type(2, "import --cut-over --dry-run", exitCode: 1));
+        machines.Type(2, "import --cut-over --dry-run --accept-loss");
         Assert.Contains("without success", machines.Type(2, "import --cut-over", exitCode: 1));
         machines.Type(2, "import --cut-over --accept-loss");
         Assert.Equal("3", machines.Type(2, "cli incr b"));
@@ -133,6 +135,7 @@ public sealed class ManagedImportTests
             (step, isAtStep) = (next, false);
             VirtualTool order = machines.Begin(3, "import --cut-over");
             Until(() => isAtStep);
+            if (next == "SCAN") Until(() => order.Output.Contains("comparing, 0 of 1 keys", StringComparison.Ordinal));
             machines.Type(2, "import --call-off");
             Assert.Null(source.Refusal());
             Until(() => order.ExitCode == 1);
@@ -235,6 +238,44 @@ public sealed class ManagedImportTests
         machines.Type(1, "restore --before-flush --yes");
         Assert.Equal("2", machines.Type(1, "cli get a"));
         machines.Type(1, "status --wait 60");
+    });
+
+    [Fact, Trait("length", "long")]
+    public void A_cut_over_and_its_dry_run_name_the_reason_for_waiting() => Play(static machines =>
+    {
+        OldServers source = Prepare(machines);
+        var replica = new OldServers(machines.World, ["10.2.0.2"]);
+        replica.Call("REPLICAOF", "10.2.0.1", $"{Machine.Port}");
+        Until(() => replica.Call("GET", "a").Text == "1");
+        machines.Type(1, $"import {source.Url}");
+        machines.Type(1, "import --cut-over --dry-run");
+        replica.Call("REPLICAOF", "NO", "ONE");
+        AwaitStatus(machines, 1, "are primaries");
+        Assert.Contains("are primaries", machines.Type(1, "import --cut-over --dry-run", exitCode: 1));
+        VirtualTool order = machines.Begin(2, "import --cut-over --no-compare");
+        Until(() => order.Output.Contains("are primaries", StringComparison.Ordinal));
+        replica.Machines[0].Disable();
+        Until(() => order.ExitCode == 0);
+    });
+
+    [Fact, Trait("length", "long")]
+    public void A_cluster_with_too_few_databases_imports_after_the_advised_change() => Play(static machines =>
+    {
+        Form(machines, 1, "init");
+        var source = new OldServers(machines.World, ["10.2.0.1"], "databases 32");
+        source.Call("SET", "a", "1");
+        source.Call("MOVE", "a", "20");
+        Assert.Matches("'cluster-databases 21' to common.conf.*service restart", machines.Type(1, $"import {source.Url}", exitCode: 1));
+        foreach (int number in (int[])[1, 2, 3])
+        {
+            string file = $"{Root}/common.conf";
+            machines[number].Disk.Place(file, [.. machines[number].Disk.Peek(file)!, .. "cluster-databases 21\n"u8]);
+            machines.Type(number, "service restart");
+        }
+
+        machines.Type(1, "status --wait 60");
+        machines.Type(1, $"import {source.Url}");
+        Assert.Equal("1", machines.Type(2, "cli -n 20 get a"));
     });
 
     private static OldServers Prepare(SimulatedMachines machines)

@@ -55,7 +55,7 @@ internal sealed class DataEstimate(KeyGroups groups)
             {
                 hasSizes &= !size.IsError;
                 double bytes = size.IsError ? datasetBytes / (double)Math.Max(1, server.KeyCount) : size.Integer;
-                // A value that would stand for a tenth of all memory is a rare one, which the sample has met by chance.
+                // A value that would count for a tenth of all memory is a rare one, which the sample has met by chance.
                 Add(key, datasetBytes > 0 && bytes * weight > datasetBytes / 10.0 ? bytes : bytes * weight);
             }
         }
@@ -68,7 +68,7 @@ internal sealed class DataEstimate(KeyGroups groups)
         for (int slot = 0; slot < _bytes.Length; slot++) _bytes[slot] *= factor;
     }
 
-    /// <summary>Says for each shard whether its part fits.</summary>
+    /// <summary>Reports for each shard whether its part fits.</summary>
     /// <param name="map">The cluster.</param>
     /// <param name="replacesData">Whether the keys that the cluster has give way to those of the source.</param>
     /// <param name="remedy">How the operator makes room.</param>

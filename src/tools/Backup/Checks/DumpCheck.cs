@@ -67,7 +67,7 @@ internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) 
     {
     }
 
-    // A dump does not say which slots its server had.
+    // A dump does not record which slots its server had.
     private void FindMissingShard()
     {
         int[] used = [.. Enumerable.Range(0, SlotIndex.Count).Where(slot => _dumpOfSlot[slot] is not null)];

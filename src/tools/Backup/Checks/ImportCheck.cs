@@ -32,6 +32,8 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
         Try("settings-unknown", "which settings differ",
             () => new ImportedSettings(source.Primaries[0]).Compare(map, request, log, _findings));
         if (method == ImportMethod.Scan) Try("definitions-unknown", "which functions and indexes exist", () => CheckDefinitions(source));
+        if (method == ImportMethod.Stream && source.Primaries.Select(static it => it.Node).FirstOrDefault(RefusesClient) is { } node)
+            _findings.Add("client-refused", ImportSeverity.Warning, MemberFence.WithoutRights(node.Endpoint));
         NameOwnDefinitions();
         // Without following, the transfer names them.
         if (request.Follow && !Entrance.IsSingleShard)
@@ -61,6 +63,11 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
     private static bool IsSame(ScannedServer server, ClusterNode node) => InfoText.Field(server.Info, "run_id") is { } id
         && node.TryRequest(out Reply info, out _, "INFO", "server") && InfoText.Field(info.Text, "run_id") == id;
 
+    // No client has that id.
+    private static bool RefusesClient(ClusterNode node) => !node.TryRequest(out _, out _, "CLIENT", "SETNAME", "")
+        || !node.TryRequest(out _, out _, "CLIENT", "LIST", "ID", $"{long.MaxValue}")
+        || !node.TryRequest(out _, out _, "CLIENT", "KILL", "ID", $"{long.MaxValue}");
+
     private void Try(string code, string subject, Action check)
     {
         try
@@ -77,8 +84,7 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
     {
         int last = used.DefaultIfEmpty().Max();
         if (Entrance.Databases() is not { } count || last < count) return;
-        throw new ImportException($"The source has keys in database {last}, and the cluster has {count}. "
-            + $"Raise its {(Entrance.IsSingleShard ? "databases" : "cluster-databases")}.");
+        throw new ImportException(ImportAdvice.ForMissingDatabase(last, count, Entrance.IsSingleShard, request, log));
     }
 
     private KeyGroups GroupsWith(KeyGroups ofSource) => new ImportedGroups(ofSource, map, request, log).Compare(_findings);

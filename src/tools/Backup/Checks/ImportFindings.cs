@@ -32,7 +32,7 @@ public enum ImportSeverity
 /// <summary>Scripts match the code.</summary>
 public sealed record ImportFinding(string Code, ImportSeverity Severity, string Text);
 
-/// <summary>What an import says before it changes anything.</summary>
+/// <summary>What an import reports before it changes anything.</summary>
 public sealed class ImportFindings
 {
     private readonly List<ImportFinding> _all = [];
@@ -70,8 +70,7 @@ public sealed class ImportFindings
             return false;
         }
 
-        return request.Yes || request.DryRun || log.Console is not { InputIsTerminal: true, OutputIsTerminal: true }
-            || Question.IsAccepted(log, "Begin all the same? (type 'yes' to accept): ");
+        return Question.IsAcceptedIfAsked(request, log, "Begin all the same? (type 'yes' to accept): ");
     }
 
     internal void Add(string code, ImportSeverity severity, string text) => _all.Add(new ImportFinding(code, severity, text));

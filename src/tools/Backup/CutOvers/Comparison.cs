@@ -21,19 +21,20 @@ internal sealed class Comparison : IDisposable
     private readonly SourceView _view;
     private readonly ImportTarget _target;
     private readonly ClusterLog _log;
+    private readonly ImportProgress _progress;
     private readonly ScratchServer _scratch;
     private readonly PrimaryReader _reader;
     private readonly ChangedKeys _changes;
     private readonly ValueComparer _values;
     private readonly int _timeoutMs;
-    private readonly List<SourceKey> _firstRepaired = [], _firstSkipped = [];
+    private readonly List<SourceKey> _firstRepaired = [];
     private KeySet _marked = new();
-    private long _repairedCount, _skippedCount, _keyCount, _libraryCount;
+    private long _repairedCount, _keyCount, _libraryCount;
 
-    public Comparison(SourceServer source, SourceView view, ImportTarget target, int timeoutMs, ClusterLog log)
+    public Comparison(SourceServer source, SourceView view, ImportTarget target, ClusterRequest request, ClusterLog log)
     {
-        (_source, _view, _target, _log) = (source, view, target, log);
-        _timeoutMs = timeoutMs > 0 ? timeoutMs : int.MaxValue;
+        (_source, _view, _target, _log, _progress) = (source, view, target, log, request.Import.Progress);
+        _timeoutMs = request.TimeoutMs > 0 ? request.TimeoutMs : int.MaxValue;
         _scratch = new ScratchServer(databases: 1, log);
         _reader = new PrimaryReader(view);
         _changes = new ChangedKeys(_scratch);
@@ -49,18 +50,30 @@ internal sealed class Comparison : IDisposable
         _reader.SetTimeout(_timeoutMs);
         _changes.Begin(_source, _view, _target.Copy);
         awaitOffsets(_reader.Describe());
-        MarkDiffering(_reader.Scan(), new Progress(_log, "keys", _view.KeyCount));
+        (long done, long total) = (0, _view.KeyCount);
+        var progress = new Progress(_log, "keys", total);
+        Advance(0);
+        MarkDiffering(_reader.Scan(), Advance);
+        _progress.Step = "looking for keys that only the cluster has";
         // On nodes of version 0.6.0, only the count shows such keys, and nothing is repaired.
         foreach (SourceKey[] page in _target.CanScan() ? _target.Scan().Chunk(ExistsKeys) : [])
         {
             foreach (SourceKey key in _reader.Missing(page)) _marked.Add(key);
             NoteChanges();
         }
+
+        void Advance(int count)
+        {
+            progress.Advance(count);
+            done = Math.Min(total, done + count);
+            _progress.Step = $"comparing, {done} of {total} keys";
+        }
     });
 
     /// <summary>The rounds just before the pause, which go on while they get shorter.</summary>
     public void Narrow(Action<SourceView> awaitOffsets) => WithSource(() =>
     {
+        _progress.Step = "comparing the keys that have changed meanwhile";
         for (long round = 0, lastMs = long.MaxValue; round < MaxRounds; round++)
         {
             long beganMs = Ambient.NowMs;
@@ -74,13 +87,28 @@ internal sealed class Comparison : IDisposable
     /// <summary>The part in the pause.</summary>
     /// <param name="readClosed">Returns the present offsets, and throws unless the source has been closed all the time.</param>
     /// <param name="awaitOffsets">As for <see cref="Mark"/>.</param>
-    /// <param name="endMs">After this time, keys that the stream has changed since the last round are only counted.</param>
+    /// <param name="endMs">It throws if it cannot compare all keys by this time.</param>
     public void Repair(Func<SourceView> readClosed, Action<SourceView> awaitOffsets, long endMs) => WithSource(() =>
     {
-        int timeoutMs = (int)Math.Min(_timeoutMs, Math.Max(endMs - Ambient.NowMs, 5 * ShortRoundMs));
-        _reader.SetTimeout(timeoutMs);
-        using KeySet changed = _changes.Take(readClosed(), timeoutMs);
-        foreach (SourceKey[] page in _values.Pages(Due(changed, endMs))) RepairPage(page, readClosed, awaitOffsets);
+        using KeySet keys = _changes.Take(readClosed(), TimeoutUntil(endMs));
+        // A marked key that no later write explains needs a repair, and may take all of the pause.
+        _reader.SetTimeout(TimeoutUntil(endMs));
+        foreach (SourceKey[] page in _values.Pages(_marked.Read().Where(key => !keys.HasRecently(key))))
+            RepairPage(page, readClosed, awaitOffsets);
+        foreach (SourceKey[] page in _values.Pages(keys.Read()))
+        {
+            // A large value is the last of its page.
+            if (Ambient.NowMs + _values.KnownBytesOf(page[^1]) / ComparedBytesPerMs >= endMs)
+            {
+                throw new ImportException($"The pause is too short to compare the keys that have just been written, such as {page[^1]}. "
+                    + "Cut over when they have fewer writes, or add --no-compare.", ImportFault.Stale);
+            }
+
+            _reader.SetTimeout(TimeoutUntil(endMs));
+            RepairPage(page, readClosed, awaitOffsets);
+        }
+
+        _reader.SetTimeout(TimeoutUntil(endMs));
         // Keys still expire, so the cluster's count lies between two of the source.
         SourceView before = readClosed();
         awaitOffsets(before);
@@ -95,14 +123,7 @@ internal sealed class Comparison : IDisposable
     {
         if (_repairedCount > 0)
             _log.Warn($"*** {_repairedCount} keys differed, and were repaired. Among them: {string.Join(", ", _firstRepaired)}");
-        if (_skippedCount == 0)
-        {
-            _log.Good($"[OK] All {_keyCount} keys and {_libraryCount} function libraries are equal.");
-            return;
-        }
-
-        _log.Warn($"*** The pause was too short to compare {_skippedCount} keys that had just been written. The cluster has applied those "
-            + $"writes, but the values are unchecked. Among them: {string.Join(", ", _firstSkipped)}. All others are equal.");
+        _log.Good($"[OK] All {_keyCount} keys and {_libraryCount} function libraries are equal.");
     }
 
     public void Dispose()
@@ -125,12 +146,12 @@ internal sealed class Comparison : IDisposable
         }
     }
 
-    private void MarkDiffering(IEnumerable<SourceKey> keys, Progress? progress)
+    private void MarkDiffering(IEnumerable<SourceKey> keys, Action<int>? compared)
     {
         foreach (SourceKey[] page in _values.Pages(keys))
         {
             Array.ForEach(_values.Differing(page), _marked.Add);
-            progress?.Advance(page.Length);
+            compared?.Invoke(page.Length);
             NoteChanges();
         }
     }
@@ -143,32 +164,10 @@ internal sealed class Comparison : IDisposable
         foreach (SourceKey key in _marked.Read()) keys.Add(key);
         _marked.Dispose();
         _marked = new KeySet();
-        MarkDiffering(keys.Read(), progress: null);
+        MarkDiffering(keys.Read(), compared: null);
     }
 
-    // A marked key that no later write explains is never skipped.
-    private IEnumerable<SourceKey> Due(KeySet changed, long endMs)
-    {
-        foreach (SourceKey key in _marked.Read())
-        {
-            if (!changed.TryRemove(key) || Fits(key)) yield return key;
-            else _skippedCount++;
-        }
-
-        _skippedCount += changed.Count;
-        foreach (SourceKey key in changed.Read().TakeWhile(_ => Ambient.NowMs < endMs || _firstSkipped.Count < NamedKeys).Where(Fits))
-        {
-            _skippedCount--;
-            yield return key;
-        }
-
-        bool Fits(SourceKey key)
-        {
-            bool fits = Ambient.NowMs + _values.KnownBytesOf(key) / ComparedBytesPerMs < endMs;
-            if (!fits && _firstSkipped.Count < NamedKeys) _firstSkipped.Add(key);
-            return fits;
-        }
-    }
+    private int TimeoutUntil(long endMs) => (int)Math.Min(_timeoutMs, Math.Max(endMs - Ambient.NowMs, 5 * ShortRoundMs));
 
     private void RepairPage(SourceKey[] keys, Func<SourceView> readClosed, Action<SourceView> awaitOffsets)
     {

@@ -35,6 +35,7 @@ internal sealed class CutOver(
             catch (ImportException e) when (e.Fault == ImportFault.Stale && number < MaxAttempts && _pauses < MaxPauses)
             {
                 log.Note($"*** {e.Message} Trying again.");
+                request.Import.Progress.Setback = e.Message.Split('\n')[0];
                 Ambient.Sleep(RetryMs);
             }
         }
@@ -102,7 +103,7 @@ internal sealed class CutOver(
         ImportException CallOff(string reason, ImportFault fault)
         {
             if (!attempt.HasSeenClusterOpen) _ending.Undo(lease, fence);
-            else if (_ending.Settle() != CutOverOutcome.Undone) return new("Another command has ended the import.");
+            else if (_ending.Settle() != CutOverOutcome.Undone) return CutOverLease.EndedByAnother();
             if (attempt.IsInterrupted) (reason, fault) = ("Interrupted.", ImportFault.Fatal);
             return new($"{reason}\nThe cut-over is called off, and the source stays in service.", fault);
         }

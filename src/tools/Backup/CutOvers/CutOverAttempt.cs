@@ -14,13 +14,14 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     : IDisposable
 {
     // The rest of the three seconds is for opening one side.
-    private const int PauseLimitMs = 2_400, ComparesUntilMs = 1_200, PauseTimeoutMs = 700;
+    private const int PauseLimitMs = 2_400, ComparesUntilMs = 1_900, PauseTimeoutMs = 700;
     private const int KeepsUpMs = 300, MaxCatchUps = 10, DrainedMs = 6_000, PollMs = 10, LookMs = 500;
 
     // Meanwhile the follower finds out whether a primary has restarted with its data.
     private const int LossLooks = 12;
 
     private readonly List<string> _risks = [];
+    private readonly RivalCheck _rivals = new(source, request, log);
     private SourceView _view = new(SourceKind.Server, []);
     private Comparison? _comparison;
     private bool _isSourceLost;
@@ -63,10 +64,11 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         if (request.Import.Compares)
         {
             log.Step(">>> Comparing all data");
-            _comparison = new Comparison(source, _view, target, request.TimeoutMs, log);
+            _comparison = new Comparison(source, _view, target, request, log);
             _comparison.Mark(AwaitOffsets);
         }
 
+        request.Import.Progress.Step = "waiting until the cluster has caught up";
         CatchUp();
         // This comes last, since a look waits for silent members, and all that changes from here on is left for the pause.
         _comparison?.Narrow(AwaitOffsets);
@@ -78,7 +80,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     {
         // Another cut-over may have ended before this one took the record.
         target.Survey();
-        if (HasSeenClusterOpen) throw new ImportException("Another command has ended the import.");
+        if (HasSeenClusterOpen) throw CutOverLease.EndedByAnother();
         MemberFence[] primaries = [.. _view.Primaries.Select(primary => fence.At(primary.Address)!)];
         RequireConnected(primaries);
         _answeredAtMs = ClosedAtMs = Ambient.NowMs;
@@ -139,18 +141,25 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         for ((string? Text, long SinceMs) problem = (null, Ambient.NowMs); ; Ambient.Sleep(LookMs))
         {
             long beganMs = Ambient.NowMs;
+            if (problem.Text is null) request.Import.Progress.Step = "waiting until the cluster follows the source";
             Await(() => target.Copy.HasAllSlots);
             if (Ambient.NowMs - beganMs > LookMs) problem.SinceMs = Ambient.NowMs;
-            _view = source.Look(target.Copy);
+            _view = _rivals.Review(source.Look(target.Copy), target.Copy);
             string? loss = target.Copy.LossIn(_view);
             if (target.Copy.Matches(_view)) break;
-            if (_view.Problem != problem.Text && _view.Problem is not null) log.Note($"*** Waiting for the source: {_view.Problem}.");
-            problem.Text = _view.Problem;
-            bool isLate = Ambient.NowMs - problem.SinceMs > PatienceMs;
+            if ((loss ?? _view.Problem) is { } text && text != problem.Text)
+            {
+                log.Note($"*** Waiting for the source: {text}.");
+                request.Import.Progress.Step = $"waiting for the source: {text}";
+            }
+
+            problem.Text = loss ?? _view.Problem;
+            bool isLate = Ambient.NowMs - problem.SinceMs > PatienceMs && !_rivals.IsWatching;
             bool isGone = !_view.Primaries.Any() && (request.AcceptLoss || _view.Servers.Count == 0);
-            losses = loss is null ? 0 : losses + 1;
+            // A follower in a terminal may be asking its operator, and one of version 0.6.0 first waits for a snapshot.
+            losses = loss is null || request is { Import.ChoosesWay: false, AcceptLoss: false } ? 0 : losses + 1;
             if (losses < LossLooks && !isGone && !isLate) continue;
-            if ((loss ?? _view.Problem) is not { } reason) throw NoProgress();
+            if (problem.Text is not { } reason) throw NoProgress();
             Accept($"The source {(isGone ? "does not answer" : "cannot be followed")} ({reason.TrimEnd('.')}). "
                 + "If it is lost, the cluster may lack its last writes, or parts of them.");
             _isSourceLost = true;
@@ -169,7 +178,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     // Asks all members.
     private SourceView Look(int timeoutMs)
     {
-        SourceView view = source.Look(target.Copy, timeoutMs);
+        SourceView view = _rivals.WithoutIgnored(source.Look(target.Copy, timeoutMs));
         return target.Copy.Matches(view) ? view : throw Changed(view.Problem ?? "it has had a failover or a restart, or slots have moved");
     }
 
@@ -216,7 +225,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             target.Survey();
             _answeredAtMs = Ambient.NowMs;
             if (HasSeenClusterOpen && target.Shards.Any(static shard => !shard.IsImporting && shard.KeyCount > 0))
-                throw new ImportException("Another command has ended the import.");
+                throw CutOverLease.EndedByAnother();
             if (isDone()) return;
             if (Progress != last.Progress) last = (Progress, Ambient.NowMs);
             if (Ambient.NowMs - last.AtMs > PatienceMs) throw NoProgress();

@@ -9,7 +9,7 @@ namespace Hexad.Backup;
 
 /// <summary>
 /// This command as the runner of a cut-over. Another may take over at any time, so each transition is a compare-and-set. The heartbeat
-/// only tells the others that they need not.
+/// only shows the others that they need not.
 /// </summary>
 internal sealed class CutOverLease : IDisposable
 {
@@ -36,6 +36,8 @@ internal sealed class CutOverLease : IDisposable
     public CutOverRecord Record => _record;
 
     public static ImportException TakenOver() => new("Another command has taken this cut-over over, and finishes or undoes it.");
+
+    public static ImportException EndedByAnother() => new("Another command has ended the import.");
 
     /// <exception cref="ImportException">This command is no longer the runner.</exception>
     public void Confirm()

@@ -14,12 +14,9 @@ internal sealed class KeySet : IDisposable
     private readonly Spool _blocks = new();
     private long _bytes;
 
-    public long Count { get; private set; }
-
     public void Add(SourceKey key)
     {
         if (!_recent.Add(key)) return;
-        Count++;
         _bytes += key.Name.Length + OverheadBytes;
         if (_bytes < MaxBytes) return;
         FieldWriter fields = new FieldWriter().Number(_recent.Count);
@@ -32,12 +29,7 @@ internal sealed class KeySet : IDisposable
     }
 
     /// <summary>False also for a key that is only in the file.</summary>
-    public bool TryRemove(SourceKey key)
-    {
-        if (!_recent.Remove(key)) return false;
-        Count--;
-        return true;
-    }
+    public bool HasRecently(SourceKey key) => _recent.Contains(key);
 
     /// <summary>All keys. They can be read only once, and none may be added meanwhile.</summary>
     public IEnumerable<SourceKey> Read()

@@ -35,6 +35,9 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
     /// <summary>The number that reopens it; null until it has been found or made closed.</summary>
     public long? FormerCount { get; private set; }
 
+    public static string WithoutRights(Endpoint server) => $"{server} refuses CLIENT SETNAME, LIST or KILL to this login. "
+        + "Without them, a cut-over that hangs can later reopen or close the source, and clients may stay connected to it.";
+
     /// <summary>Connects, and notes the connections of other runners.</summary>
     public void Connect(SourceServer source)
     {

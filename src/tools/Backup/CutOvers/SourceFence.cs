@@ -57,7 +57,8 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
     /// <summary>Sends the clients away, and keeps the refusal through a restart.</summary>
     public void Finish(ClusterLog log)
     {
-        List<string> warnings = [];
+        List<string> warnings = [.. Members.Where(static member => member is { IsConnected: true, IsExclusive: false })
+            .Select(static member => $"*** {MemberFence.WithoutRights(member.Address)}")];
         // One may have restarted since it was closed.
         Step(Members, "Closing", static member => member.Close(), "may accept writes, at the latest after a failover. Stop it");
         MemberFence[] closed = Array.FindAll(Members, static member => member is { FormerCount: not null, IsConnected: true });

@@ -57,7 +57,7 @@ internal sealed class ValueComparer(PrimaryReader source, ImportTarget target, S
     private DumpedValue Comparable(DumpedValue value) =>
         source.HasDeadlines || value.Deadline.Integer < 0 ? value : value with { Deadline = Reply.Number(1) };
 
-    // Equal values can have different encodings. Redis tells no replica of a consumer that has found nothing to read or claim.
+    // Equal values can have different encodings. Redis notifies no replica of a consumer that has found nothing to read or claim.
     private (string Type, string Text)[] Digests(DumpedValue[] values, int[] chosen)
     {
         byte[][] names = Array.ConvertAll(chosen, static i => SourceCommand.Word($"{i}"));

@@ -20,7 +20,7 @@ internal sealed record CopyPlan(IReadOnlyList<PlannedCopy> Copies, string? Loss)
     {
         if (stored.Shards.Count == 0) stored = new([new ShardCopy(CopyState.Missing, SourceShard.AllSlots)]);
         List<PlannedCopy> copies = [.. stored.Shards.Select(static copy => new PlannedCopy(copy, copy, Shard: null))];
-        string? loss = null;
+        List<string> lost = [];
         foreach (SourceShard shard in view.Shards)
         {
             if (shard.Primary is not { } primary) continue;
@@ -28,10 +28,12 @@ internal sealed record CopyPlan(IReadOnlyList<PlannedCopy> Copies, string? Loss)
             ShardCopy[] others = [.. stored.Shards.Where(copy => !ReferenceEquals(copy, own) && copy.Slots.Overlaps(shard.Slots))];
             if (dropsLost || others.All(copy => copy.Position is null || HasMovedTo(primary, copy, view)))
                 Assign(copies, own, others, shard);
-            else loss ??= $"{primary.Address} does not have the history that was copied";
+            else lost.Add($"{primary.Address}");
         }
 
         copies.RemoveAll(static it => it.Copy.Slots.IsEmpty);
+        string? loss = lost.Count == 0 ? null
+            : $"{string.Join(", ", lost)} {(lost.Count == 1 ? "does" : "do")} not have the history that was copied";
         return new CopyPlan([.. copies.OrderBy(static it => it.Copy.Slots.Ranges[0].First)], loss);
     }
 

@@ -35,19 +35,19 @@ internal sealed class Follower
     private long _lookAtMs, _loadedAtMs;
     private int _failedCopies;
 
-    public Follower(ImportTarget target, SourceServer source, ScratchServer scratch, ImportAdvice advice, ClusterLog log)
+    // The operator's consent to replace what the source has lost. It does not cover losses after the start.
+    private bool _dropsCopy;
+
+    public Follower(
+        ImportTarget target, SourceServer source, ScratchServer scratch, ImportAdvice advice, ClusterRequest request, ClusterLog log)
     {
         (_target, _source, _advice, _log) = (target, source, advice, log);
         _status = new FollowerStatus(target, advice, log);
         _definitions = new MergedDefinitions(target, scratch, _streams);
         _merger = new StreamMerger(target, scratch, _definitions);
-        _restarts = new RestartCheck(target, source, log);
+        _restarts = new RestartCheck(target, source, request, log);
+        _dropsCopy = request.Import.DropsCopy;
     }
-
-    /// <summary>The operator's consent to replace what the source has lost. It does not cover losses after the start.</summary>
-    public bool DropsCopy { get; set; }
-
-    public RestartProof RestartProof { get; init; }
 
     private SourceCopy Copy => new([.. _streams.Select(static stream => stream.Copy)]);
 
@@ -193,9 +193,9 @@ internal sealed class Follower
         if (view.Shards.Count > 1 && view.Primaries.Any(static primary => primary.HasKeyGroups))
             throw new ImportException($"A cluster with key groups cannot be followed. {_advice.OtherWay}");
         string? doubt = null;
-        foreach (ShardStream stream in _streams) doubt ??= _restarts.Review(stream, view, RestartProof);
-        CopyPlan plan = CopyPlan.For(Copy, view, DropsCopy);
-        (_view, _loss, DropsCopy) = (view, doubt is null ? plan.Loss : null, false);
+        foreach (ShardStream stream in _streams) doubt ??= _dropsCopy ? null : _restarts.Review(stream, view);
+        CopyPlan plan = CopyPlan.For(Copy, view, _dropsCopy);
+        (_view, _loss, _dropsCopy) = (view, doubt is null ? plan.Loss : null, false);
         ShardStream[] next = [.. plan.Copies.Select(it => _streams.Find(old => ReferenceEquals(old.Copy, it.Former)) ?? new(it.Copy))];
         foreach (ShardStream gone in _streams.Except(next)) gone.Dispose();
         _streams.Clear();

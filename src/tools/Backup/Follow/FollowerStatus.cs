@@ -6,7 +6,7 @@ using Hexad.Control;
 
 namespace Hexad.Backup;
 
-/// <summary>Says what the follower does, in its log and for <c>hexad status</c>.</summary>
+/// <summary>Reports what the follower does, in its log and for <c>hexad status</c>.</summary>
 internal sealed class FollowerStatus(ImportTarget target, ImportAdvice advice, ClusterLog log)
 {
     private const int LogLineMs = 10_000;
@@ -68,7 +68,7 @@ internal sealed class FollowerStatus(ImportTarget target, ImportAdvice advice, C
         else _warning = "";
         long bytes = streams.Sum(static stream => stream.LagBytes);
         long? lagMs = streams.Any(static stream => stream.LagMs is null) ? null : streams.Max(static stream => stream.LagMs);
-        advice.Progress.Following(KeyCount, lagMs, bytes);
+        advice.Progress.Following(KeyCount, lagMs, bytes, view.Problem);
         if (Ambient.NowMs < _printAtMs) return;
         _printAtMs = Ambient.NowMs + (log.Console.OutputIsTerminal ? 0 : LogLineMs);
         string time = bytes == 0 ? "0 s" : lagMs is { } known ? $"up to {StandbyText.Seconds(known)}" : "an unknown time";

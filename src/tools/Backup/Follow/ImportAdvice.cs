@@ -37,6 +37,18 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
 
     private string Valued(string option, string? value) => value is null ? "" : $" {log.Option(option)} {Invocation.Word(value)}";
 
+    /// <summary>The error if the source uses a database that the cluster lacks.</summary>
+    public static string ForMissingDatabase(int database, int count, bool isSingleShard, ClusterRequest request, ClusterLog log)
+    {
+        string line = $"'{(isSingleShard ? "databases" : "cluster-databases")} {database + 1}'";
+        bool isManaged = request.Import.ChoosesWay || request.Credentials.Machine is not null;
+        return $"The source has keys in database {database}, and the cluster has only {count} databases. "
+            + (!isManaged ? $"Put {line} into the configuration of each node, and restart one at a time."
+                : isSingleShard ? "A single shard cannot have more, so first MOVE those keys to a lower database at the source."
+                : $"Add {line} to common.conf in each machine's directory, and run on one machine at a time: "
+                    + log.Commands.MachineFrame.Around("service restart"));
+    }
+
     /// <summary>The error if no primary of a source has answered.</summary>
     public static string ForSilentSource(SourceView view, ClusterLog log)
     {

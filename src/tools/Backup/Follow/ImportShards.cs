@@ -6,11 +6,12 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
-/// <summary>What the primaries themselves say about an import.</summary>
+/// <summary>What the primaries themselves report about an import.</summary>
 /// <param name="IsImporting">Whether any shard imports.</param>
 /// <param name="IsOpening">Whether the first has been opened, and others have not.</param>
 /// <param name="KeyCount">That of all shards.</param>
-public sealed record ImportShards(bool IsImporting, bool IsOpening, long KeyCount)
+/// <param name="HasWholeCopy">Whether each shard of a followed source has been copied.</param>
+public sealed record ImportShards(bool IsImporting, bool IsOpening, long KeyCount, bool HasWholeCopy)
 {
     /// <exception cref="IOException">A shard does not answer.</exception>
     public static ImportShards Of(Endpoint node, Credentials login)
@@ -21,13 +22,13 @@ public sealed record ImportShards(bool IsImporting, bool IsOpening, long KeyCoun
         try
         {
             target.Survey();
+            return new ImportShards(Array.Exists(target.Shards, static shard => shard.IsImporting), target.IsOpening,
+                target.Shards.Sum(static shard => shard.KeyCount),
+                Array.TrueForAll(target.Shards, static it => it.Mark.Position?.Offset >= 0));
         }
         catch (ImportException e)
         {
             throw new IOException(e.Message, e);
         }
-
-        return new ImportShards(Array.Exists(target.Shards, static shard => shard.IsImporting), target.IsOpening,
-            target.Shards.Sum(static shard => shard.KeyCount));
     }
 }

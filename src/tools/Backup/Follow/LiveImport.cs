@@ -77,11 +77,10 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (!view.Primaries.Any()) return log.Fail(ImportAdvice.ForSilentSource(view, log));
         source.CheckTyped(view, log);
         if (view.Primaries.SelectMany(static it => InfoText.Databases(it.Text)).DefaultIfEmpty().Max() is var last && last >= databases)
-            return log.Fail($"The source has keys in database {last}, and the cluster has {databases}. Raise its cluster-databases.");
+            return log.Fail(ImportAdvice.ForMissingDatabase(last, databases, target.IsSingleShard, request, log));
         if (request.DryRun) return ShowPlan($"Copy {view.KeyCount} keys from {view}, and follow its writes");
         using var scratch = new ScratchServer(databases, log);
-        RestartProof proof = request.Import.ChoosesWay ? RestartProof.AllValues : RestartProof.MostValues;
-        new Follower(target, source, scratch, _advice, log) { DropsCopy = request.Import.DropsCopy, RestartProof = proof }.Run();
+        new Follower(target, source, scratch, _advice, request, log).Run();
         return ReportEnd();
     }
 

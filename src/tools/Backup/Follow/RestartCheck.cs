@@ -1,5 +1,8 @@
-// A server that restarts from its append-only file has a new history, and so has Redis 6.2 after any restart. Its snapshot may replace the
-// copy without the operator's consent only with a RestartProof.
+// A server that restarts from its append-only file has a new history, and so has Redis 6.2 after any restart.
+//
+//   it has all copied values                 it is copied again
+//   it seems to have started with its data   --cluster-follow asks at a terminal, and otherwise warns; hexad import needs consent
+//   anything else                            both need consent
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -8,40 +11,28 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
-internal enum RestartProof
+internal sealed class RestartCheck(ImportTarget target, SourceServer source, ClusterRequest request, ClusterLog log)
 {
-    /// <summary>The source has each key with the same value, so nothing can be lost.</summary>
-    AllValues,
-
-    /// <summary>
-    /// Nearly all of a sample suffice too, if the append-only file has not shrunk. That keeps an unattended --cluster-follow going while
-    /// clients write, but a slightly older file passes as well.
-    /// </summary>
-    MostValues,
-}
-
-internal sealed class RestartCheck(ImportTarget target, SourceServer source, ClusterLog log)
-{
-    private const int SampleKeys = 5_000, KeptPercent = 90, KeysPerRead = 64;
+    private const int SampleKeys = 5_000, KeysPerRead = 64;
 
     // A process that has started empty must not pass once its clients have filled it again.
     private readonly HashSet<string> _refusedRuns = [];
 
     /// <summary>Gives a copy the new history of its primary if that has the data. Returns why that is not known yet, or null.</summary>
-    public string? Review(ShardStream stream, SourceView view, RestartProof proof)
+    public string? Review(ShardStream stream, SourceView view)
     {
         ShardCopy copy = stream.Copy;
         if (view.Shards.FirstOrDefault(it => it.HasExactly(copy.Slots)) is not { Primary: { } primary } shard) return null;
         if (copy.Position is null || copy.HistoryAt(primary) != CopiedHistory.Lost || _refusedRuns.Contains(primary.RunId)) return null;
-        if (!copy.Members.Any(member => member.IsPlaceOf(primary))) return null;
+        // One server may have moved to another address with its files.
+        if (view.Kind == SourceKind.Cluster && !copy.Members.Any(member => member.IsPlaceOf(primary))) return null;
 
         bool hasData;
         try
         {
             using var reader = new PrimaryReader(view with { Shards = [shard] });
             reader.Connect(source);
-            hasData = (proof == RestartProof.MostValues && copy.HasKeptItsFile(primary) && HasMostValues(reader, stream, primary))
-                || HasAllValues(reader, stream);
+            hasData = HasAllValues(reader, stream) || (MayHaveData(copy, primary) && HasSimilarKeys(reader, stream, primary) && Confirm());
         }
         catch (Exception e) when (e is ConnectionException or ImportException { IsReplyOfSource: true, Fault: ImportFault.Stale })
         {
@@ -49,14 +40,14 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         }
         catch (ImportException e) when (e.IsReplyOfSource)
         {
-            // The login may not read keys, so the operator has to decide.
-            hasData = false;
+            // The login may not read keys.
+            hasData = MayHaveData(copy, primary) && HasSimilarCount(primary) && Confirm();
         }
 
         if (hasData)
         {
             stream.Copy = copy.WithMembersOf(shard) with { Position = new(primary.ReplicationId ?? "", primary.Offset, Database: 0) };
-            stream.Outdate($"{primary.Address} has restarted with its data, and is copied again");
+            stream.Outdate($"{primary.Address} has restarted, and is copied again");
         }
         else
         {
@@ -65,19 +56,35 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         }
 
         return null;
+
+        bool Confirm()
+        {
+            log.Warn($"*** {primary.Address} has restarted with data that may differ from the copy. That is harmless if only its clients "
+                + "have changed it. If it has started from older files, a new copy loses the later writes.");
+            return Question.IsAcceptedIfAsked(request, log, "Copy it again? (type 'yes' to accept): ");
+        }
     }
 
-    private bool HasMostValues(PrimaryReader reader, ShardStream stream, SourceInfo primary)
+    // A server that names an earlier point of the copied history has started from an older dump.
+    private bool MayHaveData(ShardCopy copy, SourceInfo primary) =>
+        !request.Import.ChoosesWay && primary is { KeyCount: > 0, LoadedKeyCount: not 0 }
+        && (copy.HasKeptItsFile(primary) || !primary.Continues(copy.Position!.ReplicationId));
+
+    private bool HasSimilarCount(SourceInfo primary) => 2 * primary.KeyCount >= target.Shards.Sum(static shard => shard.KeyCount);
+
+    // Clients write the same names to a server that has started empty, so names suffice only if it has loaded a file.
+    private bool HasSimilarKeys(PrimaryReader reader, ShardStream stream, SourceInfo primary)
     {
-        if (!target.CanScan()) return IsMost(primary.KeyCount, target.Shards.Sum(static shard => shard.KeyCount));
-        SourceKey[] sample = [.. KeysOf(stream).Take(SampleKeys)];
+        if (!target.CanScan()) return HasSimilarCount(primary);
+        SourceKey[] sample = [.. KeysOf(stream).Take(SampleKeys)], missing = [.. reader.Missing(sample)];
+        int commonCount = sample.Length - missing.Length;
+        if (commonCount == 0) return false;
+        if (stream.Copy.HasKeptItsFile(primary)) return true;
+        if (commonCount < CountUnexpired(missing)) return false;
+        if (primary.LoadedKeyCount > 0) return true;
         using var scratch = new ScratchServer(databases: 1, log);
         var values = new ValueComparer(reader, target, scratch);
-        SourceKey[] differing = [.. values.Pages(sample).SelectMany(page => values.Differing(page))];
-        int equalCount = sample.Length - differing.Length;
-        return equalCount > 0 && IsMost(equalCount, equalCount + CountUnexpired(differing));
-
-        static bool IsMost(long part, long all) => part * 100 >= all * KeptPercent;
+        return values.Pages(sample).Any(page => values.Differing(page).Length < page.Length);
     }
 
     private bool HasAllValues(PrimaryReader reader, ShardStream stream)

@@ -43,8 +43,7 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
         if (others.Length == 0) return true;
         log.Warn($"*** Only database {flushed} was flushed, but the backup also has database {others}. Keys that were deleted there "
             + $"since, such as finished jobs, come back too. To undo only the flush, add {log.Option("database")} {flushed}");
-        if (request.Yes || request.DryRun || log.Console is not { InputIsTerminal: true, OutputIsTerminal: true }) return true;
-        if (Question.IsAccepted(log, "Restore all databases? (type 'yes' to accept): ")) return true;
+        if (Question.IsAcceptedIfAsked(request, log, "Restore all databases? (type 'yes' to accept): ")) return true;
         log.Bad("[ERR] Nothing was changed.");
         return false;
     }

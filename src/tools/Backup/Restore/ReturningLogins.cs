@@ -55,8 +55,7 @@ internal sealed class ReturningLogins(ClusterRequest request, ClusterLog log)
     private bool Confirm(List<string> returning)
     {
         log.Warn($"*** These users and passwords return, also if they were revoked on purpose: {string.Join(", ", returning)}.");
-        if (request.Yes || request.DryRun || log.Console is not { InputIsTerminal: true, OutputIsTerminal: true }) return true;
-        if (Question.IsAccepted(log, "Let them log in again? (type 'yes' to accept): ")) return true;
+        if (Question.IsAcceptedIfAsked(request, log, "Let them log in again? (type 'yes' to accept): ")) return true;
         log.Bad($"[ERR] Nothing was changed. To restore only the data, leave {log.Option("with-settings")} out.");
         return false;
     }

@@ -26,6 +26,8 @@ public sealed class DumpSource(string path)
     {
         try
         {
+            using Stream file = Files.OpenRead(dump);
+            if (!file.CanSeek) throw new ImportException($"{dump} is a pipe, but a dump is read more than once. Save it as a file first.");
             return DumpFacts.Of(dump);
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))

@@ -7,7 +7,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>What <c>hexad status</c> and <c>hexad import</c> say about an import. It does no I/O.</summary>
+/// <summary>What <c>hexad status</c> and <c>hexad import</c> report about an import. It does no I/O.</summary>
 internal sealed class ImportStatus(ImportSight sight, CommandText commands, long unixMs)
 {
     private const int LagToleranceMs = 60_000;
@@ -19,6 +19,10 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
 
     /// <summary>Null if the worker has not reported lately.</summary>
     public ImportReading? Reading => IsSilent ? null : sight.Report?.Reading;
+
+    /// <summary>Null unless the source is followed, but is not at rest.</summary>
+    public string? CutOverDelay =>
+        Reading is { Phase: ImportPhase.Following, Reason: not "" and var reason } ? $"A cut-over would have to wait: {reason}." : null;
 
     private bool IsSilent => unixMs - sight.Report?.UnixMs > WorkerReport.SilenceMs;
 
@@ -90,14 +94,19 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
     private static string LagOf(ImportReading reading) =>
         $"lag {(reading.LagMs is { } ms ? $"{ms} ms" : "unknown")}, {reading.LagBytes} bytes";
 
+    private static string CopyOf(ImportReading reading) =>
+        $"copying, {reading.KeyCount}{(reading.TotalKeys > 0 ? $" of {reading.TotalKeys}" : "")} keys";
+
     private string ActivityOf(ImportGoal goal) => (goal.Stage, Reading) switch
     {
         (ImportStage.Watching, _) => "run by a command in a terminal",
         _ when Obstacle(goal) is not null => "held up",
-        (ImportStage.CuttingOver, _) => sight.HasOpenCutOver ? "cutting over" : "preparing the cut-over",
+        (ImportStage.CuttingOver, _) when sight.HasOpenCutOver => "cutting over",
+        (ImportStage.CuttingOver, { Phase: ImportPhase.Copying } now) => $"preparing the cut-over: {CopyOf(now)}",
+        (ImportStage.CuttingOver, _) => $"preparing the cut-over: {sight.Report?.Step ?? "starting"}",
         (ImportStage.Cancelling, _) => "cancelling",
         (_, { Phase: ImportPhase.Following } now) => $"following, {now.KeyCount} keys, {LagOf(now)}",
-        (_, { Phase: ImportPhase.Copying } now) => $"copying, {now.KeyCount}{(now.TotalKeys > 0 ? $" of {now.TotalKeys}" : "")} keys",
+        (_, { Phase: ImportPhase.Copying } now) => CopyOf(now),
         _ => "starting",
     };
 
@@ -105,7 +114,7 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
     {
         bool isFollowing = !goal.IsEnding && Reading?.Phase == ImportPhase.Following;
         string reason = isFollowing && Reading!.LagMs > LagToleranceMs
-            ? "It is far behind. If the lag does not fall, the source takes more writes than the import can apply." : "";
+            ? "It is far behind. If the lag does not fall, the source takes more writes than the import can apply." : CutOverDelay ?? "";
         Remedy next = isFollowing ? "To close the source, and open the cluster: " + Chosen("--cut-over") : "To wait for it: " + Chosen();
         return Finding.Risk(FindingCode.Importing, goal.Machine, $"The cluster imports from {goal.Source}, and refuses writes.", reason,
             goal.IsEnding ? next : next + GivingUp);

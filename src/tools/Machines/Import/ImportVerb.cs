@@ -140,8 +140,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             throw new MachineException($"This import has no cut-over: its end opens the cluster. {see}");
         if (goal.Stage is not (ImportStage.Running or ImportStage.CuttingOver or ImportStage.Watching))
             throw new MachineException($"The import has not begun to copy, or is being cancelled. {see}");
-        if (line.Has("--dry-run"))
-            return ShowPlan($"Make {goal.Source} refuse writes, open the cluster, and disconnect the source's clients");
+        if (line.Has("--dry-run")) return PlanCutOver(sight, goal);
 
         ImportGoal next = goal.In(ImportStage.CuttingOver) with
         {
@@ -154,6 +153,21 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         log.Step(">>> Cutting over. The service finishes or undoes that, also if this command is ended.");
         log.Line($"To withdraw the order: {line.Typed("import --call-off")}");
         return Await(next);
+    }
+
+    private int PlanCutOver(ImportSight sight, ImportGoal goal)
+    {
+        var status = new ImportStatus(sight, line.Commands, Ambient.UnixMs);
+        Finding? obstacle = status.Obstacle(goal);
+        if (obstacle is not null) log.Report.Findings = [obstacle];
+        if ((obstacle is null ? status.CutOverDelay : Problem.TextOf(obstacle)) is { } reason)
+        {
+            log.Warn(reason);
+            if (!line.Has("--accept-loss")) return log.Fail("The cut-over would be held up.");
+            if (!Shards().HasWholeCopy) return log.Fail("The cut-over would be held up, since the cluster has no whole copy.");
+        }
+
+        return ShowPlan($"Make {goal.Source} refuse writes, open the cluster, and disconnect the source's clients");
     }
 
     private int CallOff(ImportSight sight, ImportGoal goal)

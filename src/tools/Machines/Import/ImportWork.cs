@@ -34,19 +34,19 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
         return !Transfer(request, log) ? null : isOnce ? ImportStage.Done : Watch(log);
     }
 
-    public ImportStage? End(ClusterLog log) => goal.Stage switch
+    public ImportStage? End(ImportProgress progress, ClusterLog log) => goal.Stage switch
     {
-        ImportStage.CuttingOver => CutOver(log),
+        ImportStage.CuttingOver => CutOver(progress, log),
         ImportStage.Cancelling => Cancel(log),
         _ => Watch(log),
     };
 
-    private ImportStage? CutOver(ClusterLog log)
+    private ImportStage? CutOver(ImportProgress progress, ClusterLog log)
     {
         if (StageIfOver(log) is { } over) return over;
         ClusterRequest request = Request with { AcceptLoss = goal.AcceptsLoss };
-        if (Transfer(request with { Import = request.Import with { CutsOver = true, Compares = !goal.SkipsComparison } }, log))
-            return ImportStage.Done;
+        ImportOptions options = request.Import with { CutsOver = true, Compares = !goal.SkipsComparison, Progress = progress };
+        if (Transfer(request with { Import = options }, log)) return ImportStage.Done;
         return Sight().IsOpening || Shards is not { IsImporting: true, IsOpening: false } ? null : ImportStage.Running;
     }
 

@@ -35,7 +35,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
     private readonly TaskCompletionSource _isRunning = new();
     private string? _name;
     private ImportJob? _copy, _end;
-    private ImportProgress _progress = new();
+    private ImportProgress _progress = new(), _endProgress = new();
     private ImportReading _beforeProgress = new(ImportPhase.Starting);
     private int _retryMs = FirstRetryMs;
     private string? _endFailure;
@@ -150,7 +150,10 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
             if (Ambient.NowMs - ended.EndedAtMs > EndAgainMs) _end = null;
         }
 
-        _end ??= new ImportJob(output, new ImportWork(machine, _node.Node, goal).End);
+        if (_end is not null) return goal;
+        _endProgress = new ImportProgress();
+        var work = new ImportWork(machine, _node.Node, goal);
+        _end = new ImportJob(output, log => work.End(_endProgress, log));
         return goal;
     }
 
@@ -162,6 +165,9 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
         if (reading.Phase == _reported.Phase && Ambient.NowMs - _reported.AtMs < WorkerReport.EveryMs) return;
         var report = new WorkerReport(goal.Worker, Ambient.UnixMs, reading)
         {
+            Step = _end is null ? null
+                : _endProgress.Setback is { } setback ? $"{_endProgress.Step}. An attempt has failed: {setback.TrimEnd('.')}"
+                : _endProgress.Step,
             HasFailed = _copy is { HasEnded: true, Reached: null },
             IsCutOff = reading.Phase == ImportPhase.Waiting && !ImportDuty.ReachesSource(machine, goal),
         };

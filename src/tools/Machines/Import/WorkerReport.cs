@@ -18,6 +18,9 @@ internal sealed record WorkerReport(string Worker, long UnixMs, ImportReading Re
     /// <summary>Whether this machine cannot reach the source, so that another might do better.</summary>
     public bool IsCutOff { get; init; }
 
+    /// <summary>What the cut-over is doing, or null.</summary>
+    public string? Step { get; init; }
+
     public static WorkerReport? Parse(string? text)
     {
         if (text is null) return null;
@@ -34,10 +37,11 @@ internal sealed record WorkerReport(string Worker, long UnixMs, ImportReading Re
         {
             HasFailed = fields.Has("failed"),
             IsCutOff = fields.Has("cut-off"),
+            Step = fields["step"],
         };
     }
 
     public string Encode() => EntryFields.Encode(("worker", Worker), ("time", UnixMs), ("phase", Reading.Phase), ("keys", Reading.KeyCount),
         ("total-keys", Reading.TotalKeys), ("lag-ms", Reading.LagMs), ("lag-bytes", Reading.LagBytes), ("reason", Reading.Reason),
-        ("failed", HasFailed), ("cut-off", IsCutOff));
+        ("failed", HasFailed), ("cut-off", IsCutOff), ("step", Step));
 }
