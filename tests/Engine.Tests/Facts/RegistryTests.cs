@@ -30,6 +30,44 @@ public sealed class RegistryTests
     }
 
     [Fact]
+    public void A_standby_has_all_slots_at_each_node_of_its_source_while_slots_move_between_its_shards()
+    {
+        var both = new TwoRegions().Follow();
+        (Region source, Region standby) = (both.Source, both.Standby);
+        both.Net.Run(3000);
+        NetClient[] clients = [.. source.Hosts.Select(static host => host.Connect())];
+        Assert.StartsWith("$", standby.Ask(standby[1], "CLUSTER MIGRATION IMPORT 3000 3500"));
+        for (int i = 0; i < 300; i++)
+        {
+            Assert.All(clients, static client => Assert.Contains("changes_standby_slots:16384", client.Run("INFO changes")));
+            both.Net.Run(10);
+        }
+
+        Assert.True(standby[1].Node.Calls!.Serves(3000));
+    }
+
+    [Fact]
+    public void A_shard_of_a_standby_that_a_restarted_source_has_not_heard_counts_as_behind_and_not_as_copying()
+    {
+        var both = new TwoRegions(change: Scenes.Configure).Follow();
+        Region source = both.Source;
+        long[] Numbers(string field) => [.. source.Hosts.Select(host => long.Parse(source.Info(host, field, "changes")))];
+        both.Net.Run(1500);
+        both.Standby[1].Node.State.Options.StandbyPasswordFile = "missing";
+        foreach (NetHost host in source.Hosts) host.Kill();
+        foreach (NetHost host in source.Hosts) host.Boot();
+        both.Net.Run(12_000);
+        Assert.Equal([16384, 16384, 16384], Numbers("standby_slots"));
+        Assert.All(Numbers("standby_lag_ms"), static lag => Assert.InRange(lag, 10_000, 20_000));
+
+        both.Standby[1].Node.State.Options.StandbyPasswordFile = null;
+        both.CatchUp();
+        both.Net.Run(3000);
+        Assert.Equal([2, 2, 2], Numbers("readers"));
+        Assert.All(Numbers("standby_lag_ms"), static lag => Assert.InRange(lag, 0, 4000));
+    }
+
+    [Fact]
     public void Other_nodes_show_whether_a_backup_lacks_its_settings()
     {
         Region region = Scenes.Logging(replicas: 0);

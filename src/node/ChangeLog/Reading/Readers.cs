@@ -61,7 +61,8 @@ internal sealed class Readers(NodeState node)
     public IEnumerable<Reader> WithRegistered(long era) => All.Where(it => !IsSuperseded(it)).Concat(Registry.All
         .Where(it => !_byName.ContainsKey((it.Kind, it.Name)) && it.Position != default)
         .Where(it => it.Era == era || (it.Kind == ReaderKind.Standby && !Registry.All.Any(next => (next.Kind, next.Era) == (it.Kind, era))))
-        .Select(static it => new Reader(it.Kind, it.Name, Registration.AllSlots, it.Position, it.SeenAtMs, CopyMs)));
+        .Select(static it => new Reader(it.Kind, it.Name, Registration.AllSlots, it.Position, it.SeenAtMs, CopyMs)))
+        .Concat(UnheardShards(era));
 
     /// <summary>A shard of a standby has stored some slots up to a position. The standby keeps its id in its data.</summary>
     public void Register(string id, long era, SlotRanges slots, ChangePosition stored, bool followsBarriers = false)
@@ -100,6 +101,20 @@ internal sealed class Readers(NodeState node)
     public void Clear() => _byName.Clear();
 
     private long Now => node.Now.Wall.Value;
+
+    // The reads of a standby's shards arrive one by one: at first, after a restart, and when slots move between them. Its registration
+    // stands in for those that are missing, so a shard that really is silent shows as lag.
+    private IEnumerable<Reader> UnheardShards(long era)
+    {
+        foreach (Registration standby in Registry.All.Where(it => it.Kind == ReaderKind.Standby && it.Era == era && it.Position != default))
+        {
+            if (!_byName.TryGetValue((standby.Kind, standby.Name), out List<Reader>? heard)) continue;
+            SlotRanges unheard = heard.Aggregate(standby.Stored, static (rest, shard) => rest.Without(shard.Slots));
+            if (unheard.IsEmpty) continue;
+            var position = ChangePosition.EndOf(unheard.Ranges.Min(static range => range.Generation));
+            yield return new Reader(standby.Kind, standby.Name, unheard, position, standby.SeenAtMs, CopyMs);
+        }
+    }
 
     // A backup is registered by the id of its directory, and may go on under another name, as in a new pod.
     private bool IsSuperseded(Reader reader)
