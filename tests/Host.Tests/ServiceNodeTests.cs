@@ -35,6 +35,7 @@ public sealed class ServiceNodeTests : IDisposable
 
         SendToFirstNode("SHUTDOWN");
         service.Expect("has been stopped with SHUTDOWN");
+        Patience.Until(() => File.Exists($"{Machine}/node-1.trouble"), "the tools can see that the node is down");
         Assert.NotEmpty(files);
         Assert.Empty(OpenFilesOfFirstNode());
         StartNodes();

@@ -24,12 +24,16 @@ public sealed class MixedBucketTests
         terminal.Install(SourceTree.Hexad);
         terminal.Require("hexad service restart --dir a && hexad status --wait 120 && hexad cli -e set after 1");
         terminal.Require("eventually test ! -e a/backup/1/changes-00000001.bin");
-        Assert.Equal("", terminal.Require("find a/backup -name '*.rdb'"));
+        Patience.Until(() => terminal.Require("find a/backup -name '*.rdb'").Length == 0, "the dumps have left the machine");
         Assert.Equal((copy, snapshots), (terminal.Require(Copy), terminal.Require(Snapshots)));
 
+        int flushCount = 0;
         foreach (string restore in (string[])[$"'{release}' restore --dir b", "hexad restore"])
         {
-            terminal.Require($"hexad cli -e flushall && {restore} --before-flush");
+            // A restore waits for little more than the interval of the uploads.
+            terminal.Require("hexad cli -e flushall");
+            terminal.Require($"eventually sh -c 'hexad backup --list | grep -c -e --until | grep -x {++flushCount}'");
+            terminal.Require($"{restore} --before-flush");
             Assert.Equal("2", terminal.Require("hexad cli exists before after"));
         }
     }

@@ -58,6 +58,7 @@ public sealed class MachinePagesTests : MachinesScene
         hexad cli acl setuser shop on '>shop-password' '~*' +@all
         hexad cli set price 10
         hexad cli flushall
+        until hexad backup --list | grep 'Their flushes'; do sleep 0.5; done
         hexad restore --before-flush
         kill -9 "$(cat a/pid)"
         refused 'machine 127.0.0.1 does not respond' hexad status

@@ -39,7 +39,7 @@ public sealed class SmallClusterTests : IDisposable
         Assert.Equal("OK", person.Ask(primary, "SET", "key", "value"));
         Assert.Equal("2", person.Ask(primary, "WAIT", "2", "10000"));
         primary.Kill();
-        Patience.Until(() => replicas.Exists(node => person.AskCluster(node, "SET", "key2", "more") == "OK"), "a replica has taken over",
+        Patience.Until(() => replicas.TrueForAll(node => person.AskCluster(node, "SET", "key2", "more") == "OK"), "both know the successor",
             60_000, () => replicas[0].Log + replicas[1].Log);
         Assert.Equal("value", person.AskCluster(replicas[0], "GET", "key"));
     }

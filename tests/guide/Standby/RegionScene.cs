@@ -62,6 +62,16 @@ public abstract class RegionScene : IDisposable
             "the standby has caught up", explanation: () => $"{standby.Tool("lag", standby.Address)}");
     }
 
+    /// <summary>Waits until each node of a source knows its standby. Each learns that by itself, and the balancer leads to any.</summary>
+    private protected static void AwaitKnownStandby(Region source)
+    {
+        foreach (ServerProcess node in source.Nodes)
+        {
+            Patience.Until(() => source.Tool("lag", node.Address).Code == 0, $"{node.Address} knows its standby",
+                explanation: () => $"{source.Tool("lag", node.Address)}");
+        }
+    }
+
     /// <summary>Runs the tool, which must fail and say this.</summary>
     private protected static void Refuses(Region region, string text, params string[] arguments)
     {

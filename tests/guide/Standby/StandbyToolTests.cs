@@ -42,7 +42,7 @@ public sealed class StandbyToolTests : RegionScene
         Assert.All((string[][])[["restore", node, backup], ["changes", node, "on"], ["durability", node, "off"],
             ["key-groups", node, "remove", "shop"]], command => Refuses(standby, "This cluster is a standby", command));
         Assert.Contains($"is a standby of {link}", standby.Succeed("check", node));
-        Patience.Until(() => source.Tool("lag", link).Code == 0, "the source knows its standby");
+        AwaitKnownStandby(source);
         Assert.Matches(@"Lag: [\d.]+ s, \d+ bytes", source.Succeed("lag", link));
         Assert.Contains("A standby still needs", source.Succeed("changes", source.Address, "off", "--cluster-dry-run"));
 
@@ -83,7 +83,7 @@ public sealed class StandbyToolTests : RegionScene
     {
         Region source = StartSource(3, 0), standby = Start(3, 0);
         Follow(standby, source);
-        Patience.Until(() => source.Tool("lag", source.Address).Code == 0, "the source knows its standby");
+        AwaitKnownStandby(source);
         using var http = new HttpClient(new HttpClientHandler { UseProxy = false });
         string metrics = "";
         foreach (Region side in (Region[])[source, standby])
@@ -169,7 +169,7 @@ public sealed class StandbyToolTests : RegionScene
         source.Succeed("backup", source.Address, backup);
         Call(source, "FLUSHALL");
         Follow(standby, source);
-        Patience.Until(() => source.Tool("lag", source.Address).Code == 0, "the source knows its standby");
+        AwaitKnownStandby(source);
         Assert.DoesNotContain("standby stops", source.Succeed("restore", source.Address, backup));
         Patience.Until(() => Call(standby, "GET", "key").Text == "1", "the standby has followed the restore");
         Assert.Matches("The standby stops, and needs a new copy.*lag STANDBY-NODE",
