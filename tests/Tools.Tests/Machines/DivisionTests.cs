@@ -40,7 +40,6 @@ public sealed class DivisionTests
         (List<string> acknowledged, long longestWaitMs) = WriteUntil(machines, () => scale.HasEnded);
         Assert.Matches("(?s)From step 3 on.*can outgrow the standby.*Shards: 2 of 2", AssertExit(0, scale));
         machines.Type(1, Undeclared);
-        Assert.DoesNotContain("silent or failing", scale.Output);
         Assert.InRange(longestWaitMs, 0, 3000);
         Assert.Contains("Shards: 2, spares: 1", machines.Type(1, "status --wait"));
         Assert.Contains("Shards: 1, spares: 0", machines.Type(6, "status --wait"));

@@ -44,8 +44,8 @@ public sealed class DrainCheckTests
     {
         _cluster.Nodes.ForEach(static node => node.Info = "changes_enabled:1\nfacts_version:1");
         _cluster.Set("a", MachineState.Draining);
-        _cluster.Fails = static order => order.Arguments is [_, "READERS", ..];
-        Assert.Equal(WaitReason.Readers, Assert.IsType<Wait>(_cluster.Pass(5000)).Reason);
+        _cluster.Fails = static order => order.Arguments is [.., "RESET"];
+        Assert.Equal(WaitReason.FailedStep, Assert.IsType<Wait>(_cluster.Pass(5000)).Reason);
 
         _cluster.Fails = static _ => false;
         _cluster.ReplaceManager();

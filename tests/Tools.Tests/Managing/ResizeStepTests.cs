@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using Hexad.Control;
+using Hexad.Core;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -63,6 +64,18 @@ public sealed class ResizeStepTests
         Assert.IsType<Done>(cluster.Settle());
         Assert.Null(cluster.Goal.Find("a"));
         Assert.Equal(layout.Count('a'), cluster.Actions.Count(static action => action is "REPLICATE" or "IMPORT"));
+    }
+
+    [Theory]
+    [InlineData("c", WaitReason.Restart)]
+    [InlineData("b", WaitReason.SilentNode)]
+    [InlineData("cd", WaitReason.SilentNode)]
+    public void In_a_division_only_the_planned_restart_is_no_failure(string silent, WaitReason reason)
+    {
+        var cluster = new ModelCluster("abcde", "abc", replicas: 2, nodeCount: 1);
+        cluster.Goal = cluster.Goal with { Division = new Division(1, 2, 1, KeyGroups.None).FinishEarly() with { Turn = "c1" } };
+        foreach (char machine in silent) cluster.Power($"{machine}", isUp: false);
+        Assert.Equal(reason, Assert.IsType<Wait>(cluster.Round()).Reason);
     }
 
     private static ModelCluster Begin(string layout, int shards, int replicas)
