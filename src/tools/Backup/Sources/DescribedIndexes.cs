@@ -43,24 +43,25 @@ internal static class DescribedIndexes
     private static string[] Creation(string name, Reply info)
     {
         Reply definition = info.Find("index_definition") ?? Reply.Null();
-        List<string> words = ["FT.CREATE", name];
+        List<string> arguments = ["FT.CREATE", name];
         foreach ((string shown, string option) in IndexOptions)
         {
-            if (definition.Find(shown) is { } value) words.AddRange(option, value.Text);
+            if (definition.Find(shown) is { } value) arguments.AddRange(option, value.Text);
         }
 
-        if (TextsOf(definition.Find("prefixes")) is [_, ..] prefixes) words.AddRange(["PREFIX", $"{prefixes.Length}", .. prefixes]);
-        if (definition.Find("indexes_all")?.Text == "true") words.AddRange("INDEXALL", "ENABLE");
-        if (info.Find("stopwords_list") is { } list) words.AddRange(["STOPWORDS", $"{list.Elements.Count}", .. TextsOf(list)]);
-        return [.. words, .. TextsOf(info.Find("index_options")), "SCHEMA", .. (info.Find("attributes")?.Elements ?? []).SelectMany(Field)];
+        if (TextsOf(definition.Find("prefixes")) is [_, ..] prefixes) arguments.AddRange(["PREFIX", $"{prefixes.Length}", .. prefixes]);
+        if (definition.Find("indexes_all")?.Text == "true") arguments.AddRange("INDEXALL", "ENABLE");
+        if (info.Find("stopwords_list") is { } list) arguments.AddRange(["STOPWORDS", $"{list.Elements.Count}", .. TextsOf(list)]);
+        arguments.AddRange(TextsOf(info.Find("index_options")));
+        return [.. arguments, "SCHEMA", .. (info.Find("attributes")?.Elements ?? []).SelectMany(Field)];
     }
 
-    // Words that are not understood stay, so that the trial refuses them.
+    // Arguments that are not understood stay, so that the trial refuses them.
     private static string[] Field(Reply attribute)
     {
-        string[] words = TextsOf(attribute);
-        if (words is not ["identifier", var path, "attribute", var name, "type", var type, ..]) return words;
-        string[] options = words[FieldHeadLength..] switch
+        string[] arguments = TextsOf(attribute);
+        if (arguments is not ["identifier", var path, "attribute", var name, "type", var type, ..]) return arguments;
+        string[] options = arguments[FieldHeadLength..] switch
         {
             ["SEPARATOR", "", .. var rest] => rest,
             ["coord_system", .. var rest] => rest,
@@ -74,10 +75,10 @@ internal static class DescribedIndexes
 
     private static string[] VectorOptions(string algorithm, string[] shown)
     {
-        string[] flags = Array.FindAll(shown, static word => word is "INDEXMISSING" or "NOINDEX");
+        string[] flags = Array.FindAll(shown, static argument => argument is "INDEXMISSING" or "NOINDEX");
         string[] pairs = [.. shown[..^flags.Length].Chunk(2).Where(static pair => pair[^1] != "NO_COMPRESSION")
             .SelectMany(static pair => pair)
-            .Select(static word => word switch { "data_type" => "TYPE", "reduced_dim" => "REDUCE", _ => word })];
+            .Select(static argument => argument switch { "data_type" => "TYPE", "reduced_dim" => "REDUCE", _ => argument })];
         return [algorithm, $"{pairs.Length}", .. pairs, .. flags];
     }
 

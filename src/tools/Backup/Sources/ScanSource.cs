@@ -21,7 +21,7 @@ internal sealed class ScanSource : IDisposable
     private readonly List<WriteWatch> _watches = [];
     private readonly Credentials _login;
     private readonly ClusterLog _log;
-    private (SourceServer Way, SourceView View)? _found;
+    private (SourceServer Entrance, SourceView View)? _found;
     private string? _change;
     private long _lookAtMs = Ambient.NowMs + LookMs;
 
@@ -38,8 +38,8 @@ internal sealed class ScanSource : IDisposable
     /// <summary>Connects to the primaries to which any address of a source leads. Only a report can allow slots to move.</summary>
     public static ScanSource Open(Endpoint address, Credentials login, ClusterLog log, bool allowsMoves = false)
     {
-        var way = new SourceServer(address, login);
-        SourceView view = way.Look(SourceCopy.None);
+        var entrance = new SourceServer(address, login);
+        SourceView view = entrance.Look(SourceCopy.None);
         if (view.Servers.Count == 0) throw new ImportException(ImportAdvice.ForSilentSource(view, log));
 
         // A firewall may leave only the primary-port of Hexad, which has all keys.
@@ -47,8 +47,8 @@ internal sealed class ScanSource : IDisposable
             return OpenOne(address, login, log);
         if (view.Problem is { } problem && !(allowsMoves && view.Shards.All(static shard => shard.Primary is not null)))
             throw new ImportException($"The source cannot be read now: {problem}.");
-        var source = new ScanSource(login, log) { _found = (way, view) };
-        source.Connect(view.Primaries.Select(static primary => primary.Address), way);
+        var source = new ScanSource(login, log) { _found = (entrance, view) };
+        source.Connect(view.Primaries.Select(static primary => primary.Address), entrance);
         return source;
     }
 
@@ -63,8 +63,8 @@ internal sealed class ScanSource : IDisposable
     /// <summary>A scan misses the keys that move to a shard which it has passed, and the writes to a new primary.</summary>
     public void RequireSameShards()
     {
-        if (_found is not var (way, before)) return;
-        SourceView now = way.Look(SourceCopy.None);
+        if (_found is not var (entrance, before)) return;
+        SourceView now = entrance.Look(SourceCopy.None);
         bool isSame = now.Shards.Count == before.Shards.Count && now.Shards.Zip(before.Shards)
             .All(static pair => pair.First.HasExactly(pair.Second.Slots) && pair.First.Primary?.RunId == pair.Second.Primary!.RunId);
         if (isSame && now.Problem is null) return;
@@ -75,10 +75,10 @@ internal sealed class ScanSource : IDisposable
     /// <summary>A server that becomes a replica loads other keys. One whose replica is promoted learns of that only later.</summary>
     public void RequireNoFailover()
     {
-        string? changed = _primaries.Find(static it => InfoText.Field(it.Ask("INFO").Text, "role") != InfoText.Field(it.Info, "role"))
-            ?.Node.Address;
-        if (changed is null && _found is var (way, before))
-            changed = before.Shards.SelectMany(static it => it.Replicas).FirstOrDefault(it => IsPromoted(it, way))?.Address.ToString();
+        Endpoint? changed = _primaries.Find(static it => InfoText.Field(it.Ask("INFO").Text, "role") != InfoText.Field(it.Info, "role"))
+            ?.Node.Endpoint;
+        if (changed is null && _found is var (entrance, before))
+            changed = before.Shards.SelectMany(static it => it.Replicas).FirstOrDefault(it => IsPromoted(it, entrance))?.Address;
         if (changed is null) return;
         throw new ImportException($"The copy may lack keys, since {changed} has changed its role. Import again when the failover is over.");
     }
@@ -169,12 +169,12 @@ internal sealed class ScanSource : IDisposable
 
     public void Dispose() => _primaries.ForEach(static server => server.Dispose());
 
-    private void Connect(IEnumerable<Endpoint> servers, SourceServer way)
+    private void Connect(IEnumerable<Endpoint> servers, SourceServer entrance)
     {
         try
         {
             foreach (Endpoint address in servers)
-                _primaries.Add(new ScannedServer(address, _login with { Tls = way.TlsFor(address.Host) }));
+                _primaries.Add(new ScannedServer(address, _login with { Tls = entrance.TlsFor(address.Host) }));
             _watches.AddRange(_primaries.Select(static server => new WriteWatch(server)));
         }
         catch (ImportException)
@@ -214,11 +214,11 @@ internal sealed class ScanSource : IDisposable
         return values;
     }
 
-    private static bool IsPromoted(SourceInfo replica, SourceServer way)
+    private static bool IsPromoted(SourceInfo replica, SourceServer entrance)
     {
         try
         {
-            return new SourceInfo(replica.Address, way.Call(replica.Address, "INFO").Text).IsPrimary;
+            return new SourceInfo(replica.Address, entrance.Call(replica.Address, "INFO").Text).IsPrimary;
         }
         catch (ConnectionException)
         {

@@ -88,8 +88,8 @@ internal sealed class ScannedServer : IDisposable
     /// <summary>The same for one command with each key.</summary>
     public List<Reply> CallForEach(string command, IEnumerable<byte[]> keys)
     {
-        byte[][] words = SourceCommand.Words(command);
-        return CallAll(keys.Select(key => (byte[][])[.. words, key]));
+        byte[][] arguments = SourceCommand.Words(command);
+        return CallAll(keys.Select(key => (byte[][])[.. arguments, key]));
     }
 
     public void InDatabase(int database, Action action)

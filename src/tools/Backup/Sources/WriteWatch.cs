@@ -1,4 +1,4 @@
-// Notices that a server has been written to, by its INFO alone. The replication offset cannot tell, since pings and expirations move it.
+// Notices that a server has been written to, by its INFO alone. The replication offset is no sign, since pings and expirations move it.
 //
 //   rdb_changes_since_last_save     decides, unless a save has reset it, or expiring fields may have moved it
 //   the calls of write commands     decide otherwise, although some of them change nothing
