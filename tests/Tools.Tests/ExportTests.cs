@@ -95,6 +95,36 @@ public sealed class ExportTests
         Assert.Equal(("3", "3"), (Ask(small.Endpoint, "EXISTS a b c"), Ask(small.Endpoint, "DBSIZE")));
     });
 
+    [Theory]
+    [InlineData("redis")]
+    [InlineData("valkey")]
+    public void Hashes_whose_fields_expire_too_late_for_Redis_are_named_and_left_out_whole(string flavour) => Play(scene =>
+    {
+        const long LatestMs = (1L << 48) - 1;
+        Assert.All(scene.Nodes, node => Assert.Equal("OK", Ask(node.Endpoint, $"CONFIG SET rdb-flavour {flavour}")));
+        Ask(scene.Cluster, $"HSETEX a PXAT {LatestMs} FIELDS 1 f v", "HSETEX b EX 9999 FIELDS 1 early v", "HSET b lasting v",
+            $"HSET c x {Noise(300_000)} y {Noise(300_000)}", $"HSETEX b PXAT {LatestMs + 1} FIELDS 1 f v",
+            $"HSETEX c PXAT {LatestMs + 1} FIELDS 1 f v", $"MSET {string.Join(' ', Enumerable.Range(0, 400))}");
+        string file = $"{scene.Folder}/dump.rdb";
+        Assert.Equal(["field-deadlines"], Obstacles(scene, file));
+        Assert.Contains("export 203 keys", Export(scene, $"{file} --cluster-for valkey-9.1 --cluster-dry-run"));
+        Machine loader = scene.Add("enable-debug-command yes");
+        Export(scene, $"{file} --cluster-accept-loss");
+        loader.Write("dump.rdb", Files.ReadAllBytes(file));
+        Assert.Equal(("201", "0"), (Ask(loader.Endpoint, "DEBUG RELOAD NOSAVE", "DBSIZE"), Ask(loader.Endpoint, "EXISTS b c")));
+    });
+
+    [Fact]
+    public void A_server_can_be_named_by_its_host_and_port() => Play(static scene =>
+    {
+        Ask(scene.Cluster, "MSET a 1 b 2 c 3");
+        Export(scene, $"{scene.Folder}/dump.rdb --cluster-for {scene.Source}");
+        Assert.DoesNotContain("1234", Export(scene, $"admin:1234@{scene.Source}", exitCode: 1));
+        Assert.Equal("0", Ask(scene.Source.Endpoint, "DBSIZE"));
+        Export(scene, $"{scene.Source}");
+        Assert.Equal("1 2 3", Ask(scene.Source.Endpoint, "MGET a b c"));
+    });
+
     [Theory, Trait("length", "long")]
     [InlineData(100, true)]
     [InlineData(500, false)]
@@ -175,6 +205,25 @@ public sealed class ExportTests
         Assert.Contains("may have taken over", Finish(tool, exitCode: 1));
         Export(scene, $"redis://{replica.Host} --cluster-replace");
         Assert.Equal("1 2 3", Ask(replica.Endpoint, "MGET a b c"));
+    });
+
+    [Fact]
+    public void A_target_that_becomes_a_replica_after_the_last_key_fails_the_export() => Play(static scene =>
+    {
+        Ask(scene.Cluster, "MSET a 1 b 2 c 3");
+        Machine successor = scene.Add("");
+        var tool = (VirtualTool)scene.Start($"export {scene.Cluster} {Url} --cluster-accept-loss");
+        bool hasSentKeys = false;
+        tool.BeforeSend = (_, request) =>
+        {
+            bool hadSentKeys = hasSentKeys;
+            hasSentKeys = request.AsSpan().IndexOf("RESTORE"u8) >= 0;
+            if (hadSentKeys) scene.Write($"REPLICAOF {successor.Host} {Machine.Port}");
+        };
+        Assert.Contains("has become a replica", Finish(tool, exitCode: 1));
+        Assert.Contains("Name the primary", Export(scene, $"{Url} --cluster-replace", exitCode: 1));
+        Export(scene, $"redis://{successor} --cluster-replace");
+        Assert.Equal("1 2 3", Ask(successor.Endpoint, "MGET a b c"));
     });
 
     [Fact]

@@ -31,9 +31,15 @@ public sealed class ValueConverter : IDisposable
     private enum Method
     {
         Unchanged,
+
+        /// <summary>The bytes stay, but the elements are read for their deadlines.</summary>
+        Inspected,
         Elements,
         Stream,
     }
+
+    /// <summary>The latest deadline of a hash field in the parts of the current value so far; 0 if there is none.</summary>
+    public long LatestFieldDeadlineMs { get; private set; }
 
     private ObjectEncoding Encoding => _value.Encoding == ObjectEncoding.HashTable ? ObjectEncoding.HashTableWithExpiry : _value.Encoding;
 
@@ -44,12 +50,12 @@ public sealed class ValueConverter : IDisposable
     public ReadOnlySpan<byte> Convert(ReadOnlySpan<byte> part, int rdbVersion, bool isFirst)
     {
         RdbForm source = FormOf(rdbVersion);
-        if (isFirst) _method = MethodFor(part[0], source);
+        if (isFirst) (_method, LatestFieldDeadlineMs) = (MethodFor(part[0], source), 0);
         if (_method == Method.Unchanged) return part;
         _output.Clear();
-        if (_method == Method.Elements) ConvertElements(part, source.Flavour, isFirst);
-        else ConvertStream(part, isFirst);
-        return _output.Written;
+        if (_method == Method.Stream) ConvertStream(part, isFirst);
+        else ConvertElements(part, source.Flavour, isFirst);
+        return _method == Method.Inspected ? part : _output.Written;
     }
 
     public void Dispose()
@@ -64,7 +70,8 @@ public sealed class ValueConverter : IDisposable
 
     private Method MethodFor(byte type, RdbForm source) => type switch
     {
-        >= RdbType.ValkeyHashWithExpiry and <= RdbType.HashListpackWithExpiry when source.IsValkeys != _form.IsValkeys => Method.Elements,
+        >= RdbType.ValkeyHashWithExpiry and <= RdbType.HashListpackWithExpiry =>
+            source.IsValkeys == _form.IsValkeys ? Method.Inspected : Method.Elements,
         RdbType.SetListpack when !_form.IsOf72 => Method.Elements,
         RdbType.StreamListpacks3 when !_form.IsOf72 => Method.Stream,
         _ => Method.Unchanged,
@@ -79,6 +86,8 @@ public sealed class ValueConverter : IDisposable
         {
             _items.Clear();
             Invariant.That(_value.Read(ref cursor, _items));
+            if (_value.Type == ObjectType.Hash) NoteDeadlines(_items.Bytes);
+            if (_method == Method.Inspected) continue;
             if (needsHead)
             {
                 _output.Byte(codec.CodeOf(Encoding, _form));
@@ -86,6 +95,28 @@ public sealed class ValueConverter : IDisposable
             }
 
             codec.Write(_output, _form, Encoding, _items.Bytes);
+        }
+    }
+
+    private void NoteDeadlines(ReadOnlySpan<byte> fields)
+    {
+        if (Encoding == ObjectEncoding.ListpackWithExpiry)
+        {
+            for (int at = Listpack.First(fields); at != Listpack.None;)
+            {
+                ExpiringPack.ValueAt(fields, at, out long deadlineMs, out at);
+                LatestFieldDeadlineMs = Math.Max(LatestFieldDeadlineMs, deadlineMs);
+            }
+
+            return;
+        }
+
+        // name, value, deadline
+        for (var reader = new ElementReader(fields); !reader.IsAtEnd;)
+        {
+            reader.Bytes();
+            reader.Bytes();
+            LatestFieldDeadlineMs = Math.Max(LatestFieldDeadlineMs, reader.Int64());
         }
     }
 

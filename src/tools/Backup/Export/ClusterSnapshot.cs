@@ -83,7 +83,7 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
 
     private static string SignatureOf(ClusterMap map) => Layout.Signature(map.Masters.Select(static primary => primary.View));
 
-    // A shard deletes the keys of slots that it has given away only by and by.
+    // A shard deletes the keys of slots that it has given away only gradually.
     private bool IsOf(BackupDump dump, SplitKey key) =>
         OpenKeyMove.Owns(key.Name) ? throw MovingKeys() : dump.Slots.Has(Groups.SlotOf(key.Name).Value);
 
@@ -124,6 +124,6 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
     private ImportException Failure() => new("An export begins with a temporary backup, which has failed. "
         + (_lackOfRoom ?? (_steps.Errors > 0 ? _steps.Report.ErrorLine : $"To see why: {log.Commands.Tool($"check {cluster}")}")));
 
-    private ImportException MovingKeys() => new("Keys are moving to other key groups. Export when that has ended. To see how it stands: "
+    private ImportException MovingKeys() => new("Keys are moving to other key groups. Export when that has ended. To see its progress: "
         + log.Commands.Tool($"key-groups {cluster}"));
 }

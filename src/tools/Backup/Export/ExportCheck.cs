@@ -73,6 +73,12 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
                 + $"They need {TargetSoftware.Meeting([need])}{(need == ValueNeed.ExpiringFields ? ", or Valkey 9" : "")}.");
         }
 
+        if (contents.WithLateFields.Count > 0)
+        {
+            Loss("field-deadlines", $"{target.Software} cannot hold hashes with fields that expire after the year 10888: "
+                + $"{contents.WithLateFields}. They need Valkey 9.");
+        }
+
         if (contents.InMissingDatabases.Count > 0)
         {
             Loss("databases", $"The target lacks the databases of {contents.InMissingDatabases}. " + (target.Server!.IsCluster
@@ -116,7 +122,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         long limitBytes = maxBytes > 0 ? maxBytes : InfoText.Number(primary.Info, "total_system_memory");
         long freeBytes = Math.Max(0, limitBytes - (target.File is null ? InfoText.Number(primary.Info, "used_memory") : 0));
         string need = $"{primary.Address} gets about {HistoryListing.SizeText(neededBytes)}";
-        if (limitBytes == 0) Warn("unknown-memory", $"{need}, and does not say how much memory it has.");
+        if (limitBytes == 0) Warn("unknown-memory", $"{need}, and does not report the size of its memory.");
         else if (neededBytes > freeBytes)
         {
             string limit = maxBytes > 0 ? "maxmemory" : "memory";

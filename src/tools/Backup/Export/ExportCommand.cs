@@ -23,12 +23,12 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
     // What a failure would leave behind.
     private string _outcome = Unchanged;
 
-    /// <summary>Exports to a URL or a path; returns the exit code.</summary>
-    public int Run(Endpoint cluster, string place)
+    /// <summary>Exports to a server or a file; returns the exit code.</summary>
+    public int Run(Endpoint cluster, string destination)
     {
         try
         {
-            using var target = ExportTarget.Open(place, request, log);
+            using var target = ExportTarget.Open(destination, request, log);
             if (target.Receiver is { Software.IsHexad: true } server) RequireOther(cluster, server);
             using var snapshot = new ClusterSnapshot(cluster, request, log);
             log.Step(">>> Taking a snapshot of all shards");
@@ -87,13 +87,13 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
         {
             byte[] searchItems = check.Definitions.Count > 0 ? snapshot.SearchItems : [];
             using var writer = new DumpWriter(file, VersionOfFile(target.Software, needs), searchItems, request.Replace);
-            Copy(snapshot, contents, check.Definitions, new HeldValues(writer, target.Software));
+            Copy(snapshot, contents, check.Definitions, writer);
         }
         else
         {
             _outcome = $"The target has a part of the data. To complete it, run this command again with {log.Option("replace")}.";
             using var writer = new ServerWriter(target.Server!, request.Replace);
-            Copy(snapshot, contents, check.Definitions, new HeldValues(writer, target.Software));
+            Copy(snapshot, contents, check.Definitions, writer);
             if (!HasKeptAll(target.Server!, writer)) return 1;
         }
 
@@ -122,35 +122,45 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
     }
 
     // Indexes come last, since a TEMPORARY one could expire meanwhile, and take its keys along.
-    private static void Copy(ClusterSnapshot snapshot, ExportContents contents, List<byte[][]> definitions, HeldValues target)
+    private static void Copy(ClusterSnapshot snapshot, ExportContents contents, List<byte[][]> definitions, ITransferTarget target)
     {
         foreach (byte[] code in contents.Libraries.Values) target.AddLibrary(code);
-        snapshot.CopyTo(target, contents.Admits, withDefinitions: false);
-        Invariant.That(target.KeyCount == contents.KeyCount);
+        snapshot.CopyTo(target, _ => contents.Selection.ReadNext(), withDefinitions: false);
+        Invariant.That(contents.Selection.IsAtEnd);
         definitions.ForEach(target.AddDefinition);
         target.Flush();
     }
 
     private bool HasKeptAll(TargetServer server, ServerWriter writer)
     {
+        long evictedCount = 0;
         foreach (TargetPrimary primary in server.Primaries)
         {
-            if (primary.IsDemoted()) throw new ImportException($"{primary.Address} has become a replica, and its successor may lack keys.");
-            if (!primary.HasLostReplica()) continue;
-            string doubt = $"{primary.Address} has lost a replica, so another server may have taken over without the keys.";
-            if (!request.AcceptLoss) throw new ImportException($"{doubt} If the load drops replicas, add {log.Option("accept-loss")}.");
-            log.Warn($"*** {doubt}");
+            string info = primary.ReadInfo();
+            CheckFailover(primary, info);
+            evictedCount += Math.Max(0, InfoText.Number(info, "evicted_keys") - InfoText.Number(primary.Info, "evicted_keys"));
         }
 
         foreach (string definition in writer.RefusedDefinitions)
             log.Bad($"[ERR] The target has got the keys, but refuses a definition. Adapt it, and create it there: {definition}");
-        if (server.CountEvictions() is > 0 and long count)
+        if (evictedCount > 0)
         {
-            string fact = $"The target has evicted {count} keys during the export.";
+            string fact = $"The target has evicted {evictedCount} keys during the export.";
             if (!request.AllowEviction) throw new ImportException($"{fact} Raise its maxmemory.");
             log.Warn($"*** {fact}");
         }
 
         return writer.RefusedDefinitions.Count == 0;
+    }
+
+    private void CheckFailover(TargetPrimary primary, string info)
+    {
+        if (InfoText.Field(info, "role") != InfoText.Field(primary.Info, "role"))
+            throw new ImportException($"{primary.Address} has become a replica, and its successor may lack keys.");
+        // In a failover by Sentinel, the former primary accepts writes for some seconds after its replica has left it.
+        if (InfoText.Number(info, "connected_slaves") >= InfoText.Number(primary.Info, "connected_slaves")) return;
+        string doubt = $"{primary.Address} has lost a replica, so another server may have taken over without the keys.";
+        if (!request.AcceptLoss) throw new ImportException($"{doubt} If the load drops replicas, add {log.Option("accept-loss")}.");
+        log.Warn($"*** {doubt}");
     }
 }

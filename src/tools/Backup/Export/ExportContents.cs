@@ -35,11 +35,10 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
     private const int KeyOverheadBytes = 50;
 
     private readonly ValueConverter _converter = new(target.Software.RdbVersion);
-
-    // Each has a megabyte at least, so they are few.
-    private readonly HashSet<SourceKey> _tooLarge = [];
     private bool _isHeld;
     private long _valueBytes;
+
+    public KeySelection Selection { get; } = new();
 
     /// <summary>The number of keys that the target can hold.</summary>
     public long KeyCount { get; private set; }
@@ -61,6 +60,8 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
 
     public KeyTally InMissingDatabases { get; } = new();
 
+    public KeyTally WithLateFields { get; } = new();
+
     public KeyTally TooLarge { get; } = new();
 
     public long LargestValueBytes { get; private set; }
@@ -75,10 +76,6 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
 
     public List<byte[][]> Definitions { get; } = [];
 
-    /// <summary>Whether the target has the database of a key, and takes its size.</summary>
-    public bool Admits(SplitKey key) =>
-        target.Server?.HasDatabase(key.Database) != false && !_tooLarge.Contains(new SourceKey(key.Database, key.Name));
-
     public void Put(SplitKey key, PayloadPart part)
     {
         var name = new SourceKey(key.Database, key.Name);
@@ -88,7 +85,9 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
         long bytes = KeyOverheadBytes + key.Name.Length + _valueBytes;
         Bytes += bytes;
         LastDatabase = Math.Max(LastDatabase, key.Database);
-        if (_isHeld && FitsOneCommand(name)) Count(name, bytes);
+        bool isExported = _isHeld && HoldsFieldDeadlines(name) && FitsOneCommand(name);
+        Selection.Add(isExported);
+        if (isExported) Count(name, bytes);
         else LeftOutCount++;
     }
 
@@ -129,11 +128,17 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
         return false;
     }
 
+    private bool HoldsFieldDeadlines(SourceKey key)
+    {
+        if (_converter.LatestFieldDeadlineMs <= target.Software.MaxFieldDeadlineMs) return true;
+        WithLateFields.Add(key);
+        return false;
+    }
+
     private bool FitsOneCommand(SourceKey key)
     {
         if (target.Receiver is not { } server || _valueBytes <= server.MaxValueBytes) return true;
         LargestValueBytes = Math.Max(LargestValueBytes, _valueBytes);
-        _tooLarge.Add(key);
         TooLarge.Add(key);
         return false;
     }
@@ -143,9 +148,9 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
         KeyCount++;
         if (target.Server?.OwnerOf(key.Name) is not { } owner) return;
         NewBytes[owner] = NewBytes.GetValueOrDefault(owner) + bytes;
-        if (target.Receiver?.KeyCount > 0) owner.Begin("EXISTS"u8, key, otherArguments: 0, TakeAnswer);
+        if (target.Receiver?.KeyCount > 0) owner.Begin("EXISTS"u8, key, otherArguments: 0, TakeReply);
 
-        void TakeAnswer(Reply count)
+        void TakeReply(Reply count)
         {
             if (count.Integer == 0) return;
             Existing.Add(key);

@@ -13,29 +13,31 @@ internal sealed record ExportTarget(string? File, TargetServer? Server, TargetSo
     /// <summary>The server, if it gets the keys itself.</summary>
     public TargetServer? Receiver => File is null ? Server : null;
 
-    /// <summary>Connects to a URL, or checks a path.</summary>
-    public static ExportTarget Open(string place, ClusterRequest request, ClusterLog log)
+    /// <summary>Connects to a URL or to HOST:PORT, or checks a path.</summary>
+    public static ExportTarget Open(string name, ClusterRequest request, ClusterLog log)
     {
-        if (IsUrl(place))
+        if (IsServer(name))
         {
-            return request.ExportFor is null ? Connect(file: null, place, request)
+            return request.ExportFor is null ? Connect(file: null, name, request)
                 : throw new ImportException($"{log.Option("for")} is an option for files. A server is asked what it can hold.");
         }
 
-        if (!place.EndsWith(".rdb", StringComparison.Ordinal) || Files.FolderExists(place))
+        if (!name.EndsWith(".rdb", StringComparison.Ordinal) || Files.FolderExists(name))
             throw new ImportException("Name a server, as in redis://HOST:PORT, or a file that ends in .rdb.");
-        if (ProcessArguments.FaultOfPath(place) is { } fault) throw new ImportException(fault);
-        if (!Files.FolderExists(DumpWriter.FolderOf(place))) throw new ImportException($"The directory of {place} does not exist.");
-        if (Files.Exists(place) && !request.Replace) throw new ImportException($"{place} exists. {log.Option("replace")} overwrites it.");
-        if (request.ExportFor is not { } loader) return new(place, null, TargetSoftware.Newest);
-        return IsUrl(loader) ? Connect(place, loader, request) : new(place, null, TargetSoftware.Named(loader));
+        if (ProcessArguments.FaultOfPath(name) is { } fault) throw new ImportException(fault);
+        if (!Files.FolderExists(DumpWriter.FolderOf(name))) throw new ImportException($"The directory of {name} does not exist.");
+        if (Files.Exists(name) && !request.Replace) throw new ImportException($"{name} exists. {log.Option("replace")} overwrites it.");
+        if (request.ExportFor is not { } loader) return new(name, null, TargetSoftware.Newest);
+        return IsServer(loader) ? Connect(name, loader, request) : new(name, null, TargetSoftware.Named(loader));
     }
 
     public void Dispose() => Server?.Dispose();
 
     public override string ToString() => File ?? $"{Software} at {Server!.Address}";
 
-    private static bool IsUrl(string text) => text.Contains("://", StringComparison.Ordinal);
+    // A login needs a URL: in USER:DIGITS@HOST, the password would be taken for a port.
+    private static bool IsServer(string text) =>
+        text.Contains("://", StringComparison.Ordinal) || (!text.AsSpan().ContainsAny('@', '/') && Endpoint.TryParse(text, out _));
 
     // The URL and the files for TLS mean what they do for the other server of an import.
     private static ExportTarget Connect(string? file, string url, ClusterRequest request)

@@ -10,7 +10,7 @@ internal sealed class TargetPrimary : IDisposable
 {
     private const int ConnectTimeoutMs = 10_000, BatchBytes = 1 << 20, BatchCommands = 2048;
 
-    // A server answers nothing while it loads a large value.
+    // A server does not reply while it loads a large value.
     private const int ReplyTimeoutMs = 600_000;
 
     private readonly Credentials _login;
@@ -90,11 +90,11 @@ internal sealed class TargetPrimary : IDisposable
         _unsentBytes = 0;
     }
 
-    /// <summary>In a failover by Sentinel, the former primary accepts writes for some seconds after its replica has left it.</summary>
-    public bool HasLostReplica() =>
-        InfoText.Number(Call("INFO replication").Text, "connected_slaves") < InfoText.Number(Info, "connected_slaves");
-
-    public bool IsDemoted() => InfoText.Field(Call("INFO replication").Text, "role") != InfoText.Field(Info, "role");
+    public string ReadInfo()
+    {
+        Reply info = Call("INFO");
+        return info.IsError ? throw new ImportException($"{Address} refuses INFO: {info.Text.TrimEnd('.')}.") : info.Text;
+    }
 
     public void Dispose() => _connection.Dispose();
 

@@ -21,6 +21,9 @@ internal sealed class TargetServer : IDisposable
     private readonly TargetPrimary?[] _owners = new TargetPrimary?[SlotIndex.Count];
     private readonly Dictionary<int, bool> _hasDatabase = [];
 
+    // Only Hexad has any.
+    private KeyGroups _groups = KeyGroups.None;
+
     public TargetServer(Endpoint address, Credentials login)
     {
         (Address, _login) = (address, login);
@@ -48,16 +51,13 @@ internal sealed class TargetServer : IDisposable
 
     public bool IsCluster { get; private set; }
 
-    /// <summary>Only Hexad has any.</summary>
-    public KeyGroups Groups { get; private set; } = KeyGroups.None;
-
     /// <summary>The length of the largest payload that it takes.</summary>
     public long MaxValueBytes { get; }
 
     /// <summary>The number of its keys before the export.</summary>
     public long KeyCount { get; }
 
-    public TargetPrimary OwnerOf(ReadOnlySpan<byte> key) => IsCluster ? _owners[Groups.SlotOf(key).Value]! : _primaries[0];
+    public TargetPrimary OwnerOf(ReadOnlySpan<byte> key) => IsCluster ? _owners[_groups.SlotOf(key).Value]! : _primaries[0];
 
     public bool HasDatabase(int database) => _hasDatabase.TryGetValue(database, out bool isKnown) ? isKnown
         : _hasDatabase[database] = _primaries.TrueForAll(primary => primary.TrySelect(database));
@@ -70,10 +70,6 @@ internal sealed class TargetServer : IDisposable
         entrance.Call("CLIENT CAPA cluster");
         return entrance.Call("CLUSTER NODES").Text.Contains(id, StringComparison.Ordinal);
     }
-
-    /// <summary>The number of keys that it has evicted since the export began.</summary>
-    public long CountEvictions() => _primaries.Sum(static primary =>
-        Math.Max(0, InfoText.Number(primary.Call("INFO stats").Text, "evicted_keys") - InfoText.Number(primary.Info, "evicted_keys")));
 
     public void Flush() => _primaries.ForEach(static primary => primary.Flush());
 
@@ -97,7 +93,7 @@ internal sealed class TargetServer : IDisposable
             return;
         }
 
-        Groups = new GroupState(new(entrance.Info)).Groups;
+        _groups = new GroupState(new(entrance.Info)).Groups;
         Reply ranges = entrance.Call("CLUSTER SLOTS");
         if (ranges.IsError) throw new ImportException($"{Address} refuses CLUSTER SLOTS: {ranges.Text.TrimEnd('.')}.");
         foreach (Reply range in ranges.Elements)

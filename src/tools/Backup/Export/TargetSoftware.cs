@@ -39,6 +39,9 @@ internal sealed record TargetSoftware(string Product, Version Release, IReadOnly
         _ => ValueConverter.Redis70,
     };
 
+    /// <summary>Redis stores the deadline of a hash field in 48 bits.</summary>
+    public long MaxFieldDeadlineMs => Product == Redis ? (1L << 48) - 1 : long.MaxValue;
+
     private int Number => (Release.Major * 1_00_00) + (Release.Minor * 1_00);
 
     /// <summary>From a name such as <c>redis-7.2</c>. Redis 8 is taken to have its modules.</summary>
