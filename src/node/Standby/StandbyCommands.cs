@@ -112,7 +112,9 @@ public static class StandbyCommands
     // Pairs of a slot and an order, cut into pieces that any proto-max-bulk-len admits.
     private static Action<Operation>? ImportOf(ref CommandContext call)
     {
-        var joined = new FieldWriter();
+        long totalBytes = 0;
+        for (int i = 3; i < call.Count; i++) totalBytes += call[i].Length;
+        var joined = new FieldWriter((int)Math.Min(totalBytes, Array.MaxLength));
         for (int i = 3; i < call.Count; i++) joined.Raw(call[i]);
         var fields = new FieldReader(joined.Written);
         List<(int, byte[])> orders = [];

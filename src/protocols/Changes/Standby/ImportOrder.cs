@@ -1,6 +1,7 @@
 // What the tool that follows a Redis server sends to a shard, and what the shard replies. Decision 195 has the argument.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Durability;
 using Hexad.Wire;
 
@@ -119,12 +120,15 @@ public sealed record ImportOrder(int Slot, ImportStep Step, long ExpectedRun = 0
         return fields.IsComplete ? order with { Commands = commands } : null;
     }
 
-    public byte[] Encode()
+    public ReadOnlyMemory<byte> Encode()
     {
-        FieldWriter fields = Mark.Write(new FieldWriter().Number((int)Step).Number(ExpectedRun));
+        // An estimate, which saves a batch from being copied while its buffer grows.
+        const int HeadBytes = 1024, FramingBytes = 4;
+        int capacity = HeadBytes + Commands.Sum(static command => FramingBytes + FieldWriter.BufferedBytes(command.Bytes.Length));
+        FieldWriter fields = Mark.Write(new FieldWriter(capacity).Number((int)Step).Number(ExpectedRun));
         StandbySource.Write(fields, Source).Int32(JsonVersion).Number(Commands.Count);
         foreach (ImportCommand command in Commands) fields.Number(command.Database).Bytes(command.Bytes);
-        return fields.ToArray();
+        return fields.ToMemory();
     }
 }
 

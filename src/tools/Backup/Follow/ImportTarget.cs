@@ -269,7 +269,14 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     {
         var fields = new FieldWriter();
         foreach (ImportOrder order in orders) fields.Number(order.Slot).Bytes(order.Encode());
-        return [.. SourceCommand.Words("CLUSTER STANDBY IMPORT"), .. fields.ToArray().Chunk(ValueParts.WholeBytes)];
+        List<byte[]> command = [.. SourceCommand.Words("CLUSTER STANDBY IMPORT")];
+        foreach (ReadOnlyMemory<byte> piece in fields.ToPieces())
+        {
+            for (ReadOnlyMemory<byte> rest = piece; !rest.IsEmpty; rest = rest[command[^1].Length..])
+                command.Add(rest[..Math.Min(rest.Length, ValueParts.WholeBytes)].ToArray());
+        }
+
+        return [.. command];
     }
 
     private ImportReport[] Send(ImportOrder[] orders, byte[][] command)
