@@ -67,6 +67,7 @@ public sealed class ObservedCallTests
         Play("SETRANGE queues-archive:@ 10000 x", 200);
         Play("LPUSH queue:low x; BRPOP queue:high queue:low 2", 300);
         Assert.Null(Forecast().Target.GroupOf("queues-archive:1"u8));
+        Assert.NotNull(Forecast().Target.GroupOf("queue:low"u8));
     }
 
     [Fact]

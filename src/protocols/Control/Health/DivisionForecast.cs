@@ -97,7 +97,7 @@ public sealed class DivisionForecast
 
     private bool TryRequire(ReportedRelation relation)
     {
-        if (ProposalWith(relation) is not { } next) return false;
+        if (ProposalWith(relation, relation.Prefixes) is not { } next) return false;
         _proposal = next;
         if (relation.HasTaggedKeys)
             _failing.Add($"calls that rely on hash tags in the keys of {next.GroupOf(relation.Prefixes)}, since that group overrides them");
@@ -108,19 +108,27 @@ public sealed class DivisionForecast
     {
         foreach (ReportedRelation relation in _useful.OrderBy(static relation => relation.Prefixes.Sum(relation.BytesOf)))
         {
-            if (relation.HasTaggedKeys || ProposalWith(relation) is not { } next) continue;
+            // The shard adds Sidekiq's key "queues" to its queues. If much other data begins like that, they get a group without it.
+            if (!TryAdd(relation, relation.Prefixes) && relation.Calls.Contains("brpop") && relation.Prefixes.Contains("queue:"))
+                TryAdd(relation, [.. relation.Prefixes.Except(["queues"])]);
+        }
+
+        bool TryAdd(ReportedRelation relation, string[] prefixes)
+        {
+            if (relation.HasTaggedKeys || ProposalWith(relation, prefixes) is not { } next) return false;
             long addedBytes = relation.KeyCount <= FewKeys ? 0 : next.Target.All.Sum(BytesOf) - Target.All.Sum(BytesOf);
-            if (addedBytes > roomBytes || IsDominant(BytesOf(next.GroupOf(relation.Prefixes)!))) continue;
+            if (addedBytes > roomBytes || IsDominant(BytesOf(next.GroupOf(prefixes)!))) return false;
             (_proposal, roomBytes) = (next, roomBytes - addedBytes);
+            return true;
         }
     }
 
     // The next call would have another prefix, and a cluster has a limit on those. Transactions all have one name.
-    private GroupProposal? ProposalWith(ReportedRelation relation)
+    private GroupProposal? ProposalWith(ReportedRelation relation, string[] prefixes)
     {
         bool isOneOfMany = relation.Calls is [not "MULTI" and var call] && Overflowed.Contains(call)
             && _all.Count(other => other.Calls.Contains(call)) > ManyEntries;
-        return isOneOfMany || relation.Prefixes.Any(_ids.Contains) ? null : _proposal.With(relation.Prefixes);
+        return isOneOfMany || prefixes.Any(_ids.Contains) ? null : _proposal.With(prefixes);
     }
 
     private long BytesOf(KeyGroup group) =>
