@@ -113,6 +113,7 @@ public sealed class ResizePlanTests
     [InlineData(3, 2048, 1, "--successor-of")]
     [InlineData(6, 1024, 1, "hexad token")]
     [InlineData(6, 1024, 0, "hexad scale --shards 6")]
+    [InlineData(12, 512, 0, "hexad scale --shards 6")]
     public void A_smaller_standby_is_advised_what_its_machines_allow(int shards, int megabytes, int replicas, string command)
     {
         ScaleSurvey survey = With(Survey("123456 standby_state:following"), goal => goal with { Replicas = replicas });

@@ -50,8 +50,10 @@ internal sealed class GrowthAdvice(ScaleSurvey survey)
         Remedy memory = survey.Scale(ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(nodeBytes));
         if (!survey.Staying.Any(machine => survey.IsTooSmall(machine, nodeBytes))) return "To hold as much: " + memory;
         if (survey.State.Cluster.IsSingleShard || source.Shards <= _size.Shards) return LargerMachines + ". Then: " + memory;
-        int missingCount = survey.MachinesFor(source.Shards, _size.Replicas) - survey.Staying.Length;
-        return missingCount > 0 ? Join(missingCount) : UseNodes(source.Shards);
+        int shardCount = _size.Shards + 1;
+        while (shardCount < ClusterGoal.MaxNodes && source.IsLargerThan(_size with { Shards = shardCount })) shardCount++;
+        int missingCount = survey.MachinesFor(shardCount, _size.Replicas) - survey.Staying.Length;
+        return missingCount > 0 ? Join(missingCount) : UseNodes(shardCount);
     }
 
     /// <summary>The memory of each node with which <paramref name="ownShards"/> hold as much as some others, rounded up.</summary>
