@@ -238,20 +238,121 @@ public sealed class CutOverTests
     });
 
     [Fact]
-    public void The_service_tries_again_if_a_changed_value_is_too_large_for_the_pause() => Play(static scene =>
+    public void The_service_compares_a_large_value_in_the_pause_if_that_is_fast() => Play(static scene =>
     {
         scene.Write("CONFIG SET rdbcompression no", "SETRANGE a 10000000 x");
         scene.Follow();
+        scene.Write("CONFIG RESETSTAT");
         // The stream lacks one of the writes, which only the comparison can find.
         ClusterReport report = Ambient.ResultOf(StartAsService(scene, () => scene.Write(Unreplicated("append a y"), "APPEND a y")));
         Assert.Empty(report.Errors);
         Assert.Equal("10000004", Ask(scene.Cluster, "APPEND a z"));
+        Assert.Equal("1", CallsOf(scene, "scan"));
+    });
+
+    [Fact]
+    public void The_service_refuses_before_the_pause_if_a_busy_value_is_slow_to_compare() => Play(static scene =>
+    {
+        scene.Write("CONFIG SET rdbcompression no", "SETRANGE a 1100000 x");
+        scene.Follow();
+        scene.Write("CONFIG RESETSTAT");
+        ITool tool = StopAt(StartServiceTool(scene, compares: true), ">>> Comparing");
+        for (string dumps = CallsOf(scene, "dump"); tool.ExitCode is null; Step(tool))
+        {
+            Assert.DoesNotContain(">>> Closing", tool.Output);
+            if (CallsOf(scene, "dump") == dumps) continue;
+            dumps = CallsOf(scene, "dump");
+            scene.Write("APPEND a y");
+            Ambient.Sleep(2000);
+        }
+
+        Assert.Contains("add --no-compare", Finish(tool, exitCode: 1));
+        Assert.Equal("1", CallsOf(scene, "scan"));
+        Finish(StartServiceTool(scene, compares: false));
+    });
+
+    [Fact]
+    public void The_service_calls_off_within_three_seconds_if_a_late_page_hangs() => Play(static scene =>
+    {
+        scene.Follow();
+        // These keys are marked, and fill two pages.
+        scene.Write([.. Enumerable.Range(0, 20).Select(static i => Unreplicated($"incr {i}"))]);
+        ITool tool = StopAt(StartServiceTool(scene, compares: true), ">>> Closing");
+        scene.Write([.. Enumerable.Range(0, 20).Select(static i => Unreplicated($"del {i}")), "CONFIG RESETSTAT"]);
+        StepUntil(tool, () => CallsOf(scene, "pexpiretime") == "16");
+        Ambient.Sleep(1500);
+        scene.Write("CLIENT PAUSE 3000 ALL");
+        tool.SetPaused(false);
+        Ambient.Sleep(1200);
+        Assert.Equal(CutOverPhase.Reopening, PhaseOf(scene));
+        Finish(tool);
+    });
+
+    [Theory]
+    [InlineData(">>> Waiting", false)]
+    [InlineData(">>> Closing", true)]
+    public void An_accepted_loss_does_not_cover_the_writes_of_healthy_shards(string step, bool resumesFollower) => Play(scene =>
+    {
+        Machine[] old = [.. Enumerable.Range(0, 3).Select(_ => scene.Add("cluster-enabled yes\ncluster-require-full-coverage no"))];
+        Ambient.Sleep(100);
+        Finish(scene.Start($"create {string.Join<Machine>(' ', old)}"));
+        scene.Until(() => Ask(old[0].Endpoint, "SET b 1") == "OK");
+        string import = $"import {scene.Cluster} --cluster-from redis://{old[0]}";
+        string cutOver = $"{import} --cluster-cut-over --cluster-accept-loss --cluster-patience 5";
+        ITool follower = StopAt(scene.Start($"{import} --cluster-follow"), ">>> Following");
+        follower.SetPaused(false);
+        old[2].Disable();
+        ITool tool = StopAt(scene.Start(cutOver), step);
+        follower.SetPaused(true);
+        Assert.Equal("2", Ask(old[0].Endpoint, "INCR b"));
+        tool.SetPaused(false);
+        Assert.Contains($"lacks writes of {old[0]}", Finish(tool, exitCode: 1));
+        Assert.Equal((false, false), (IsOpen(scene), IsClosed(old[0])));
+        if (resumesFollower) follower.SetPaused(false);
+        else Array.ForEach(old[..2], static primary => primary.Disable());
+        Finish(scene.Start(cutOver));
+        Assert.Equal(resumesFollower ? "3" : "2", Ask(scene.Cluster, "INCR b"));
+    });
+
+    [Fact]
+    public void Keys_that_expire_on_a_detached_replica_do_not_stop_the_cut_over() => Play(static scene =>
+    {
+        scene.Write("SET b 1 EX 10", "SET c 1 EX 17");
+        Machine replica = FollowAndDetachReplica(scene);
+        scene.Until(() => Ask(replica.Endpoint, "DBSIZE") == "2");
+        Assert.Contains($"{replica} is a primary too", Finish(scene.Import("--cluster-cut-over --cluster-patience 5")));
+    });
+
+    [Theory]
+    [InlineData("*** Waiting")]
+    [InlineData(">>> Closing")]
+    public void A_new_write_to_a_detached_replica_stops_the_cut_over_despite_writes_to_the_primary(string step) => Play(scene =>
+    {
+        Machine replica = FollowAndDetachReplica(scene);
+        Assert.Contains($"write to {replica}", Finish(Run(""), exitCode: 1));
+        Assert.Equal((false, false), (IsOpen(scene), IsClosed(scene.Source)));
+        Finish(Run(" --cluster-accept-loss"));
+
+        ITool Run(string options)
+        {
+            ITool tool = scene.Import($"--cluster-cut-over --cluster-patience 5{options}");
+            Task heartbeat = Ambient.Spawn(() =>
+            {
+                while (!tool.WaitForExit(700)) Ask(scene.Source.Endpoint, "INCR a");
+            });
+            StopAt(tool, step);
+            Ask(replica.Endpoint, "INCR b");
+            tool.SetPaused(false);
+            Ambient.Wait(heartbeat);
+            return tool;
+        }
     });
 
     [Theory]
     [InlineData("PING", false, true)]
     [InlineData("INCR b", true, true)]
     [InlineData("INCR b", false, false)]
+    [InlineData("DEL a", false, false)]
     [InlineData("SUBSCRIBE __sentinel__:hello", true, false)]
     public void A_detached_replica_stops_the_cut_over_only_if_it_takes_over(string command, bool hasWriters, bool opens) => Play(scene =>
     {
@@ -300,17 +401,28 @@ public sealed class CutOverTests
     {
         var output = new MemoryStream();
         var log = new ClusterLog(new ToolConsole(Stream.Null, output, output), ClusterLog.CommandsFor());
-        var options = new ImportOptions { CutsOver = true, Compares = true, ChoosesWay = true };
         Task<ClusterReport> task = Ambient.Start(() =>
         {
-            var request = new ClusterRequest { Command = "import", From = $"{scene.Source}", Import = options };
-            new TransferCommands(request, log).Import(scene.Cluster);
+            RunAsService(scene, log, compares: true);
             return log.Report;
         });
         Assert.True(Ambient.Host!.Wait(() => output.GetBuffer().AsSpan().IndexOf(">>> Closing"u8) >= 0, 60_000));
         beforePause();
         return task;
     }
+
+    private static VirtualTool StartServiceTool(ImportScene scene, bool compares) => new(scene.World,
+        output => RunAsService(scene, new ClusterLog(new ToolConsole(Stream.Null, output, output), ClusterLog.CommandsFor()), compares));
+
+    private static int RunAsService(ImportScene scene, ClusterLog log, bool compares)
+    {
+        var options = new ImportOptions { CutsOver = true, Compares = compares, ChoosesWay = true };
+        var request = new ClusterRequest { Command = "import", From = $"{scene.Source}", Import = options };
+        return new TransferCommands(request, log).Import(scene.Cluster);
+    }
+
+    private static string CallsOf(ImportScene scene, string command) =>
+        InfoText.Field(Ask(scene.Source.Endpoint, "INFO commandstats"), $"cmdstat_{command}")?.Split('=', ',')[1] ?? "0";
 
     private static string Unreplicated(string command) => $"EVAL redis.set_repl(redis.REPL_NONE);redis.call(unpack(ARGV)) 0 {command}";
 

@@ -12,10 +12,7 @@ namespace Hexad.Backup;
 
 internal sealed class Comparison : IDisposable
 {
-    private const int MaxRounds = 20, ShortRoundMs = 100, MaxRepairs = 50, NamedKeys = 10, ExistsKeys = 2000;
-
-    // A low estimate, for values that have to be loaded to be compared.
-    private const int ComparedBytesPerMs = 5_000;
+    private const int MaxRounds = 20, MaxSlowRounds = 3, ShortRoundMs = 100, MaxRepairs = 50, NamedKeys = 10, ExistsKeys = 2000;
 
     private readonly SourceServer _source;
     private readonly SourceView _view;
@@ -71,15 +68,18 @@ internal sealed class Comparison : IDisposable
     });
 
     /// <summary>The rounds just before the pause, which go on while they get shorter.</summary>
-    public void Narrow(Action<SourceView> awaitOffsets) => WithSource(() =>
+    /// <exception cref="ImportException">The large values that keep changing take longer than <paramref name="pauseMs"/>.</exception>
+    public void Narrow(Action<SourceView> awaitOffsets, long pauseMs) => WithSource(() =>
     {
         _progress.Step = "comparing the keys that have changed meanwhile";
-        for (long round = 0, lastMs = long.MaxValue; round < MaxRounds; round++)
+        for (long round = 0, slowRounds = 0, lastMs = long.MaxValue; round < MaxRounds; round++)
         {
             long beganMs = Ambient.NowMs;
-            MarkAgain(awaitOffsets);
+            SourceKey[] busy = MarkAgain(awaitOffsets);
+            slowRounds = busy.Sum(_values.MeasuredMsOf) < pauseMs ? 0 : slowRounds + 1;
+            if (slowRounds == MaxSlowRounds) throw PauseTooShort(busy.MaxBy(_values.MeasuredMsOf)!, ImportFault.Fatal);
             long tookMs = Ambient.NowMs - beganMs;
-            if (tookMs < ShortRoundMs || tookMs >= lastMs) break;
+            if (slowRounds == 0 && (tookMs < ShortRoundMs || tookMs >= lastMs)) break;
             lastMs = tookMs;
         }
     });
@@ -92,23 +92,15 @@ internal sealed class Comparison : IDisposable
     {
         using KeySet keys = _changes.Take(readClosed(), TimeoutUntil(endMs));
         // A marked key that no later write explains needs a repair, and may take all of the pause.
-        _reader.SetTimeout(TimeoutUntil(endMs));
         foreach (SourceKey[] page in _values.Pages(_marked.Read().Where(key => !keys.HasRecently(key))))
-            RepairPage(page, readClosed, awaitOffsets);
+            RepairPage(page, readClosed, awaitOffsets, endMs);
         foreach (SourceKey[] page in _values.Pages(keys.Read()))
         {
             // A large value is the last of its page.
-            if (Ambient.NowMs + _values.KnownBytesOf(page[^1]) / ComparedBytesPerMs >= endMs)
-            {
-                throw new ImportException($"The pause is too short to compare the keys that have just been written, such as {page[^1]}. "
-                    + "Cut over when they have fewer writes, or add --no-compare.", ImportFault.Stale);
-            }
-
-            _reader.SetTimeout(TimeoutUntil(endMs));
-            RepairPage(page, readClosed, awaitOffsets);
+            if (Ambient.NowMs + _values.MeasuredMsOf(page[^1]) >= endMs) throw PauseTooShort(page[^1], ImportFault.Stale);
+            RepairPage(page, readClosed, awaitOffsets, endMs);
         }
 
-        _reader.SetTimeout(TimeoutUntil(endMs));
         // Keys still expire, so the cluster's count lies between two of the source.
         SourceView before = readClosed();
         awaitOffsets(before);
@@ -116,6 +108,7 @@ internal sealed class Comparison : IDisposable
         long least = readClosed().KeyCount - _reader.StrayKeys;
         if (_keyCount > before.KeyCount || _keyCount < least)
             throw new ImportException($"The source has {least} keys, and the cluster {_keyCount}.", ImportFault.Stale);
+        _reader.SetTimeout(TimeoutUntil(endMs));
         CompareLibraries(before);
     });
 
@@ -133,6 +126,10 @@ internal sealed class Comparison : IDisposable
         _marked.Dispose();
         _scratch.Dispose();
     }
+
+    private static ImportException PauseTooShort(SourceKey key, ImportFault fault) =>
+        new($"The pause is too short to compare the keys that have just been written, such as {key}. "
+            + "Cut over when they have fewer writes, or add --no-compare.", fault);
 
     private static void WithSource(Action work)
     {
@@ -157,21 +154,25 @@ internal sealed class Comparison : IDisposable
     }
 
     // The cluster has each write that was taken. So one that it lacks during this round is among the changes of the next.
-    private void MarkAgain(Action<SourceView> awaitOffsets)
+    // Returns the keys of the large values that have changed.
+    private SourceKey[] MarkAgain(Action<SourceView> awaitOffsets)
     {
         using KeySet keys = _changes.Take(_reader.Describe(), _timeoutMs);
         awaitOffsets(_reader.Describe());
+        SourceKey[] busy = [.. _values.LargeKeys.Where(keys.HasRecently)];
         foreach (SourceKey key in _marked.Read()) keys.Add(key);
         _marked.Dispose();
         _marked = new KeySet();
         MarkDiffering(keys.Read(), compared: null);
+        return busy;
     }
 
     private int TimeoutUntil(long endMs) => (int)Math.Min(_timeoutMs, Math.Max(endMs - Ambient.NowMs, 5 * ShortRoundMs));
 
-    private void RepairPage(SourceKey[] keys, Func<SourceView> readClosed, Action<SourceView> awaitOffsets)
+    private void RepairPage(SourceKey[] keys, Func<SourceView> readClosed, Action<SourceView> awaitOffsets, long endMs)
     {
         HashSet<SourceKey> repaired = [];
+        _reader.SetTimeout(TimeoutUntil(endMs));
         for (int attempt = 0; (keys = _values.Differing(keys)).Length > 0; attempt++)
         {
             // Keys and fields still expire, so a difference counts only if it outlasts the stream's next writes.
@@ -180,6 +181,7 @@ internal sealed class Comparison : IDisposable
                 throw new ImportException($"The cluster has another value or expiration for {keys[0]}.");
             if (counts) _reader.HoldStreams();
             awaitOffsets(readClosed());
+            _reader.SetTimeout(TimeoutUntil(endMs));
             if (!counts) continue;
             // A shard takes these values only at the mark that it had before they were read, so they overwrite nothing newer.
             DumpedValue[] values = _reader.Read(keys);

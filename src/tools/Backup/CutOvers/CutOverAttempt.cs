@@ -59,7 +59,12 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     {
         log.Step(">>> Waiting until the cluster has caught up");
         AwaitSettledSource();
-        if (_isSourceLost) return _view;
+        if (_isSourceLost)
+        {
+            AwaitFollowedShards(_view);
+            return _view;
+        }
+
         _run = target.Shards[0].Mark.Run;
         if (request.Import.Compares)
         {
@@ -71,7 +76,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         request.Import.Progress.Step = "waiting until the cluster has caught up";
         CatchUp();
         // This comes last, since a look waits for silent members, and all that changes from here on is left for the pause.
-        _comparison?.Narrow(AwaitOffsets);
+        _comparison?.Narrow(AwaitOffsets, LimitsPause ? ComparesUntilMs : long.MaxValue);
         return _view;
     }
 
@@ -178,7 +183,10 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     // Asks all members.
     private SourceView Look(int timeoutMs)
     {
-        SourceView view = _rivals.WithoutIgnored(source.Look(target.Copy, timeoutMs));
+        SourceView view = source.Look(target.Copy, timeoutMs);
+        foreach (SourceInfo rival in _rivals.NewlyWritten(view))
+            Accept($"Clients now write to {rival.Address}, which is a primary too. The cluster lacks those writes.");
+        view = _rivals.WithoutIgnored(view);
         return target.Copy.Matches(view) ? view : throw Changed(view.Problem ?? "it has had a failover or a restart, or slots have moved");
     }
 
@@ -202,9 +210,17 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         return target.Copy.HasReached(view);
     });
 
+    // The accepted loss does not cover the primaries that are healthy.
+    private void AwaitFollowedShards(SourceView view)
+    {
+        foreach (SourceShard shard in view.Shards.Where(it => target.Copy.PositionIn(it) is not null).ToArray())
+            Await(() => target.Copy.PositionIn(shard)?.Offset >= shard.Primary!.Offset, shard);
+    }
+
     // The follower may still have writes of lost primaries in its files.
     private long Drain(SourceView view)
     {
+        AwaitFollowedShards(view);
         for ((long Offsets, long AtMs) last = (-1, Ambient.NowMs); Ambient.NowMs - last.AtMs < DrainedMs; Ambient.Sleep(LookMs))
         {
             Await(() => target.Copy.HasAllSlots);
@@ -217,7 +233,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         return target.Shards[0].Mark.Run;
     }
 
-    private void Await(Func<bool> isDone)
+    private void Await(Func<bool> isDone, SourceShard? awaited = null)
     {
         (long Progress, long AtMs) last = (-1, Ambient.NowMs);
         for (long beganMs = Ambient.NowMs; ; Ambient.Sleep(Ambient.NowMs - beganMs < PauseLimitMs ? PollMs : 10 * PollMs))
@@ -227,13 +243,18 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             if (HasSeenClusterOpen && target.Shards.Any(static shard => !shard.IsImporting && shard.KeyCount > 0))
                 throw CutOverLease.EndedByAnother();
             if (isDone()) return;
-            if (Progress != last.Progress) last = (Progress, Ambient.NowMs);
-            if (Ambient.NowMs - last.AtMs > PatienceMs) throw NoProgress();
+            long progress = awaited is not null && target.Copy.HasAllSlots ? target.Copy.PositionIn(awaited)?.Offset ?? 0 : Progress;
+            if (progress != last.Progress) last = (progress, Ambient.NowMs);
+            if (Ambient.NowMs - last.AtMs > PatienceMs) throw awaited is null ? NoProgress() : StaysBehind(awaited.Primary!);
         }
     }
 
     private ImportException NoProgress() =>
         new($"The cluster does not catch up. This must be running, and shows the reason: {advice.Follow}");
+
+    private ImportException StaysBehind(SourceInfo primary) =>
+        new($"The cluster lacks writes of {primary.Address}, which still answers. To go on without them, stop that server. "
+            + $"To get them, this must be running, and not waiting for an answer: {advice.Follow}");
 
     // Runs with each request to the cluster in the pause, and while one waits.
     private void CheckPause(string? problem)

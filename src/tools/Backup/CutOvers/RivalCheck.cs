@@ -14,7 +14,8 @@ internal sealed class RivalCheck(SourceServer source, ClusterRequest request, Cl
     // A failover by hand ends within this time, and sentinels reconnect.
     private const int WatchMs = 10_000;
 
-    private readonly HashSet<string> _ignoredRuns = [], _writtenRuns = [];
+    private readonly HashSet<string> _ignoredRuns = [], _writtenRuns = [], _formerlyWrittenRuns = [];
+    private readonly Dictionary<string, SourceInfo> _lastByRun = [];
     private SourceInfo? _lastPrimary;
     private long? _watchEndMs;
 
@@ -25,6 +26,22 @@ internal sealed class RivalCheck(SourceServer source, ClusterRequest request, Cl
     {
         Shards = [.. view.Shards.Select(shard => shard with { Rivals = [.. shard.Rivals.Where(it => !_ignoredRuns.Contains(it.RunId))] })],
     };
+
+    /// <summary>The rivals that have taken their first writes since they were first reviewed. Each is returned once.</summary>
+    public List<SourceInfo> NewlyWritten(SourceView view)
+    {
+        List<SourceInfo> written = [];
+        foreach (SourceInfo rival in view.Shards.SelectMany(static shard => shard.Rivals))
+        {
+            if (_writtenRuns.Contains(rival.RunId) || !_lastByRun.TryGetValue(rival.RunId, out SourceInfo? before)) continue;
+            _lastByRun[rival.RunId] = rival;
+            if (!ClientWrites.Between(source, before, rival)) continue;
+            _writtenRuns.Add(rival.RunId);
+            written.Add(rival);
+        }
+
+        return written;
+    }
 
     /// <summary>Takes each look while the cut-over waits, and returns it without the servers that are ignored.</summary>
     /// <exception cref="ImportException">The operator has declined.</exception>
@@ -43,7 +60,11 @@ internal sealed class RivalCheck(SourceServer source, ClusterRequest request, Cl
         if (primary.UnsavedChanges > _lastPrimary?.UnsavedChanges && Ambient.NowMs > _watchEndMs - WatchMs / 2)
             _writtenRuns.Add(primary.RunId);
         _lastPrimary = primary;
-        bool haveWritersMoved = !_writtenRuns.Contains(primary.RunId) && one.Rivals.Any(static it => it.Offset > it.FormerOffset);
+        foreach (SourceInfo rival in one.Rivals)
+            if (_lastByRun.TryAdd(rival.RunId, rival) && ClientWrites.SincePromotion(source, rival)) _formerlyWrittenRuns.Add(rival.RunId);
+        foreach (SourceInfo rival in NewlyWritten(view)) log.Note($"*** Clients write to {rival.Address}.");
+        bool haveWritersMoved = one.Rivals.Any(it => _writtenRuns.Contains(it.RunId)
+            || (_formerlyWrittenRuns.Contains(it.RunId) && !_writtenRuns.Contains(primary.RunId)));
         if (IsWatching || haveWritersMoved || one.Rivals.Any(HasSentinel)) return view;
         foreach (SourceInfo rival in one.Rivals)
             log.Warn($"*** {rival.Address} is a primary too. It stays open, and the cluster gets only the writes of {primary.Address}.");

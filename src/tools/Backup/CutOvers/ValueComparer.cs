@@ -11,11 +11,13 @@ internal sealed class ValueComparer(PrimaryReader source, ImportTarget target, S
 {
     private const int FirstPageKeys = 16, MaxPageKeys = 2000, PageBytes = 2 << 20, LargeBytes = 1 << 20;
 
-    private readonly Dictionary<SourceKey, int> _large = [];
+    private readonly Dictionary<SourceKey, long> _msOfLarge = [];
     private int _pageKeys;
 
-    /// <summary>The length that a value had when it was last compared; 0 unless it is large.</summary>
-    public int KnownBytesOf(SourceKey key) => _large.GetValueOrDefault(key);
+    public IEnumerable<SourceKey> LargeKeys => _msOfLarge.Keys;
+
+    /// <summary>How long the last comparison of a value took; 0 unless it is large.</summary>
+    public long MeasuredMsOf(SourceKey key) => _msOfLarge.GetValueOrDefault(key);
 
     /// <summary>The length of each page depends on the values of the one before it.</summary>
     public IEnumerable<SourceKey[]> Pages(IEnumerable<SourceKey> keys)
@@ -25,7 +27,7 @@ internal sealed class ValueComparer(PrimaryReader source, ImportTarget target, S
         foreach (SourceKey key in keys)
         {
             page.Add(key);
-            if (page.Count < _pageKeys && KnownBytesOf(key) == 0) continue;
+            if (page.Count < _pageKeys && !_msOfLarge.ContainsKey(key)) continue;
             yield return [.. page];
             page.Clear();
         }
@@ -35,15 +37,22 @@ internal sealed class ValueComparer(PrimaryReader source, ImportTarget target, S
 
     public SourceKey[] Differing(SourceKey[] keys)
     {
+        long beganMs = Ambient.NowMs;
         DumpedValue[] theirs = Array.ConvertAll(source.Read(keys), Comparable), ours = Array.ConvertAll(target.Read(keys), Comparable);
-        bool isLong = theirs.Sum(static value => (long)value.Payload.Bytes.Length) > PageBytes;
-        _pageKeys = Math.Clamp(isLong ? _pageKeys / 2 : Math.Max(_pageKeys, keys.Length * 2), 1, MaxPageKeys);
+        SourceKey[] differing = Differing(keys, ours, theirs);
+        long tookMs = Ambient.NowMs - beganMs, bytes = theirs.Sum(static value => (long)value.Payload.Bytes.Length);
+        _pageKeys = Math.Clamp(bytes > PageBytes ? _pageKeys / 2 : Math.Max(_pageKeys, keys.Length * 2), 1, MaxPageKeys);
         foreach ((SourceKey key, DumpedValue value) in keys.Zip(theirs))
         {
-            if (value.Payload.Bytes.Length >= LargeBytes) _large[key] = value.Payload.Bytes.Length;
-            else _large.Remove(key);
+            if (value.Payload.Bytes.Length >= LargeBytes) _msOfLarge[key] = tookMs * value.Payload.Bytes.Length / bytes;
+            else _msOfLarge.Remove(key);
         }
 
+        return differing;
+    }
+
+    private SourceKey[] Differing(SourceKey[] keys, DumpedValue[] ours, DumpedValue[] theirs)
+    {
         int[] unclear = [.. Enumerable.Range(0, keys.Length)
             .Where(i => ours[i].Deadline.Integer != theirs[i].Deadline.Integer || !BytesOf(ours[i]).SequenceEqual(BytesOf(theirs[i])))];
         if (unclear.Length == 0) return [];
