@@ -7,7 +7,7 @@ using static Hexad.Tools.Tests.ImportScene;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>The batches of a first copy, of which one is in flight while the next is gathered.</summary>
+/// <summary>The batches of an import, of which one is in flight while the next is gathered.</summary>
 public sealed class ImportBatchTests
 {
     [Fact, Trait("length", "long")]
@@ -26,6 +26,28 @@ public sealed class ImportBatchTests
         scene.AwaitOutput(">>> Following");
         Assert.True(longCount > 6);
         Assert.All("abc", key => Assert.Equal(Ask(scene.Source.Endpoint, $"GET {key}"), Ask(scene.Cluster, $"GET {key}")));
+        scene.CutOver(copies: 1);
+    });
+
+    [Fact, Trait("length", "long")]
+    public void Above_the_limit_of_copied_keys_only_idle_ones_are_read_again() => Play(static scene =>
+    {
+        const string Move = "LMOVE queue done LEFT RIGHT", Unite = "SUNIONSTORE union idle";
+        scene.Write("RPUSH queue 1 2 3", "SADD idle x", "SADD set x");
+        scene.Follow();
+        (int Queue, int Idle) reads = default;
+        ((VirtualTool)scene.Follower).BeforeSend = (_, request) =>
+        {
+            reads.Queue += request.AsSpan().Count("DUMP\r\n$5\r\nqueue"u8);
+            reads.Idle += request.AsSpan().Count("DUMP\r\n$4\r\nidle"u8);
+        };
+        foreach (string write in (string[])[Unite, $"SUNIONSTORE union set {string.Join(' ', Enumerable.Range(0, 100_000))}", Unite])
+        {
+            scene.Write("MULTI", write, Move, "EXEC");
+            scene.Until(() => Ask(scene.Cluster, "LRANGE done 0 -1") == Ask(scene.Source.Endpoint, "LRANGE done 0 -1"));
+        }
+
+        Assert.Equal((1, 2), reads);
         scene.CutOver(copies: 1);
     });
 }

@@ -5,7 +5,8 @@
 //   other keys           the write runs on copies in a temporary server, and the cluster gets its result
 //   no keys              all shards, or slot 0 for the definitions of search
 //
-// A copy stays and gets the later writes to its key, so a queue that moves jobs between two lists is copied only once.
+// A copy stays and gets the later writes to its key, so a queue that moves jobs between two lists is copied only once. When the
+// copies have grown by a limit, only those stay that the last batch has needed.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -17,8 +18,13 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
 {
     private const int MaxCopies = 100_000, MaxCopiedBytes = 256 << 20, KeysPerRead = 256;
 
-    private readonly HashSet<SourceKey> _copies = [];
+    private readonly HashSet<SourceKey> _copies = [], _neededByBatch = [];
     private readonly List<SourceCommand> _forCopies = [];
+
+    // What the last eviction has left. It does not count, or one batch without a large queue would evict that.
+    private long _keptBytes;
+
+    private long UsedBytes => InfoText.Number(scratch.Call("INFO memory").Text, "used_memory");
 
     public void Route(List<SourceCommand> writes)
     {
@@ -38,12 +44,13 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
         }
 
         RunOnCopies();
-        if (_copies.Count == 0) return;
-        if (_copies.Count > MaxCopies || InfoText.Number(scratch.Call("INFO memory").Text, "used_memory") > MaxCopiedBytes) DropCopies();
+        if (_copies.Count > MaxCopies || (_copies.Count > 0 && UsedBytes - _keptBytes > MaxCopiedBytes)) EvictIdleCopies();
+        _neededByBatch.Clear();
     }
 
     public void DropCopies()
     {
+        _keptBytes = 0;
         _copies.Clear();
         _forCopies.Clear();
         scratch.Call("FLUSHALL");
@@ -65,6 +72,14 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
         write.Arguments[1..].Chunk(step).Select(part => write with { Arguments = [SourceCommand.Word(name), .. part] });
 
     private bool SpansSlots(SourceKey[] keys) => keys.Length > 1 && keys.Any(key => target.SlotOf(key) != target.SlotOf(keys[0]));
+
+    private void EvictIdleCopies()
+    {
+        foreach (SourceKey[] idle in _copies.Except(_neededByBatch).Chunk(KeysPerRead))
+            scratch.Run(idle.Select(static key => key.Command("DEL")));
+        _copies.IntersectWith(_neededByBatch);
+        _keptBytes = UsedBytes;
+    }
 
     private void RouteWithoutKeys(SourceCommand write)
     {
@@ -119,7 +134,9 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
 
     private void Copy(IEnumerable<SourceKey> keys)
     {
-        foreach (SourceKey[] missing in keys.Where(_copies.Add).Chunk(KeysPerRead))
+        SourceKey[] needed = [.. keys];
+        _neededByBatch.UnionWith(needed);
+        foreach (SourceKey[] missing in needed.Where(_copies.Add).Chunk(KeysPerRead))
             RunOnCopies([.. target.Read(missing).Zip(missing, static (value, key) => value.WriteTo(key))]);
     }
 
