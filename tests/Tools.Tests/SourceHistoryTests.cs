@@ -103,23 +103,28 @@ public sealed class SourceHistoryTests
         Assert.DoesNotContain(Consent, scene.Follower.Output);
     });
 
-    [Fact]
-    public void A_source_that_has_lost_its_append_only_file_needs_consent_although_its_keys_are_written_again() => Play(static scene =>
+    [Theory]
+    [InlineData("INCR a", 0)]
+    [InlineData("INCR a", 1000)]
+    [InlineData("MSET a 1 b 1 c 0", 0)]
+    public void A_source_that_has_lost_its_append_only_file_needs_consent_although_it_is_refilled(string first, int bytes) => Play(scene =>
     {
-        const string Options = "protected-mode no\nrepl-diskless-sync-delay 0\nappendonly yes";
+        const string Options = "protected-mode no\nrepl-diskless-sync-delay 0\nappendonly yes\nappendfsync always";
         scene.Source.Install(Options);
         Ambient.Sleep(100);
-        scene.Write("INCR a", "INCR a");
+        scene.Write("MSET b 1 c 1", "INCR a", "INCR a", "SET b 1");
         scene.Follow();
         scene.Follower.Kill();
         scene.Source.Install($"{Options}\nappenddirname other");
         Ambient.Sleep(100);
-        foreach (string write in (string[])["INCR a", $"SET b {new string('x', 1000)}"])
+        scene.Write($"SET other x{new string('x', bytes)}");
+        foreach (string write in (string[])[first, $"MSET b 1 c 1 other {new string('x', 1000)}"])
         {
             scene.Write(write);
             scene.StartFollower();
             scene.AwaitOutput(Consent);
             scene.Follower.Kill();
+            Restart(scene.Source);
         }
 
         Assert.Equal("2", Ask(scene.Cluster, "GET a"));
@@ -129,7 +134,7 @@ public sealed class SourceHistoryTests
     [InlineData("yes", null)]
     [InlineData("no", null)]
     [InlineData("yes", "yes")]
-    [InlineData("yes", "no")]
+    [InlineData("no", "no")]
     public void A_restarted_source_whose_values_have_all_changed_is_copied_unless_declined(string aof, string? answer) => Play(scene =>
     {
         scene.Source.Install($"protected-mode no\nrepl-diskless-sync-delay 0\nappendonly {aof}\nappendfsync always");
@@ -143,6 +148,41 @@ public sealed class SourceHistoryTests
         scene.Until(() => tool.Output.Contains(answer == "no" ? Consent : ">>> Following", StringComparison.Ordinal));
         Assert.Contains("may differ from the copy", tool.Output);
         Assert.Equal(answer == "no" ? "1" : "2", Ask(scene.Cluster, "GET a"));
+        tool.Kill();
+        scene.StartFollower();
+        scene.AwaitOutput(answer == "no" ? Consent : ">>> Following");
+    });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3000)]
+    public void A_dump_from_before_the_import_needs_consent_if_writes_have_followed_it(int idleMs) => Play(scene =>
+    {
+        scene.Write("MSET a 1 b 1 c 1", "SAVE");
+        scene.Follow();
+        scene.Write("INCR a");
+        scene.Until(() => Ask(scene.Cluster, "GET a") == "2");
+        Ambient.Sleep(idleMs);
+        Restart(scene.Source);
+        scene.AwaitOutput(Consent);
+        Assert.Equal("2", Ask(scene.Cluster, "GET a"));
+    });
+
+    [Fact]
+    public void A_restarted_source_with_a_shorter_file_and_most_values_is_copied_with_a_warning() => Play(static scene =>
+    {
+        scene.Source.Install("protected-mode no\nrepl-diskless-sync-delay 0\nappendonly yes\nappendfsync always\nenable-debug-command yes");
+        Ambient.Sleep(100);
+        scene.Write($"SET a {new string('x', 5000)}", "MSET a 1 b 1 c 1");
+        scene.Follow();
+        scene.Follower.Kill();
+        scene.Write("BGREWRITEAOF");
+        scene.Until(() => InfoText.Number(Ask(scene.Source.Endpoint, "INFO"), "aof_current_size") < 1000);
+        Restart(scene.Source);
+        scene.Write("DEBUG CHANGE-REPL-ID", "INCR a");
+        scene.Follow();
+        Assert.Contains("may differ from the copy", scene.Follower.Output);
+        Assert.Equal("2", Ask(scene.Cluster, "GET a"));
     });
 
     [Fact]
@@ -173,25 +213,42 @@ public sealed class SourceHistoryTests
     {
         scene.Write("CONFIG SET rdb-key-save-delay 500000", "MSET a 1 b 1 c 1");
         scene.StartFollower();
-        scene.Until(() => MarkFor(ImportOrder.AnyRun).Position is not null);
+        scene.Until(() => MarkFor(scene, ImportOrder.AnyRun).Position is not null);
         scene.Follower.SetPaused(true);
-        Assert.Null(MarkFor(0).Position);
+        Assert.Null(MarkFor(scene, 0).Position);
         scene.Follower.SetPaused(false);
         scene.Write("SELECT 3", "SET d 1");
         scene.Until(() => Ask(scene.Cluster, "SELECT 3", "GET d") == "1");
         string info = Ask(scene.Source.Endpoint, "INFO replication");
-        scene.Until(() => MarkFor(0).Position?.Offset >= InfoText.Number(info, "master_repl_offset"));
-        Assert.Equal(InfoText.Field(info, "master_replid"), MarkFor(0).Position!.ReplicationId);
-
-        ImportMark MarkFor(long run)
-        {
-            using var connection = Connection.Open(scene.Nodes[0].Endpoint);
-            byte[] order = new FieldWriter().Number(0).Bytes(new ImportOrder(Slot: 0, ImportStep.Read, run).Encode()).ToArray();
-            byte[][] command = ["CLUSTER"u8.ToArray(), "STANDBY"u8.ToArray(), "IMPORT"u8.ToArray(), order];
-            connection.Write(command);
-            return ImportReport.Decode(connection.Read().Elements[0].Bytes)!.Mark;
-        }
+        scene.Until(() => MarkFor(scene, 0).Position?.Offset >= InfoText.Number(info, "master_repl_offset"));
+        Assert.Equal(InfoText.Field(info, "master_replid"), MarkFor(scene, 0).Position!.ReplicationId);
     });
+
+    [Fact]
+    public void Nodes_of_0_6_0_get_no_position_before_the_copy_is_whole() => Play(static scene =>
+    {
+        scene.Write("CONFIG SET rdb-key-save-delay 500000", "MSET a 1 b 1 c 1");
+        scene.StartFollower();
+        // Such nodes do not know this read, and show each tool the stored position.
+        ((VirtualTool)scene.Follower).AlterSent = static request =>
+        {
+            while (request.AsSpan().IndexOf("IMPORT"u8) >= 0 && request.AsSpan().IndexOf("SCAN"u8) is >= 0 and var at) request[at]++;
+            return request;
+        };
+        SourcePosition? first = null;
+        scene.Until(() => (first = MarkFor(scene, ImportOrder.AnyRun).Position) is not null);
+        Assert.NotNull(first!.ForVersion06());
+        scene.CutOver(copies: 1);
+    });
+
+    private static ImportMark MarkFor(ImportScene scene, long run)
+    {
+        using var connection = Connection.Open(scene.Nodes[0].Endpoint);
+        byte[] order = new FieldWriter().Number(0).Bytes(new ImportOrder(Slot: 0, ImportStep.Read, run).Encode()).ToArray();
+        byte[][] command = ["CLUSTER"u8.ToArray(), "STANDBY"u8.ToArray(), "IMPORT"u8.ToArray(), order];
+        connection.Write(command);
+        return ImportReport.Decode(connection.Read().Elements[0].Bytes)!.Mark;
+    }
 
     private static void Restart(Machine server)
     {

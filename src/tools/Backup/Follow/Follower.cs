@@ -99,7 +99,7 @@ internal sealed class Follower
         if (failure.Fault == ImportFault.FailedWrite && ++_failedCopies == MaxFailedCopies)
         {
             // A failed batch erases the mark, and with it the history.
-            _target.Flush(Spoiled(Copy).ToPosition());
+            Store(Spoiled(Copy));
             throw new ImportException($"{failure.Message} That has ended {MaxFailedCopies} copies in a row. {_advice.OtherWay}");
         }
 
@@ -163,8 +163,11 @@ internal sealed class Follower
 
     private void Store()
     {
-        if (_target.OwnRun is not null) _target.Flush(Copy.ToPosition());
+        if (_target.OwnRun is not null) Store(Copy);
     }
+
+    // Nodes of version 0.6.0 show any position to the tool of that version, which takes it for a whole copy.
+    private void Store(SourceCopy copy) => _target.Flush(copy.HasAllSlots || _target.CanScan() ? copy.ToPosition() : null);
 
     private void ApplyStreams()
     {

@@ -2,7 +2,7 @@
 //
 //   it has all copied values                 it is copied again
 //   it seems to have started with its data   --cluster-follow asks at a terminal, and otherwise warns; hexad import needs consent
-//   anything else                            both need consent
+//   anything else, or after a refusal        both need consent
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -15,7 +15,7 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
 {
     private const int SampleKeys = 5_000, KeysPerRead = 64;
 
-    // A process that has started empty must not pass once its clients have filled it again.
+    // A refused process is not compared again at each look.
     private readonly HashSet<string> _refusedRuns = [];
 
     /// <summary>Gives a copy the new history of its primary if that has the data. Returns why that is not known yet, or null.</summary>
@@ -51,7 +51,7 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         }
         else
         {
-            stream.Copy = copy with { AppendOnlyBytes = 0 };
+            stream.Copy = copy with { Files = SourceFiles.Refused };
             _refusedRuns.Add(primary.RunId);
         }
 
@@ -65,9 +65,11 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         }
     }
 
-    // A server that names an earlier point of the copied history has started from an older dump.
+    // A server that names an earlier point of the copied history has started from an older dump. A dump that does not name that history is
+    // from before the import.
     private bool MayHaveData(ShardCopy copy, SourceInfo primary) =>
         !request.Import.ChoosesWay && primary is { KeyCount: > 0, LoadedKeyCount: not 0 }
+        && copy.Files != SourceFiles.Refused && (primary.LoadedKeyCount is null || copy.Files == SourceFiles.Saved)
         && (copy.HasKeptItsFile(primary) || !primary.Continues(copy.Position!.ReplicationId));
 
     private bool HasSimilarCount(SourceInfo primary) => 2 * primary.KeyCount >= target.Shards.Sum(static shard => shard.KeyCount);
@@ -78,13 +80,12 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         if (!target.CanScan()) return HasSimilarCount(primary);
         SourceKey[] sample = [.. KeysOf(stream).Take(SampleKeys)], missing = [.. reader.Missing(sample)];
         int commonCount = sample.Length - missing.Length;
-        if (commonCount == 0) return false;
-        if (stream.Copy.HasKeptItsFile(primary)) return true;
-        if (commonCount < CountUnexpired(missing)) return false;
-        if (primary.LoadedKeyCount > 0) return true;
+        if (commonCount <= CountUnexpired(missing)) return false;
+        if (stream.Copy.HasKeptItsFile(primary) || primary.LoadedKeyCount > 0) return true;
         using var scratch = new ScratchServer(databases: 1, log);
         var values = new ValueComparer(reader, target, scratch);
-        return values.Pages(sample).Any(page => values.Differing(page).Length < page.Length);
+        SourceKey[] differing = [.. values.Pages(sample).SelectMany(values.Differing)];
+        return sample.Length - differing.Length > CountUnexpired(differing);
     }
 
     private bool HasAllValues(PrimaryReader reader, ShardStream stream)

@@ -43,6 +43,18 @@ internal enum CopiedHistory
     Kept,
 }
 
+/// <summary>What is known of the files from which a primary restarts.</summary>
+internal enum SourceFiles
+{
+    /// <summary>Its last dump may lack copied writes.</summary>
+    Unsaved,
+
+    Saved,
+
+    /// <summary>A restart has been refused. That holds although clients fill the server again, and through its further restarts.</summary>
+    Refused,
+}
+
 /// <summary>A server that has had a shard's data.</summary>
 /// <param name="Address">Where it was.</param>
 /// <param name="NodeId">Empty without a cluster.</param>
@@ -68,8 +80,10 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
     /// <summary>The names of the shard's libraries and indexes, if the source has other shards too.</summary>
     public ImmutableHashSet<string> Definitions { get; init; } = [];
 
-    /// <summary>The length of the primary's append-only file at the last look; 0 without one, or if it has lost that since.</summary>
+    /// <summary>The length of the primary's append-only file at the last look; 0 without one.</summary>
     public long AppendOnlyBytes { get; init; }
+
+    public SourceFiles Files { get; init; }
 
     public bool HasAllSlots => Slots.Ranges is [{ First: 0, Last: SlotIndex.Count - 1 }];
 
@@ -89,6 +103,7 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
             Members = members,
             Definitions = [.. names],
             AppendOnlyBytes = fields.Number(),
+            Files = (SourceFiles)fields.UpTo((int)SourceFiles.Refused),
         };
     }
 
@@ -101,7 +116,7 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
             fields.Utf8Text(it.Address.Host).Number(it.Address.Port).Text(it.NodeId).Text(it.RunId).Number(it.MissedLooks);
         fields.Number(Definitions.Count);
         foreach (string name in Definitions.Order(StringComparer.Ordinal)) fields.Text(name);
-        fields.Number(AppendOnlyBytes);
+        fields.Number(AppendOnlyBytes).Number((int)Files);
     }
 
     /// <summary>The same copy, once its stream cannot be continued.</summary>
@@ -145,10 +160,12 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
         IEnumerable<StoredMember> others = shard.Replicas.Concat(shard.Rivals).Select(static it => it.Address)
             .Concat(shard.Absent.Select(static it => it.Address)).Select(static address => new StoredMember(address));
         StoredMember[] all = [.. current, .. missed, .. others];
+        bool isSaved = shard.Primary!.UnsavedChanges == 0 && shard.Primary.Offset >= (Position?.Offset ?? 0);
         return this with
         {
             Members = [.. all.DistinctBy(static it => it.Address).Where(static it => it.MissedLooks < ForgottenLooks)],
-            AppendOnlyBytes = shard.Primary!.AppendOnlyBytes,
+            AppendOnlyBytes = shard.Primary.AppendOnlyBytes,
+            Files = isSaved ? SourceFiles.Saved : SourceFiles.Unsaved,
         };
     }
 }
