@@ -30,6 +30,22 @@ public sealed class ImportBatchTests
     });
 
     [Fact, Trait("length", "long")]
+    public void A_batch_that_keeps_failing_at_the_end_of_a_snapshot_ends_the_import() => Play(static scene =>
+    {
+        Machine[] old = scene.AddSourceCluster();
+        // This is a little more than one batch. The other snapshots come later.
+        Assert.Equal("OK", Ask(old[0].Endpoint, $"MSET {string.Join(' ', Enumerable.Range(0, 8200).Select(static i => $"{{b}}{i} x"))}"));
+        Assert.Equal("OK", Ask(old[2].Endpoint, "CONFIG SET repl-diskless-sync-delay 600"));
+        var follower = (VirtualTool)scene.Start($"import {scene.Cluster} --cluster-from redis://{old[0]} --cluster-follow");
+        follower.AlterSent = static request =>
+        {
+            if (request.Length > 100_000) request[request.AsSpan().IndexOf("\r\n$7\r\n{b}"u8) - 1]++;
+            return request;
+        };
+        Assert.Contains("copies in a row", Finish(follower, exitCode: 1));
+    });
+
+    [Fact, Trait("length", "long")]
     public void Above_the_limit_of_copied_keys_only_idle_ones_are_read_again() => Play(static scene =>
     {
         const string Move = "LMOVE queue done LEFT RIGHT", Unite = "SUNIONSTORE union idle";

@@ -65,6 +65,16 @@ internal sealed class ImportScene(VirtualWorld world)
         return machine;
     }
 
+    /// <summary>Three primaries that serve without each other. The first has the key b, with the value 1.</summary>
+    public Machine[] AddSourceCluster()
+    {
+        Machine[] old = [.. Enumerable.Range(0, 3).Select(_ => Add("cluster-enabled yes\ncluster-require-full-coverage no"))];
+        Ambient.Sleep(100);
+        Finish(Start($"create {string.Join<Machine>(' ', old)}"));
+        Until(() => Ask(old[0].Endpoint, "SET b 1") == "OK");
+        return old;
+    }
+
     public ITool Start(string command) => world.StartTool(["--cluster", .. command.Split(' '), "--cluster-yes"], "");
 
     public ITool Import(string options) => Start($"import {Cluster} --cluster-from redis://10.0.1.1 {options}");

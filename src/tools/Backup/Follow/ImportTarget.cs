@@ -176,6 +176,8 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     /// <summary>Whether all primaries know <see cref="Scan"/>, unlike version 0.6.0.</summary>
     public bool CanScan()
     {
+        // Its failure must not pass for the answer.
+        AwaitBatch();
         try
         {
             AskAll(new SourceCommand(0, SourceCommand.Words("SCAN 0")));
