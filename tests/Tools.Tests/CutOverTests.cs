@@ -293,10 +293,7 @@ public sealed class CutOverTests
     [InlineData(">>> Closing", true)]
     public void An_accepted_loss_does_not_cover_the_writes_of_healthy_shards(string step, bool resumesFollower) => Play(scene =>
     {
-        Machine[] old = [.. Enumerable.Range(0, 3).Select(_ => scene.Add("cluster-enabled yes\ncluster-require-full-coverage no"))];
-        Ambient.Sleep(100);
-        Finish(scene.Start($"create {string.Join<Machine>(' ', old)}"));
-        scene.Until(() => Ask(old[0].Endpoint, "SET b 1") == "OK");
+        Machine[] old = scene.AddSourceCluster();
         string import = $"import {scene.Cluster} --cluster-from redis://{old[0]}";
         string cutOver = $"{import} --cluster-cut-over --cluster-accept-loss --cluster-patience 5";
         ITool follower = StopAt(scene.Start($"{import} --cluster-follow"), ">>> Following");
@@ -312,6 +309,24 @@ public sealed class CutOverTests
         else Array.ForEach(old[..2], static primary => primary.Disable());
         Finish(scene.Start(cutOver));
         Assert.Equal(resumesFollower ? "3" : "2", Ask(scene.Cluster, "INCR b"));
+    });
+
+    [Fact]
+    public void An_accepted_loss_waits_for_the_new_snapshot_of_a_healthy_shard() => Play(static scene =>
+    {
+        Machine[] old = scene.AddSourceCluster();
+        Assert.Equal("OK", Ask(old[0].Endpoint, "CONFIG SET repl-backlog-ttl 1"));
+        string import = $"import {scene.Cluster} --cluster-from redis://{old[0]}";
+        ITool follower = StopAt(scene.Start($"{import} --cluster-follow"), ">>> Following");
+        old[2].Disable();
+        Assert.Equal("2", Ask(old[0].Endpoint, "CONFIG SET repl-diskless-sync-delay 600", "CLIENT KILL TYPE replica", "INCR b"));
+        scene.Until(() => Ask(old[0].Endpoint, "INFO replication").Contains("repl_backlog_active:0", StringComparison.Ordinal));
+        follower.SetPaused(false);
+        string cutOver = $"{import} --cluster-cut-over --cluster-accept-loss --cluster-patience 5";
+        Assert.Contains($"lacks writes of {old[0]}", Finish(scene.Start(cutOver), exitCode: 1));
+        Assert.Equal("OK", Ask(old[0].Endpoint, "CONFIG SET repl-diskless-sync-delay 0"));
+        Finish(scene.Start(cutOver));
+        Assert.Equal("3", Ask(scene.Cluster, "INCR b"));
     });
 
     [Fact]

@@ -213,7 +213,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     // The accepted loss does not cover the primaries that are healthy.
     private void AwaitFollowedShards(SourceView view)
     {
-        foreach (SourceShard shard in view.Shards.Where(it => target.Copy.PositionIn(it) is not null).ToArray())
+        foreach (SourceShard shard in view.Shards.Where(target.Copy.CanCatchUpWith).ToArray())
             Await(() => target.Copy.PositionIn(shard)?.Offset >= shard.Primary!.Offset, shard);
     }
 

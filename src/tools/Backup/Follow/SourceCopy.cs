@@ -69,6 +69,10 @@ internal sealed record SourceCopy(IReadOnlyList<ShardCopy> Shards)
     /// <summary>Null unless the stream of this primary is followed, for just its slots.</summary>
     public SourcePosition? PositionIn(SourceShard shard) => Shards.FirstOrDefault(copy => copy.Follows(shard))?.Position;
 
+    /// <summary>Whether this primary is followed, or will be after a new snapshot.</summary>
+    public bool CanCatchUpWith(SourceShard shard) => shard.Primary is { } primary
+        && Shards.Any(copy => copy.Follows(shard) || (shard.HasExactly(copy.Slots) && copy.HistoryAt(primary) != CopiedHistory.Lost));
+
     /// <summary>Names the primaries that no longer have what was copied; null if there is none.</summary>
     public string? LossIn(SourceView view) => CopyPlan.For(this, view, dropsLost: false).Loss;
 
