@@ -56,7 +56,7 @@ public sealed class ShardObserver(NodeState node, ServingModule serving)
         if (!IsLarge(bytes) && !((computes || isCounted) && MaySample(row.FullName, call.Count))) return;
         _keys.Clear();
         // Pipelines are not observed. Sidekiq sends SADD queues with each job, which would cost a second commit in another slot.
-        if (row.FullName == "brpop" && call.Count > 3 && call[1].StartsWith("queue:"u8) && !call[1].Contains((byte)'{'))
+        if (row.Has(Traits.TakesLastJob) && call.Count > 3 && call[1].StartsWith("queue:"u8) && !call[1].Contains((byte)'{'))
             _keys.Add("queues"u8, measured: null);
         _keys.Add(row, call, computes ? session.Db : null);
         NoteTrace(row.FullName, bytes + _keys.ValueBytes, isCounted);
