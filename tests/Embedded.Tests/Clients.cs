@@ -18,7 +18,11 @@ internal static class Clients
     }
 
     /// <summary>Repeats a call until the client has found the new primary.</summary>
-    internal static async Task<T> RetryAsync<T>(Func<Task<T>> call)
+    /// <param name="call">The call.</param>
+    /// <param name="standalone">
+    /// A connection to several primary ports. It uses one, and skips a new choice if a connection fails while it is choosing.
+    /// </param>
+    internal static async Task<T> RetryAsync<T>(Func<Task<T>> call, ConnectionMultiplexer? standalone = null)
     {
         for (int tries = 0; ; tries++)
         {
@@ -26,8 +30,9 @@ internal static class Clients
             {
                 return await call();
             }
-            catch (RedisException) when (tries < 1000)
+            catch (RedisException e) when (tries < 1000)
             {
+                if (standalone is not null && e is RedisConnectionException && tries % 300 == 299) await standalone.ConfigureAsync();
                 await Task.Delay(10);
             }
         }
