@@ -29,6 +29,9 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
     private static readonly Flag Folder = new("--dir", "DIRECTORY",
         $"The machine's directory (default: ${MachineDirectory.Variable}, or {MachineDirectory.PackagePath})");
 
+    /// <summary>The arguments of a typical call, after the verb; one call on each line.</summary>
+    public string Example { get; init; } = "";
+
     public Flag[] AllFlags => [Folder, .. Flags];
 
     public int Run(string[] arguments, ToolConsole console)
