@@ -18,7 +18,7 @@ internal sealed record Flag(string Name, string Value, string Help)
     public string? Implied { get; init; }
 }
 
-/// <summary>A command such as <c>hexad init</c>. Each takes <c>--dir</c> and <c>--help</c>, and at most one argument.</summary>
+/// <summary>A command such as <c>hexad init</c>. Each takes <c>--dir</c> and <c>--help</c>.</summary>
 /// <param name="Name">The argument after <c>hexad</c>.</param>
 /// <param name="Argument">Its argument in the help; empty if it takes none.</param>
 /// <param name="Summary">What it does.</param>
@@ -30,7 +30,10 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
         $"The machine's directory (default: ${MachineDirectory.Variable}, or {MachineDirectory.PackagePath})");
 
     /// <summary>The arguments of a typical call, after the verb; one call on each line.</summary>
-    public string Example { get; init; } = "";
+    public required string Example { get; init; }
+
+    /// <summary>How many words <see cref="Argument"/> stands for at most.</summary>
+    public int MaxArguments { get; init; } = 1;
 
     public Flag[] AllFlags => [Folder, .. Flags];
 
@@ -68,8 +71,9 @@ internal sealed class CommandLine
         {
             if (!arguments[i].StartsWith('-'))
             {
-                if (Argument is not null || command.Argument.Length == 0) throw new MachineException($"Too many arguments. {help}");
-                Argument = arguments[i];
+                if (Arguments.Length == command.MaxArguments || command.Argument.Length == 0)
+                    throw new MachineException($"Too many arguments. {help}");
+                Arguments = [.. Arguments, arguments[i]];
                 continue;
             }
 
@@ -91,7 +95,11 @@ internal sealed class CommandLine
 
     public ToolConsole Console { get; }
 
-    public string? Argument { get; }
+    /// <summary>The words that belong to no option.</summary>
+    public string[] Arguments { get; } = [];
+
+    /// <summary>The first of the <see cref="Arguments"/>.</summary>
+    public string? Argument => Arguments.FirstOrDefault();
 
     /// <summary>The directory, which need not exist.</summary>
     public MachineDirectory Directory { get; }

@@ -13,27 +13,44 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 {
     public IEnumerable<string> Names => Commands.Select(static command => command.Name);
 
-    private MachineCommand[] Commands =>
+    internal MachineCommand[] Commands => [.. ByTask.SelectMany(static task => task.Commands)];
+
+    private (string Title, MachineCommand[] Commands)[] ByTask =>
     [
-        new("init", "", "Sets up the first machine of a cluster, and starts its service. The cluster serves once two more have joined.",
-            InitCommand.Flags, line => SetUp(line, new InitCommand(line).SetUp, new InitCommand(line).Report)),
-        new("join", "TOKEN", "Sets up a further machine, and starts its service. 'hexad init' and 'hexad token' print a token.",
-            JoinCommand.Flags, line => SetUp(line, new JoinCommand(line).SetUp, new JoinCommand(line).Report)),
-        new("token", "", "Prints a new token for 'hexad join'. It gives its holder all secrets of the cluster.",
-            [new("--valid", "DURATION", "How long it can be used (default: 1d)"), Readmission.For], PrintToken),
-        new("service", "start|stop|restart|check|run|wait", """
-            Controls the service of this machine: its nodes, and the duties that keep the cluster whole.
-              start     Starts it, with systemd or in the background. If it runs, starts its nodes that are down.
-              stop      Hands the primaries over to other machines, and stops it.
-              restart   Both, and waits until its nodes have caught up. Then the next machine can restart.
-              check     Says whether it may stop now, and would start again. stop and restart check that too.
-              run       Runs it in this process.
-              wait      Waits until its nodes have caught up.
-            """, [StopCommands.Yes], ControlService),
-        RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, RestoreVerb.Command,
-        AddressCommand.Command, CertificateCommand.Command, ClientsCommand.Command, ConnectCommand.Command, RegionsCommand.Command,
-        MendCommand.Command, DiscardCommand.Command, UserCommand.Command, ImportVerb.Command, ExportVerb.Command, ScaleVerb.Command,
+        ("Set up a cluster", [Init, Join, Token]),
+        ("Connect applications", [ConnectCommand.Command, UserCommand.Command, ClientsCommand.Command, CertificateCommand.Command]),
+        ("Operate", [StatusCommand.Command, Service, RotateCommand.Command]),
+        ("Change the cluster", [ScaleVerb.Command, DrainCommand.Command, AddressCommand.Command]),
+        ("Back up and move data", [BackupCommands.Backup, RestoreVerb.Command, ImportVerb.Command, ExportVerb.Command]),
+        ("Keep a second region", [RegionsCommand.Command]),
+        ("Repair", [MendCommand.Command, DiscardCommand.Command]),
     ];
+
+    private MachineCommand Init => new("init", "",
+        "Sets up the first machine of a cluster, and starts its service. The cluster serves once two more have joined.",
+        InitCommand.Flags, line => SetUp(line, new InitCommand(line).SetUp, new InitCommand(line).Report))
+    { Example = "--single-shard\n--from-backup s3://backups/shop --key-file backup.key" };
+
+    private MachineCommand Join => new("join", "TOKEN",
+        "Sets up a further machine, and starts its service. 'hexad init' and 'hexad token' print a token.",
+        JoinCommand.Flags, line => SetUp(line, new JoinCommand(line).SetUp, new JoinCommand(line).Report))
+    { Example = "TOKEN\n--token-file token --successor-of 10.0.0.1" };
+
+    private static MachineCommand Token => new("token", "",
+        "Prints a new token for 'hexad join'. It gives its holder all secrets of the cluster.",
+        [new("--valid", "DURATION", "How long it can be used (default: 1d)"), Readmission.For], PrintToken)
+    { Example = "--valid 10m" };
+
+    private MachineCommand Service => new("service", "start|stop|restart|check|run|wait", """
+        Controls the service of this machine: its nodes, and the duties that keep the cluster whole.
+          start     Starts it, with systemd or in the background. If it runs, starts its nodes that are down.
+          stop      Hands the primaries over to other machines, and stops it.
+          restart   Both, and waits until its nodes have caught up. Then the next machine can restart.
+          check     Says whether it may stop now, and would start again. stop and restart check that too.
+          run       Runs it in this process.
+          wait      Waits until its nodes have caught up.
+        """, [StopCommands.Yes], ControlService)
+    { Example = "restart" };
 
     /// <summary>Tells the checks of configuration files what only the server knows. The program calls it before any command.</summary>
     public static void UseServerRules(DirectiveRules rules) => MachineSystem.Real.DirectiveRules = rules;

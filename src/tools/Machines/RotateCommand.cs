@@ -20,7 +20,8 @@ internal static class RotateCommand
             new("--forget-other-regions", "", "Leaves out the other regions from now on, since they are gone for good"),
             .. TheftCommand.Flags,
         ],
-        static line => TheftCommand.IsMeant(line) ? new TheftCommand(line).Run() : Run(line));
+        static line => TheftCommand.IsMeant(line) ? new TheftCommand(line).Run() : Run(line))
+    { Example = "password\npassword --finish" };
 
     private static int Run(CommandLine line)
     {

@@ -81,7 +81,7 @@ public abstract class SetupScene : IDisposable
         .Order(StringComparer.Ordinal).Select(static path => File.Exists(path) ? path + File.ReadAllText(path) : path)];
 
     private CommandLine Line(Flag[] flags, int machine, string[] arguments) => new(
-        new MachineCommand("test", "TOKEN", "", flags, static _ => 0),
+        new MachineCommand("test", "TOKEN", "", flags, static _ => 0) { Example = "TOKEN" },
         ["--dir", Machine(machine).Root, "--address", Address(machine), .. arguments],
         new ToolConsole(Stream.Null, Stream.Null, Stream.Null));
 }

@@ -13,7 +13,8 @@ internal static class UserCommand
     public static readonly MachineCommand Command = new("add-user", "NAME", """
         Creates a user for an application, and prints its password once. It may use all keys, channels and scripts.
         It cannot read secrets, or change users, options, machines or the backup.
-        """, [new(NewPassword, "", "Replaces all passwords of an existing user at once, and keeps its rights")], Run);
+        """, [new(NewPassword, "", "Replaces all passwords of an existing user at once, and keeps its rights")], Run)
+    { Example = "web" };
 
     private const int PasswordBytes = 20, MaxNameLength = 64;
 

@@ -28,7 +28,8 @@ internal static class BackupCommands
         from this command, so that another can take over. To change the login or the key, run it again.
         """,
         [Now, List, Check, MaxAge, PruneNow, .. BucketSetup.Flags, Consent.Yes],
-        Run);
+        Run)
+    { Example = "s3://backups/shop\n--list" };
 
     private static int Run(CommandLine line)
     {

@@ -11,8 +11,6 @@ internal static class ExportVerb
     public static readonly MachineCommand Command = new("export", "URL|FILE.rdb", """
         Copies all databases, functions and search indexes to Redis or Valkey: to a server, a cluster, or one dump.
         It first names what the target cannot hold. Later writes are not copied, so stop the writers for a move.
-          hexad export redis://10.0.0.9:6379 --password-file target-password
-          hexad export dump.rdb --for valkey-9.1
         """,
         [
             new("--for", "SERVER", "What loads the file: a URL, or a name such as redis-7.2 (default: the oldest Redis that can)"),
@@ -26,7 +24,8 @@ internal static class ExportVerb
             new("--key", "FILE", "Its private key"),
             new("--dry-run", "", "Shows the report, and changes nothing"),
             new("--json", "", "Writes the result as one JSON document; all other text goes to standard error"),
-        ], Run);
+        ], Run)
+    { Example = "redis://10.0.0.9:6379 --password-file target-password\ndump.rdb --for valkey-9.1" };
 
     private static int Run(CommandLine line)
     {

@@ -36,7 +36,8 @@ internal static class RestoreVerb
     public static readonly MachineCommand Command = new("restore", "[DIRECTORY|s3://BUCKET/PREFIX]",
         "Copies the data of a backup into this cluster. The default is the cluster's own backup.",
         [.. ToolFlags, new("--key-file", "FILE", "The key for the bucket (default: this cluster's)"), BucketSetup.InstanceRole],
-        RunRestore);
+        RunRestore)
+    { Example = "--before-flush --only-missing\ns3://backups/shop --key-file backup.key" };
 
     public static CommandText CommandsAfterRestore(CommandLine line) =>
         line.Commands with { Form = CommandLineForm.RedisTrib, MachineRestore = arguments => line.Typed($"restore {arguments}") };

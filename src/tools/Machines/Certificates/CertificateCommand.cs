@@ -17,7 +17,8 @@ internal sealed class CertificateCommand(CommandLine line)
         Shows, replaces or removes your own certificate on this machine, without a restart. Unless 'hexad init' has got --cacert, only
         clients that ask for one of its host names get it, and the nodes keep the cluster's authority.
         """, [.. GivenCertificate.Flags, new("--cacert", "FILE", "Its authority, if this system does not know that")],
-        static line => new CertificateCommand(line).Run());
+        static line => new CertificateCommand(line).Run())
+    { Example = "--cert fullchain.pem --key privkey.pem" };
 
     private MachineDirectory Machine => line.Machine;
 

@@ -30,7 +30,8 @@ internal sealed class ConnectCommand(CommandLine line)
             new("--user", "NAME", "The application's user (default: default)"),
             new("--cacert", "FILE", "Where the client has its copy of the CA certificate (default: ca.crt)"),
             new("--balancer", "HOST", "Where HAProxy listens (default: 127.0.0.1), and where redis-cli connects"),
-        ], static line => new ConnectCommand(line).Run());
+        ], static line => new ConnectCommand(line).Run())
+    { Example = "redis-py --user web" };
 
     private enum Route
     {

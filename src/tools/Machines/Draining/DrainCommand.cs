@@ -22,7 +22,8 @@ internal static class DrainCommand
             new("--lost", "", "The machine is gone for good"), new("--cancel", "", "Keeps a machine whose drain has not finished"),
             new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines"), Consent.Yes,
         ],
-        Run);
+        Run)
+    { Example = "10.0.0.4\n10.0.0.3 --lost" };
 
     private static int Run(CommandLine line)
     {

@@ -23,7 +23,8 @@ internal static class AddressCommand
             StopCommands.Yes,
             new("--no-start", "", "Leaves the service stopped"),
         ],
-        Run);
+        Run)
+    { Example = "10.0.1.1" };
 
     private static int Run(CommandLine line)
     {

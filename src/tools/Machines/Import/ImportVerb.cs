@@ -35,8 +35,6 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
     public static readonly MachineCommand Command = new("import", "[URL|FILE.rdb]", """
         Checks a server, a sentinel, a cluster or a dump, copies it into this empty cluster, and follows its writes. The service does
         the work, so this command can be ended at any time. Without arguments it shows the progress, and repeats a copy that has failed.
-          hexad import redis://10.0.0.9:6379 --password-file old-password
-          hexad import --cut-over
         """,
         [
             .. OfSource, .. Orders,
@@ -45,7 +43,8 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             new("--dry-run", "", "Shows the report or the plan, and changes nothing"),
             new("--yes", "", "Asks no questions"),
             new("--json", "", "Writes the result as one JSON document; all other text goes to standard error"),
-        ], Run);
+        ], Run)
+    { Example = "redis://10.0.0.9:6379 --password-file old-password\n--cut-over" };
 
     private string Address => line.Machine.Settings.Address;
 

@@ -14,7 +14,8 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
             new("--users", "follow|separate", "Whether later changes of users reach the standbys (default of new ones: follow)"),
             new("--forget", "NAME", "Leaves that region out from now on, since it is gone for good"),
             new("--yes", "", "Forgets it although it answers"),
-        ], Run);
+        ], Run)
+    { Example = "--name east" };
 
     private readonly RegionSurvey _survey = new(line.Machine, node);
 

@@ -11,7 +11,8 @@ internal static class DiscardCommand
 {
     public static readonly MachineCommand Command = new("discard", "DIRECTORY|FILE",
         "Deletes files that this machine has set aside or keeps as kept-*, with the keys in them. 'hexad status' names them.",
-        [], Run);
+        [], Run)
+    { Example = "/var/lib/hexad/machine/node-1/kept-5f3a9c21.rdb" };
 
     private static int Run(CommandLine line)
     {

@@ -33,7 +33,8 @@ internal static class MendCommand
             "secrets" => MendSecrets(line),
             "slots" => LostKeys.Accept(line),
             _ => MendNode(line),
-        });
+        })
+    { Example = "node-1 --start-empty\nsecrets --token TOKEN" };
 
     public static string FlagOf(Mending mending) => $"--{Codes.Of(mending)}";
 

@@ -15,7 +15,6 @@ internal static class ScaleVerb
     public static readonly MachineCommand Command = new("scale", "", """
         Shows what fits, what is used, and the next step. With a size, it changes the cluster while clients work.
         If this command is interrupted, the cluster finishes or undoes the change by itself.
-        Example: hexad scale --node-memory 8gb --dry-run
         """,
         [
             new(NodeMemory, "SIZE", "maxmemory of each node"),
@@ -27,7 +26,8 @@ internal static class ScaleVerb
             new(AllowEviction, "", "Lets a cache evict the keys that do not fit"),
             new(Json, "", "Writes one JSON document; all other text goes to standard error"),
             Consent.Yes,
-        ], Run);
+        ], Run)
+    { Example = "--node-memory 8gb --dry-run" };
 
     private static int Run(CommandLine line)
     {

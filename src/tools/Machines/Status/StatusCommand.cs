@@ -21,7 +21,8 @@ internal static class StatusCommand
             new("--strict", "", "Also fails for a weaker setting, such as appendfsync everysec, and without a backup"),
             new("--all", "", "Prints in full the findings that follow from another"),
             new("--json", "", "Writes the findings as one JSON document; all other text goes to standard error"),
-        ], Run);
+        ], Run)
+    { Example = "--wait 120\n--strict --json" };
 
     private static int Run(CommandLine line)
     {
