@@ -1,4 +1,4 @@
-# A cluster of three shards with one replica each. docs/operations/kubernetes.md explains it.
+# A cluster of three shards with one replica each. docs/by-hand/kubernetes.md explains it.
 # Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true
 #
 # Before you apply it over a running cluster: if that has more than six pods, raise replicas of the StatefulSet, and add the pods to

@@ -26,9 +26,9 @@ public sealed partial class DocumentationTests : PageScene
         "\ninvalidate\n", Run(PagesOfOneCluster.SelectMany(static page => Commands(Read($"docs/{page}.md")))), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("docs/operations/single-shard.md")]
+    [InlineData("docs/by-hand/single-shard.md")]
     [InlineData("docs/start/export.md")]
-    [InlineData("docs/start/migrate.md")]
+    [InlineData("docs/by-hand/migrate.md")]
     [InlineData("docs/operations/dashboard.md")]
     public void The_commands_of_the_page_work(string page) => Run(Commands(Read(page)));
 
@@ -106,10 +106,10 @@ public sealed partial class DocumentationTests : PageScene
     [Theory, Trait("stage", "smoke")]
     [InlineData("README.md")]
     [InlineData("CONTRIBUTING.md")]
-    [InlineData("docs/start/cluster.md")]
-    [InlineData("docs/start/migrate.md")]
-    [InlineData("docs/operations/operations.md")]
-    [InlineData("docs/operations/persistence.md")]
+    [InlineData("docs/by-hand/cluster.md")]
+    [InlineData("docs/by-hand/migrate.md")]
+    [InlineData("docs/by-hand/operations.md")]
+    [InlineData("docs/by-hand/persistence.md")]
     [InlineData("docs/operations/security.md")]
     [InlineData("docs/applications/caching.md")]
     [InlineData("docs/reference/configuration.md")]

@@ -19,7 +19,8 @@ public sealed class MachinePagesTests : MachinesScene
         refused 'backup is written on' hexad drain 127.0.0.1
         refused 'must be outside' hexad backup a/inside
         """,
-        .. Commands(Read("docs/operations/growing.md")), .. Commands(Read("docs/operations/machines.md")),
+        .. Commands(Read("docs/operations/growing.md")), .. Commands(Read("docs/operations/machines.md"))[..^1],
+        .. Commands(Read("docs/operations/lost-machines.md")), Commands(Read("docs/operations/machines.md"))[^1],
         """
         timeout 120 hexad service run --dir c
         if grep -rl -e 'PRIVATE KEY' -e "$(cat a/secrets/node-password)" -e "$(cat a/secrets/password)" c d; then exit 1; fi

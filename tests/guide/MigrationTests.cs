@@ -6,10 +6,10 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>Runs docs/start/migrate.md with the other versions of Redis and Valkey.</summary>
+/// <summary>Runs docs/by-hand/migrate.md with the other versions of Redis and Valkey.</summary>
 public sealed class MigrationTests : PageScene
 {
-    private const string Page = "docs/start/migrate.md", NewestRedis = "redis-8.8";
+    private const string Page = "docs/by-hand/migrate.md", NewestRedis = "redis-8.8";
     private const int NotInstalled = 77;
 
     public static TheoryData<string> Versions() => [.. OtherVersions.All.Except([NewestRedis])];

@@ -1,4 +1,4 @@
-# docs/operations/kubernetes.md explains these values.
+# docs/by-hand/kubernetes.md explains these values.
 
 # There are shards × (replicas + 1) pods, three at least. A change of either grows or shrinks the cluster.
 shards: 3
@@ -54,7 +54,7 @@ backup:
       cpu: 100m
       memory: 128Mi
 
-# A second region: docs/operations/second-region.md. It needs changes.enabled.
+# A second region: docs/by-hand/second-region.md. It needs changes.enabled.
 standby:
   # On both sides. With auth.secret, the nodes get the user "standby", and log in at the other side with the key "standby-password".
   # With tls.secret, they use TLS there.

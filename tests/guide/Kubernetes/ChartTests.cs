@@ -16,7 +16,7 @@ public sealed partial class ChartTests
     private const string WriteVariable = "HEXAD_WRITE_MANIFESTS";
 
     private const string Header = """
-        # A cluster of three shards with one replica each. docs/operations/kubernetes.md explains it.
+        # A cluster of three shards with one replica each. docs/by-hand/kubernetes.md explains it.
         # Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true
         #
         # Before you apply it over a running cluster: if that has more than six pods, raise replicas of the StatefulSet, and add the pods to
@@ -351,7 +351,7 @@ public sealed partial class ChartTests
     [Fact]
     public void The_values_on_the_page_are_accepted()
     {
-        string page = File.ReadAllText(SourceTree.PathTo("docs/operations/kubernetes.md"));
+        string page = File.ReadAllText(SourceTree.PathTo("docs/by-hand/kubernetes.md"));
         string[] values = [.. PageValue().Matches(page).Select(static match => match.Groups[1].Value.Trim('\''))];
         Assert.NotEmpty(values);
         Assert.Single(Chart.Render(values).OfType<V1StatefulSet>());

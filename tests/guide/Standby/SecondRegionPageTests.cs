@@ -7,7 +7,8 @@ public sealed class SecondRegionPageTests : PageScene
 {
     [Fact]
     public void The_old_side_becomes_the_standby_after_it_has_listed_what_was_lost() =>
-        Run(Commands(Read("docs/operations/second-region.md"))[1..]); // SetupPageTests plays the first block.
+        Run(Commands(Read("docs/operations/second-region.md") + Read("docs/operations/switch.md")
+            + Read("docs/operations/disaster.md"))[1..]);
 
     [Theory, Trait("length", "long")]
     [InlineData("--key-groups --databases 2")]
