@@ -14,15 +14,16 @@ internal static class Clients
         options.BacklogPolicy = BacklogPolicy.FailFast;
         options.ReconnectRetryPolicy = new LinearRetry(100);
         options.AllowAdmin = true;
-        return await ConnectionMultiplexer.ConnectAsync(options);
+        ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(options);
+        connection.ConnectionFailed += (_, _) => Task.Run(async () =>
+        {
+            while (!await connection.ReconfigureAsync("failover")) await Task.Delay(100);
+        });
+        return connection;
     }
 
     /// <summary>Repeats a call until the client has found the new primary.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="standalone">
-    /// A connection to several primary ports. It uses one, and skips a new choice if a connection fails while it is choosing.
-    /// </param>
-    internal static async Task<T> RetryAsync<T>(Func<Task<T>> call, ConnectionMultiplexer? standalone = null)
+    internal static async Task<T> RetryAsync<T>(Func<Task<T>> call)
     {
         for (int tries = 0; ; tries++)
         {
@@ -30,9 +31,8 @@ internal static class Clients
             {
                 return await call();
             }
-            catch (RedisException e) when (tries < 1000)
+            catch (RedisException) when (tries < 1000)
             {
-                if (standalone is not null && e is RedisConnectionException && tries % 300 == 299) await standalone.ConfigureAsync();
                 await Task.Delay(10);
             }
         }

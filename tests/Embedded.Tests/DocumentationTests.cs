@@ -14,11 +14,12 @@ namespace Hexad.Embedded.Tests;
 public sealed partial class DocumentationTests
 {
     [Theory]
-    [InlineData("docs/start/embedding.md", 5)]
+    [InlineData("docs/start/embedding.md", 6)]
     [InlineData("src/Embedded/README.md", 2)]
     public void The_code_samples_of_the_page_are_compiled_and_run(string page, int count)
     {
         string[] samples = [.. Directory.GetFiles(SourceTree.PathTo("tests/Embedded.Tests/Samples"))
+            .Append(SourceTree.PathTo("tests/Embedded.Tests/Clients.cs"))
             .Select(static file => WithoutIndentation(File.ReadAllText(file)))];
         string[] blocks = [.. CodeBlock().Matches(File.ReadAllText(SourceTree.PathTo(page))).Select(static match => match.Groups[1].Value)];
         Assert.Equal(count, blocks.Length);

@@ -21,7 +21,7 @@ public sealed class OneServerTests
         Assert.True(await database.StringSetAsync([new("a", 10), new("b", 0), new("c", "open")]));
 
         await cluster.KillPrimaryAsync(shard: 0);
-        Assert.Equal([10, 0], await Clients.RetryAsync(() => database.StringGetAsync(["a", "b"]), redis));
+        Assert.Equal([10, 0], await Clients.RetryAsync(() => database.StringGetAsync(["a", "b"])));
         ITransaction transfer = database.CreateTransaction();
         transfer.AddCondition(Condition.StringEqual("c", "open"));
         Task<long[]> balances = Task.WhenAll(transfer.StringDecrementAsync("a", 3), transfer.StringIncrementAsync("b", 3));

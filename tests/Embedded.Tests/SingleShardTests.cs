@@ -22,7 +22,7 @@ public sealed class SingleShardTests
         Assert.True(await database.StringSetAsync([new("a", 1), new("b", 2)]));
 
         HexadNode killed = await cluster.KillPrimaryAsync(shard: 0);
-        Assert.Equal([1, 2], await Clients.RetryAsync(() => database.StringGetAsync(["a", "b"]), redis));
+        Assert.Equal([1, 2], await Clients.RetryAsync(() => database.StringGetAsync(["a", "b"])));
         Assert.True(await Clients.RetryAsync(() => database.StringSetAsync([new("c", 3), new("d", 4)])));
         await killed.StartAsync();
         await cluster.WaitUntilHealthyAsync();

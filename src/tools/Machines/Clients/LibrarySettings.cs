@@ -165,6 +165,11 @@ internal static class LibrarySettings
             AsyncTimeout = 2000,
         };{{target.IfTls($"\noptions.TrustIssuer({Literal(target.AuthorityFile)});")}}
         var connection = await ConnectionMultiplexer.ConnectAsync(options);
+        // Without this, the library stays with a machine that fails while it is choosing one.
+        connection.ConnectionFailed += (_, _) => Task.Run(async () =>
+        {
+            while (!await connection.ReconfigureAsync("failover")) await Task.Delay(100);
+        });
         """;
 
     private static string CeleryTls => """{"ssl_cert_reqs": ssl.CERT_REQUIRED, "ssl_ca_certs": login["ssl_ca_certs"]}""";
