@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """The rates of three machines of hexad init, as shares of one Redis with a replica and appendfsync always. The columns are:
 
-  single    init --single-shard; clients are at the primary's machine, without TLS
-  tls       the same with TLS, which Redis's clients then use too
-  relay     the same without TLS, through a replica's machine
-  shards    plain init; clients are at the machine of slot 0, without TLS
+  single    init --single-shard; clients are at the primary's machine
+  plain     the same without TLS, which the clients of both sides use in all other columns
+  relay     the single shard, through a replica's machine
+  shards    plain init; clients are at the machine of slot 0
 
 Every sync of both sides takes 1 ms longer, unless you add --undelayed. The sides of a case run in turn, and a figure is the median over
 the rounds. Needs Linux, redis-benchmark, a C compiler, and a Python with Celery.
@@ -28,7 +28,7 @@ from loads import batches, commands
 from servers import HOST, SYNCED, encode, output_of, redis
 
 HERE = pathlib.Path(__file__).resolve().parent
-TITLES = {"single": "single shard", "tls": "with TLS", "relay": "through a replica's machine", "shards": "three shards"}
+TITLES = {"single": "single shard", "plain": "without TLS", "relay": "through a replica's machine", "shards": "three shards"}
 KEY, SCRIPT = "key__rand_int__", "return redis.call('INCR', KEYS[1])"
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -110,15 +110,14 @@ def start_servers(stack: contextlib.ExitStack) -> dict[str, tuple[Address, Addre
     single = Machines(stack, options.hexad, options.port + 1, "--single-shard")
     primary, peer = single.first_primary(), Address(HOST, options.port + 200)
     redis(stack, options.peer, peer.port, with_replica=True, more=SYNCED)
-    columns = {"single": (single.address(primary), peer), "relay": (single.address(primary % 3 + 1), peer)}
-    if "tls" in options.columns:
-        secure = Address(HOST, peer.port + 2, authority=single.address(1, tls=True).authority)
-        pem = single.directory(1) / "machine.pem"
-        prepare(peer, "CONFIG", "SET", "tls-cert-file", pem, "tls-key-file", pem, "tls-auth-clients", "no", "tls-port", secure.port)
-        columns["tls"] = single.address(primary, tls=True), secure
+    secure = Address(HOST, peer.port + 2, authority=single.address(1, tls=True).authority)
+    pem = single.directory(1) / "machine.pem"
+    prepare(peer, "CONFIG", "SET", "tls-cert-file", pem, "tls-key-file", pem, "tls-auth-clients", "no", "tls-port", secure.port)
+    columns = {"single": (single.address(primary, tls=True), secure), "plain": (single.address(primary), peer),
+               "relay": (single.address(primary % 3 + 1, tls=True), secure)}
     if "shards" in options.columns:
         shards = Machines(stack, options.hexad, options.port + 100)
-        columns["shards"] = shards.address(shards.first_primary()), peer
+        columns["shards"] = shards.address(shards.first_primary(), tls=True), secure
         sharded[columns["shards"][0]] = shards
     return {name: columns[name] for name in options.columns}
 
