@@ -49,7 +49,7 @@ public sealed partial class LinkTests
     public void The_pages_that_lead_to_a_production_cluster_stay_short() => Assert.InRange(
         ((string[])["README.md", "docs/start/concepts.md", "docs/start/setup.md", "docs/start/checklist.md"])
             .Sum(static page => File.ReadAllText(SourceTree.PathTo(page)).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length),
-        1, 4000);
+        1, 3300);
 
     /// <summary>The generated pages quote the names and help of Redis's options.</summary>
     [Fact]
