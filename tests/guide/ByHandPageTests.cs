@@ -101,10 +101,10 @@ public sealed class ByHandPageTests : PageScene
     /// <summary>A client writes all the time. The backup must have every write before it, and the cluster all of them in the end.</summary>
     private static IEnumerable<string> Operations()
     {
-        string[] page = Commands(Read("docs/by-hand/operations.md"));
+        string[] page = Commands(Read("docs/by-hand/operations.md"))[..^2]; // RepairPageTests plays the last section.
         return
         [
-            page[0], Writer, .. page[1..], .. Commands(Section("docs/operations/upgrades.md", "Upgrade nodes by hand")),
+            page[0], Writer, .. page[1..], .. Commands(Section("docs/by-hand/upgrades.md", "Upgrade nodes by hand")),
             "cp acknowledged before", .. Commands(Section("docs/by-hand/recovery.md", "A one-time backup")), """
             touch stop; wait $writer
             verify acknowledged 6379

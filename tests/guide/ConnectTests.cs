@@ -6,16 +6,12 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>Plays docs/start/connect.md, and runs the printed settings with real clients.</summary>
+/// <summary>Runs the settings that <c>hexad connect</c> prints with real clients.</summary>
 [Trait("length", "long")]
-public sealed class ConnectTests(ITestOutputHelper output) : MachinesScene
+public sealed class ConnectTests(ITestOutputHelper output)
 {
     // The libraries of the system's Python are years older.
     private static string Python => SourceTree.PathTo(".servers/python-queues/bin/python");
-
-    [Fact]
-    public void The_page_opens_and_closes_the_ports() =>
-        Run([.. ThreeMachines, .. Commands(Read("docs/start/connect.md"))]);
 
     [Fact]
     public void Each_client_writes_again_and_loses_nothing_when_its_machine_is_silent_cut_off_or_killed()

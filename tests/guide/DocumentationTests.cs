@@ -17,19 +17,20 @@ public sealed partial class DocumentationTests : PageScene
     [
         "start/modes", "applications/json", "applications/sketches", "applications/search", "applications/aggregation",
         "applications/vector-search", "applications/search-cluster", "applications/vector-sets", "applications/time-series",
-        "applications/scripts", "applications/caching", "applications/key-groups", "operations/monitoring", "operations/durability",
-        "applications/one-server", "operations/security", "applications/changes", "operations/point-in-time",
+        "applications/scripts", "applications/caching", "applications/key-groups", "applications/one-server", "applications/changes",
     ];
 
     [Fact]
     public void The_pages_work_one_after_the_other_on_one_cluster() => Assert.Contains(
-        "\ninvalidate\n", Run(PagesOfOneCluster.SelectMany(static page => Commands(Read($"docs/{page}.md")))), StringComparison.Ordinal);
+        "\ninvalidate\n", Run(
+        [
+            .. PagesOfOneCluster.SelectMany(static page => Commands(Read($"docs/{page}.md"))),
+            .. Commands(Section("docs/by-hand/recovery.md", "A continuous backup")),
+        ]), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("docs/by-hand/single-shard.md")]
-    [InlineData("docs/start/export.md")]
     [InlineData("docs/by-hand/migrate.md")]
-    [InlineData("docs/operations/dashboard.md")]
     public void The_commands_of_the_page_work(string page) => Run(Commands(Read(page)));
 
     [Fact]

@@ -7,6 +7,11 @@ public abstract class MachinesScene : PageScene
 {
     private protected const string SetupPage = "docs/start/setup.md";
 
+    /// <summary>Defines <c>refused TEXT COMMAND…</c>: the command must fail with that text. The file "said" has it.</summary>
+    private protected const string Refused = """
+        refused() { text=$1; shift; if "$@" > said 2>&1; then cat said; exit 1; fi; cat said; grep -q -e "$text" said; }
+        """;
+
     /// <summary>Makes the machines a, b and c at 127.0.0.1 to 127.0.0.3, with the keys alice and bob. HEXAD_DIR is a.</summary>
     private protected static string[] ThreeMachines => Commands(Section(SetupPage, "Try it on one computer"));
 

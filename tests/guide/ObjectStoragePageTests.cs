@@ -7,7 +7,7 @@ namespace Hexad.Guide;
 /// <summary>Backups in a real SeaweedFS, which runs in the page's own network namespace.</summary>
 public sealed class ObjectStoragePageTests : PageScene
 {
-    /// <summary>The commands that start the server with the bucket "backups", and export its login.</summary>
+    /// <summary>The commands that start the server with the bucket "backups", and export the first of its two logins.</summary>
     internal static string StartBucket()
     {
         string weed = SourceTree.PathTo(".servers/seaweedfs/bin/weed");
@@ -17,7 +17,9 @@ public sealed class ObjectStoragePageTests : PageScene
         return $$"""
             export AWS_ACCESS_KEY_ID=made-up AWS_SECRET_ACCESS_KEY=made-up-secret AWS_ENDPOINT_URL=http://127.0.0.1:{{port}}
             mkdir weed
-            '{{weed}}' server -dir weed -ip 127.0.0.1 -s3 -master.peers none -master.volumeSizeLimitMB 64 -volume.max 50 \
+            echo '{"identities": [{"name": "test", "actions": ["Admin"], "credentials": [
+                {"accessKey": "made-up", "secretKey": "made-up-secret"}, {"accessKey": "second", "secretKey": "second-secret"}]}]}' > logins
+            '{{weed}}' server -dir weed -ip 127.0.0.1 -s3 -master.peers none -master.volumeSizeLimitMB 64 -volume.max 50 -s3.config logins \
                 -s3.port {{port}} -filer.port {{port + 1}} -master.port {{port + 2}} -volume.port {{port + 3}} > weed.log 2>&1 &
             until curl -sf -X POST http://127.0.0.1:{{port + 1}}/buckets/backups/; do sleep 0.2; done
             until curl -so /dev/null $AWS_ENDPOINT_URL; do sleep 0.2; done
@@ -27,7 +29,7 @@ public sealed class ObjectStoragePageTests : PageScene
     [Fact]
     public void The_bucket_and_the_key_are_enough_to_restore()
     {
-        string[] page = Commands(Read("docs/operations/object-storage.md"));
+        string[] page = Commands(Section("docs/by-hand/recovery.md", "In object storage"));
         Run(StartBucket(), page[0], "rm -r history", page[1], """
             refused() { text=$1; shift; if hexad trib "$@" > said 2>&1; then exit 1; fi; cat said; grep -q -e "$text" said; }
             openssl rand -hex 32 > wrong.key

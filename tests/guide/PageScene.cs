@@ -21,6 +21,8 @@ public abstract partial class PageScene : IDisposable
 
     private protected string Folder { get; } = Directory.CreateTempSubdirectory("hexad-docs-").FullName;
 
+    private protected virtual int LimitMs => 480_000;
+
     public void Dispose()
     {
         Directory.Delete(Folder, recursive: true);
@@ -39,7 +41,7 @@ public abstract partial class PageScene : IDisposable
         Outcome outcome = Shell.Run("unshare",
             ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
             $"ip link set lo up; cd '{Folder}'; PATH='{Folder}/bin':'{Folder}/out':$PATH XDG_STATE_HOME='{Folder}' sh -eux page.sh 2>&1"],
-            limitMs: 480_000);
+            limitMs: LimitMs);
         Assert.True(outcome.Code == 0 && !outcome.Output.Contains("\nERR ", StringComparison.Ordinal), outcome.ToString());
         (MatchCollection expected, MatchCollection printed) = (Prints().Matches(script), Printed().Matches(outcome.Output));
         Assert.Equal(expected.Count, printed.Count);
@@ -65,9 +67,11 @@ public abstract partial class PageScene : IDisposable
 
     private protected static string Heading(string section) => section[..section.IndexOf('\n')];
 
-    /// <summary>The <c>sh</c> blocks. Each gets a last line that notes for <see cref="RecipeTests"/> that it has run.</summary>
-    private protected static string[] Commands(string text) => [.. Blocks(text).Where(b => b.Language == "sh")
-        .Select(b => $"{b.Text}echo {HashOf(b.Text)} >> \"${{{ExecutedVariable}:-/dev/null}}\"\n")];
+    /// <summary>The <c>sh</c> blocks.</summary>
+    private protected static string[] Commands(string text) => [.. Blocks(text).Where(b => b.Language == "sh").Select(b => Noted(b.Text))];
+
+    /// <summary>Gives a block a last line that notes for <see cref="RecipeTests"/> that it has run.</summary>
+    private protected static string Noted(string block) => $"{block}echo {HashOf(block)} >> \"${{{ExecutedVariable}:-/dev/null}}\"\n";
 
     private protected static string HashOf(string block) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(block)), 0, 8);
 

@@ -104,7 +104,7 @@ public sealed class PointInTimeTests : ContentsScene
     public void The_user_of_the_manual_can_run_a_backup_and_a_purge_warns_of_what_that_has_not_read()
     {
         ServerProcess[] source = StartLogging(3, replicas: 0), target = StartCluster(1);
-        string[] user = File.ReadLines(Path.Combine(SourceTree.Root, "docs/operations/point-in-time.md"))
+        string[] user = File.ReadLines(Path.Combine(SourceTree.Root, "docs/by-hand/recovery.md"))
             .Single(static line => line.StartsWith("user backup ", StringComparison.Ordinal)).Split(' ')[1..];
         foreach (ServerProcess node in source) Call([node], 0, ["ACL", "SETUSER", .. user, "-dbsize"]);
         Call(source, 1, "SET", "before", "1");

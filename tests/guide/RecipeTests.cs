@@ -21,8 +21,8 @@ public sealed partial class RecipeTests : PageScene
         string[] missing = [..
             from page in Pages()
             from section in Sections(page)
-            from block in Opening().Matches(section).Index()
-            where !block.Item.Groups["reason"].Success && !executed.Contains(HashOf(Blocks(section[block.Item.Index..]).First().Text))
+            from block in RunnableBlocks(section).Index()
+            where !executed.Contains(HashOf(block.Item))
             select $"{page}: block {block.Index} of \"{Heading(section)}\""];
         Assert.True(missing.Length == 0, "No test has run these to their end:\n" + string.Join('\n', missing));
     }
@@ -36,6 +36,10 @@ public sealed partial class RecipeTests : PageScene
     [Fact]
     public void No_recipe_defines_a_function_or_waits_in_a_loop() => Assert.All(
         Pages().SelectMany(static page => Commands(Read(page))), static block => Assert.DoesNotMatch(FunctionOrWait(), block));
+
+    /// <summary>The <c>sh</c> blocks that give no reason why they are not run.</summary>
+    internal static IEnumerable<string> RunnableBlocks(string text) => Opening().Matches(text)
+        .Where(static opening => !opening.Groups["reason"].Success).Select(opening => Blocks(text[opening.Index..]).First().Text);
 
     private static IEnumerable<string> Pages() => Directory.GetFiles(SourceTree.PathTo("docs"), "*.md", SearchOption.AllDirectories)
         .Select(static file => Path.GetRelativePath(SourceTree.Root, file)).Append("README.md");

@@ -5,11 +5,11 @@ using Xunit;
 namespace Hexad.Guide;
 
 /// <summary>
-/// Brings a cluster into the states of docs/operations/recovery.md, does what the page or a tool says, and counts the data.
+/// Brings a cluster by hand into the states of docs/operations/recovery.md, does what the page or a tool says, and counts the data.
 /// </summary>
-public sealed class RecoveryPageTests : MachinesScene
+public sealed class RecoveryPageTests : PageScene
 {
-    private const string Page = "docs/operations/recovery.md";
+    private const string Page = "docs/by-hand/recovery.md";
 
     // The third shard has the slots 10923-16383, on 127.0.0.3-6381 and 127.0.0.1-6381.
     private const string Tools = """
@@ -30,7 +30,7 @@ public sealed class RecoveryPageTests : MachinesScene
         end 127.0.0.3-6381
         begin 127.0.0.1-6381
         third 1 stopped
-        """, Step("A shard has stopped", 0), """
+        """, Step("Recover"), """
         test $(count 100) = 100 -a $(count 300) -lt 300
         begin 127.0.0.3-6381
         third 3 in-sync
@@ -38,7 +38,7 @@ public sealed class RecoveryPageTests : MachinesScene
         hexad cli --cluster recover 127.0.0.1:6379 | sed -n 's/.*on that machine: //p' | sh -e
         test $(count 300) = 300
         mv c/127.0.0.3-6381/kept-*.rdb kept-1798348800-5d41402a-9120.rdb
-        """, Step("A shard has stopped", 1), """
+        hexad cli --cluster restore 127.0.0.1:6379 kept-1798348800-5d41402a-9120.rdb --cluster-only-missing
         await 'nothing to recover' hexad cli --cluster recover 127.0.0.1:6379
         old=$(hexad cli -h 127.0.0.2 cluster myid)
         end 127.0.0.2-6379
@@ -67,7 +67,7 @@ public sealed class RecoveryPageTests : MachinesScene
         write 1 300 new
         lost=$(hexad cli -h 127.0.0.3 -p 6381 dbsize)
         end 127.0.0.1-6381 127.0.0.3-6381
-        """, !doesItReturn ? Step("A shard is lost", 0) + "test $(count 300) = $lost -a $(count 300 new) = $((300 - lost))" : """
+        """, !doesItReturn ? Step("A shard is lost") + "test $(count 300) = $lost -a $(count 300 new) = $((300 - lost))" : """
         hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes
         write 1 50 newest
         begin 127.0.0.3-6381 127.0.0.1-6381
@@ -75,7 +75,7 @@ public sealed class RecoveryPageTests : MachinesScene
         await durability_state:in-sync both
         await 'is back' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
 
-        """ + Step("A lost shard is back", 0) + """
+        """ + Step("Recover") + """
         test $(count 300 newest) = 50 -a $(count 300 new) = 250 -a $(hexad cli cluster nodes | grep -c 6381) = 0
         test -s c/127.0.0.3-6381/dump.rdb -a -s c/127.0.0.1-6381/dump.rdb
         """,
@@ -198,7 +198,7 @@ public sealed class RecoveryPageTests : MachinesScene
         printf '*3\r\n$5\r\nRPUSH\r\n$2\r\nk1\r\n$6\r\nunique\r\n' >> appendonlydir/appendonly.aof.1.incr.aof
         hexad server --cluster-enabled yes --appendonly yes --daemonize yes --dir .
         await 'lacks commands' hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes
-        """, Step("A replay has failed", 0), """
+        echo yes | hexad cli --cluster recover 127.0.0.1:6379 --cluster-from 127.0.0.1:6379
         await 'kept-.*/appendonly.aof.1.incr.aof' grep -rl unique appendonlydir
         test $(count 1) = 1
         """);
@@ -220,24 +220,6 @@ public sealed class RecoveryPageTests : MachinesScene
         ends 'FUNCTION KILL' fcall f 0
         hexad cli --cluster recover 127.0.0.1:6379
         test $(count 1) = 1
-        """);
-
-    [Fact]
-    public void Deleted_keys_and_a_flushed_cluster_come_back_from_the_continuous_backup() => Run(Tools, ThreeShardedMachines[0], """
-        hexad backup history
-        write 1 30
-        hexad cli -c set user:1 Ada
-        hexad cli -c del user:1
-        id=$(hexad cli --changes --since oldest --pattern user:1 | sed -n '$s/.*"id":"\([0-9-]*\)".*/\1/p')
-        """, Step("Someone has deleted data", 0),
-        "echo yes | " + Step("Someone has deleted data", 1).Replace("1772370180123-9189000000001", "$id", StringComparison.Ordinal), """
-        test $(hexad cli -c get user:1) = Ada
-        hexad cli flushall
-        hexad cli set k1 newer
-        hexad restore --before-flush | grep 'needs a cluster without keys'
-        """, Step("Someone has deleted data", 2), """
-        test $(count 30) = 29 -a $(count 1 newer) = 1 -a $(hexad cli -c get user:1) = Ada
-        grep -c ^span history/history.txt # prints 1
         """);
 
     [Fact]
@@ -327,6 +309,6 @@ public sealed class RecoveryPageTests : MachinesScene
         """);
 
     /// <summary>A block of commands of the page, for an operator who confirms.</summary>
-    private static string Step(string heading, int block) => string.Concat(Commands(Section(Page, heading))[block].Split('\n')
+    private static string Step(string heading) => string.Concat(Commands(Section(Page, heading)).Single().Split('\n')
         .Select(static line => line.Contains("--cluster recover", StringComparison.Ordinal) ? $"echo yes | {line}\n" : line + "\n"));
 }

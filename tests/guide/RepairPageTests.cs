@@ -2,10 +2,10 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>Plays docs/operations/repair.md, and the other tools in a managed cluster.</summary>
+/// <summary>Gives a cluster by hand a manager as its page says, and uses the other tools there.</summary>
 public sealed class RepairPageTests : PageScene
 {
-    private const string Page = "docs/operations/repair.md";
+    private const string Page = "docs/by-hand/operations.md";
 
     private const string Tools = """
         tool() { verb=$1; shift; hexad cli --cluster $verb 127.0.0.1:6379 "$@"; }
@@ -30,7 +30,7 @@ public sealed class RepairPageTests : PageScene
         refused 'no duration' tool manage on --cluster-delay soon
         refused 'does not respond' tool manage on 127.0.0.1:7000
         refused 'one of these' tool manage stop
-        """, .. Commands(Read(Page)), """
+        """, .. Commands(Section(Page, "Durability, shared settings and the manager")), """
         for machine in 1 2 3; do spare 127.0.0.$machine; done
         tool manage on 127.0.0.1:7000 127.0.0.2:7000 127.0.0.3:7000 --cluster-delay 2s
         idle | grep 'spares: 3'

@@ -7,8 +7,7 @@ public sealed class SecondRegionPageTests : PageScene
 {
     [Fact]
     public void The_old_side_becomes_the_standby_after_it_has_listed_what_was_lost() =>
-        Run(Commands(Read("docs/operations/second-region.md") + Read("docs/operations/switch.md")
-            + Read("docs/operations/disaster.md"))[1..]);
+        Run(Commands(Read("docs/by-hand/second-region.md")));
 
     [Theory, Trait("length", "long")]
     [InlineData("--key-groups --databases 2")]

@@ -2,48 +2,8 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>Plays the pages on backups, machines and secrets, on the cluster of the setup.</summary>
-public sealed class MachinePagesTests : MachinesScene
+public sealed class BucketTakeoverTests : MachinesScene
 {
-    private const string Refused = """
-        refused() { text=$1; shift; if "$@" > said 2>&1; then cat said; exit 1; fi; cat said; grep -q -e "$text" said; }
-        """;
-
-    [Fact]
-    [Trait("length", "long")]
-    public void Machines_and_secrets_are_replaced_while_the_backup_goes_on() => Run(
-    [
-        Refused, .. ThreeMachines, .. Commands(Read("docs/operations/backups.md")),
-        """
-        refused 'fewer than 3' hexad drain 127.0.0.2
-        refused 'backup is written on' hexad drain 127.0.0.1
-        refused 'must be outside' hexad backup a/inside
-        """,
-        .. Commands(Read("docs/operations/growing.md")), .. Commands(Read("docs/operations/machines.md"))[..^1],
-        .. Commands(Read("docs/operations/lost-machines.md")), Commands(Read("docs/operations/machines.md"))[^1],
-        """
-        timeout 120 hexad service run --dir c
-        if grep -rl -e 'PRIVATE KEY' -e "$(cat a/secrets/node-password)" -e "$(cat a/secrets/password)" c d; then exit 1; fi
-        cp a/ca.crt old.crt
-        hexad cli -p 6380 info server | grep run_id > run
-        """,
-        .. Commands(Read("docs/operations/secrets.md")),
-        """
-        refused 'verify' hexad cli --tls --cacert old.crt -h 127.0.0.6 ping
-        hexad cli -p 6380 info server | grep run_id | cmp - run
-        hexad cli set late written
-        hexad cli flushall
-        hexad restore --before-flush
-        hexad cli exists alice bob price late     # prints 4
-        hexad status --wait 60     # prints OK
-        hexad cli -p 6380 cluster facts amend set manager-backup nonsense
-        refused 'is damaged' hexad backup history
-        hexad cli -p 6380 cluster facts amend del manager-backup
-        hexad backup history
-        hexad backup off
-        """,
-    ]);
-
     [Fact]
     [Trait("length", "long")]
     public void Another_machine_takes_the_bucket_over_and_a_new_cluster_restores_from_both() => Run(
