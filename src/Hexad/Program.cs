@@ -24,44 +24,6 @@ namespace Hexad;
 /// </summary>
 internal static class Program
 {
-    private const string Usage = """
-        Usage: hexad PROGRAM [argument…]
-
-          init [option]…                     Sets up the first machine of a cluster
-          join TOKEN [option]…               Sets up a further machine
-          status [--wait SECONDS]            Shows machines, shards, the backup, and what is wrong
-          add-user NAME                      Creates a user for an application
-          connect [CLIENT]                   Prints settings for a client library, or for HAProxy
-          clients [option]…                  Opens or closes the sentinel port, or a port without TLS
-          scale [option]…                    Shows what fits, or changes the memory, the copies or the shards
-          drain MACHINE [--lost]             Takes a machine out
-          backup DIRECTORY|URL|off           Lets the cluster keep a continuous backup
-          restore [DIRECTORY|URL]            Copies the data of a backup into the cluster
-          export URL|FILE.rdb                Copies all data to Redis or Valkey
-          import URL|FILE.rdb|--cut-over     Moves the data of Redis or Valkey into the cluster
-          regions [option]…                  Lists, names or forgets regions, and lets users reach a standby
-          token                              Prints a new token for join
-          service start|stop|restart         Controls the service of this machine
-          address IP                         Gives this machine a new address
-          rotate password|authority|secrets  Replaces a secret on all machines
-          mend NODE|secrets|slots [option]…  Goes on after damage to a last copy or a secret, or a loss of keys
-          certificate                        Shows or replaces your own certificate on this machine
-          discard DIRECTORY                  Deletes files that this machine has set aside
-
-          server [CONF]… [--option value]…   Runs one node per configuration file (redis-server)
-          cli [option]… [command]…           Sends commands to a server, interactively or one at a time (redis-cli)
-          trib COMMAND [option]… [node]…     Creates, checks and changes a cluster (redis-trib, redis-trib.rb)
-          benchmark [option]… [command]…     Measures the performance of a server (redis-benchmark)
-          check-rdb FILE                     Checks whether an RDB file can be loaded (redis-check-rdb)
-          check-aof [--fix] FILE.manifest    Checks an append-only file, and cuts off a damaged end (redis-check-aof)
-          up [option]…                       Starts a local cluster on this machine
-          down [option]…                     Stops the local cluster
-          kubernetes-zone SERVICE FILE       Writes the zone of this pod into a configuration file
-
-        Run "hexad PROGRAM --help" for the options of a program. If hexad is started under a name in parentheses,
-        for example through a symbolic link, it runs that program.
-        """;
-
     private static int Main(string[] arguments)
     {
         ProgramChoice.TakeFastest();
@@ -84,45 +46,111 @@ internal static class Program
                 foreach (SubProgram program in Programs)
                     foreach (string other in program.OtherNames) Console.WriteLine(other);
                 return 0;
+            case "instruction-set":
+                return Print($"{Platform.InstructionSet}\n");
             case ScratchFolder.Verb:
                 return ScratchFolder.Own();
-            case "sample-config":
-                Console.Write(SampleConfig.Write());
-                return 0;
-            case "--version" or "-v" or "version":
+            case "--version" or "-v":
                 return PrintVersion();
             case "sentinel":
                 return ServerProgram.Run("redis-sentinel", rest);
-            case "--help" or "-h" or "help":
+            case "--help" or "-h":
                 return Explain(0);
             default:
-                IEnumerable<string> names = Programs.SelectMany(p => (IEnumerable<string>)[p.Name, .. p.OtherNames]);
-                string? question = ClusterCommands.Has(arguments[0])
-                    ? $"Did you mean '{Invocation.Command} trib {arguments[0]}'?"
-                    : arguments[0] is "start" or "stop" or "restart" ? $"Did you mean '{Invocation.Command} service {arguments[0]}'?"
-                    : Misspelling.Question(arguments[0], names);
-                Console.Error.WriteLine($"hexad: unknown program '{arguments[0]}'. {question}\n");
-                return Explain(1);
+                return RefuseUnknown(arguments[0]);
         }
     }
 
     private static readonly MachinePrograms OfMachine = new(static nodeCount => new NodeLauncher(nodeCount));
 
-    private static readonly IReadOnlyList<SubProgram> Programs =
+    private static readonly ProgramGroup[] Groups =
     [
-        new("server", ["redis-server"], ServerProgram.Run),
-        new("cli", ["redis-cli"],
-            FirstProcess.EndsOnSigterm((name, arguments) => CliProgram.Run(name, arguments, new HelpSource(BuiltInDocs.Write)))),
-        new("trib", ["redis-trib", "redis-trib.rb"], FirstProcess.EndsOnSigterm(TribProgram.Run)),
-        new("benchmark", ["redis-benchmark"], FirstProcess.EndsOnSigterm(BenchmarkProgram.Run)),
-        new("check-rdb", ["redis-check-rdb"], FirstProcess.EndsOnSigterm(CheckRdb.Run)),
-        new("check-aof", ["redis-check-aof"], FirstProcess.EndsOnSigterm(CheckAof.Run)),
-        new("up", [], RunLocalCluster),
-        new("down", [], RunLocalCluster),
-        new("kubernetes-zone", [], FirstProcess.EndsOnSigterm(KubernetesZone.Run)),
-        .. OfMachine.Names.Select(static name => new SubProgram(
-            name, [], FirstProcess.EndsOnSigterm((_, arguments) => RunOnMachine(name, arguments)))),
+        .. OfMachine.HelpByTask.Select(static task => new ProgramGroup(task.Title, Array.ConvertAll(task.Commands, Verb))),
+        new("Try it on one machine",
+        [
+            new("up", static () => UpProgram.HelpOf("up"), RunLocalCluster),
+            new("down", static () => UpProgram.HelpOf("down"), RunLocalCluster),
+        ]),
+        new("The programs of Redis",
+        [
+            StandIn(new("server", "[CONF]… [--OPTION VALUE]…", "Runs one node per configuration file", [], "hexad.conf --port 7000"),
+                ServerProgram.Run),
+            StandIn(new("cli", "[OPTION]… [COMMAND]…", "Sends commands to a server", [], "set hello world"),
+                FirstProcess.EndsOnSigterm((name, arguments) => CliProgram.Run(name, arguments, new HelpSource(BuiltInDocs.Write)))),
+            StandIn(new("trib", "COMMAND [OPTION]… [NODE]…", "Manages a cluster by hand", [], "check 127.0.0.1:7000"),
+                FirstProcess.EndsOnSigterm(TribProgram.Run), "redis-trib.rb"),
+            StandIn(new("benchmark", "[OPTION]… [COMMAND]…", "Measures the performance of a server", [], "-t get -P 16"),
+                FirstProcess.EndsOnSigterm(BenchmarkProgram.Run)),
+            StandIn(new("check-rdb", "FILE", "Checks whether an RDB file can be loaded", [], "dump.rdb"),
+                FirstProcess.EndsOnSigterm(CheckRdb.Run)),
+            StandIn(new("check-aof", "[OPTION]… FILE.manifest", "Checks or repairs an append-only file", [], "appendonly.aof.manifest"),
+                FirstProcess.EndsOnSigterm(CheckAof.Run)),
+        ]),
+        new("Other commands",
+        [
+            new("kubernetes-zone", static () => KubernetesZone.Help, FirstProcess.EndsOnSigterm(KubernetesZone.Run)),
+            Printer(new("sample-config", "", "Prints a configuration file with all options of a node.", [], "> hexad.conf"),
+                static _ => Print(SampleConfig.Write())),
+            Printer(new("completion", "bash|zsh|fish", "Prints the completions for a shell.", [], "bash >> ~/.bash_completion"),
+                PrintCompletions),
+            Printer(new("man-page", "", "Prints the man page.", [], "| man -l -"), PrintManPage),
+            Printer(new("version", "", "Prints the version.", [], ""), static _ => PrintVersion()),
+            new("help", HelpOfHelp, static (_, arguments) => PrintHelp(arguments)),
+        ]),
     ];
+
+    private static IEnumerable<SubProgram> Programs => Groups.SelectMany(static group => group.Programs);
+
+    private static SubProgram Verb(ProgramHelp help) =>
+        new(help.Name, () => help, FirstProcess.EndsOnSigterm((_, arguments) => RunOnMachine(help.Name, arguments)));
+
+    // Its own --help has the form of the Redis program, which scripts read.
+    private static SubProgram StandIn(ProgramHelp help, Func<string, string[], int> run, params string[] furtherNames)
+    {
+        string[] names = [$"redis-{help.Name}", .. furtherNames];
+        string options = help.Argument.Contains("OPTION", StringComparison.Ordinal) ? $" Its options: hexad {help.Name} --help" : "";
+        string summary = $"{help.Summary} ({string.Join(", ", names)}).{options}";
+        return new SubProgram(help.Name, () => help with { Summary = summary }, run) { OtherNames = names };
+    }
+
+    private static SubProgram Printer(ProgramHelp help, Func<string[], int> run) =>
+        new(help.Name, () => help, (_, arguments) => arguments is [.., "--help" or "-h"] ? Print(help.Text()) : run(arguments));
+
+    private static ProgramHelp HelpOfHelp() =>
+        new("help", "[COMMAND]", "Explains a command.", [], "init") { Choices = [.. Programs.Select(static program => program.Name)] };
+
+    private static int PrintHelp(string[] arguments) => arguments is [] or [['-', ..], ..] ? Explain(0)
+        : Find(arguments[0]) is { } program ? Print(program.Help().Text()) : RefuseUnknown(arguments[0]);
+
+    private static int PrintManPage(string[] arguments) => Print(ManPage.Of(Groups));
+
+    private static int PrintCompletions(string[] arguments)
+    {
+        if (arguments is [var shell] && Completions.For(shell, [.. Programs.Select(static program => program.Help())]) is { } script)
+            return Print(script);
+        Console.Error.WriteLine("hexad completion: Name a shell: bash, zsh or fish.");
+        return 1;
+    }
+
+    private static int Print(string text)
+    {
+        Console.Write(text);
+        return 0;
+    }
+
+    private static int RefuseUnknown(string name)
+    {
+        string? meant = name switch
+        {
+            "start" or "stop" or "restart" => $"service {name}",
+            "doctor" or "check" => "status",
+            _ when ClusterCommands.Has(name) => $"trib {name}",
+            _ => Misspelling.Nearest(name, Programs.SelectMany(static program => program.OtherNames.Prepend(program.Name))),
+        };
+        Console.Error.WriteLine($"hexad: unknown program{(ProgramHelp.MayRepeat(name) ? $" '{name}'" : "")}. "
+            + (meant is null ? "" : $"Did you mean '{Invocation.Command} {meant}'? ") + $"See '{Invocation.Command} --help'.");
+        return 1;
+    }
 
     private static int RunOnMachine(string name, string[] arguments)
     {
@@ -150,9 +178,16 @@ internal static class Program
 
     private static int Explain(int code)
     {
-        (code == 0 ? Console.Out : Console.Error).WriteLine(Usage);
+        List<HelpParagraph> lines = [new("", "Usage: hexad COMMAND [argument]…")];
+        foreach (ProgramGroup group in Groups)
+        {
+            lines.AddRange([new("", ""), new("", $"{group.Title}:")]);
+            lines.AddRange(group.Programs.Select(static program => new HelpParagraph(program.Name, program.Help().Brief)));
+        }
+
+        lines.AddRange([new("", ""), new("", "'hexad help COMMAND' shows options and examples. Under a name in parentheses, "
+            + "for example through a symbolic link, hexad runs that program.")]);
+        (code == 0 ? Console.Out : Console.Error).Write(ProgramHelp.Layout(lines));
         return code;
     }
-
-    private sealed record SubProgram(string Name, string[] OtherNames, Func<string, string[], int> Run);
 }

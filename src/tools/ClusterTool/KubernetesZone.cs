@@ -20,13 +20,11 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
     private const int PatienceSeconds = 20, TimeoutMs = 5000, PauseMs = 250;
     private const int MaxResponseBytes = 16 << 20;
 
-    private const string Usage = """
-        Usage: hexad kubernetes-zone SERVICE FILE
-
+    public static ProgramHelp Help => new("kubernetes-zone", "SERVICE FILE", """
         Writes the zone of this pod into FILE, as the option availability-zone. It is for an init container whose service account may list
         endpointslices, and whose variable POD_UID is metadata.uid. SERVICE must select the pod. If the zone is not found within 20 s,
         FILE keeps its zone, and the exit code is 0: a node must be able to start without the API server.
-        """;
+        """, [], "hexad-nodes /data/zone.conf");
 
     /// <summary>Runs the program; returns the exit code.</summary>
     public static int Run(string name, string[] arguments)
@@ -34,7 +32,7 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
         if (arguments is not [var service, var file] || service.StartsWith('-'))
         {
             bool isAsked = arguments is ["--help" or "-h"];
-            (isAsked ? Console.Out : Console.Error).WriteLine(Usage);
+            (isAsked ? Console.Out : Console.Error).Write(Help.Text());
             return isAsked ? 0 : 1;
         }
 

@@ -7,12 +7,11 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
-using Hexad.Core;
 
 namespace Hexad.Machines;
 
 /// <summary>An option of a command. <paramref name="Value"/> names its value in the help, and is empty if it takes none.</summary>
-internal sealed record Flag(string Name, string Value, string Help)
+internal sealed record Flag(string Name, string Value, string Help) : OptionHelp(Name, Value, Help)
 {
     /// <summary>Its value if none follows it; null if one must.</summary>
     public string? Implied { get; init; }
@@ -35,15 +34,19 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
     /// <summary>How many words <see cref="Argument"/> stands for at most.</summary>
     public int MaxArguments { get; init; } = 1;
 
-    public Flag[] AllFlags => [Folder, .. Flags];
+    /// <inheritdoc cref="ProgramHelp.Choices"/>
+    public string[] Choices { get; init; } = [];
+
+    public Flag[] AllFlags => [.. Flags, Folder];
+
+    public ProgramHelp Help => new(Name, Argument, Summary, AllFlags, Example) { Choices = Choices };
 
     public int Run(string[] arguments, ToolConsole console)
     {
         try
         {
             if (!arguments.Any(static it => it is "--help" or "-h")) return Body(new CommandLine(this, arguments, console));
-            console.WriteLine($"Usage: hexad {$"{Name} {Argument}".TrimEnd()} [option]…\n\n{Summary}\n");
-            foreach (Flag flag in AllFlags) console.WriteLine($"  {$"{flag.Name} {flag.Value}",-25} {flag.Help}");
+            console.Write(Help.Text());
             return 0;
         }
         catch (Exception e) when (MachineException.IsExpected(e))
@@ -61,42 +64,21 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
 /// <summary>The arguments of a <see cref="MachineCommand"/>. Invalid ones cause a <see cref="MachineException"/>.</summary>
 internal sealed class CommandLine
 {
-    private readonly List<(string Name, string Value)> _flags = [];
+    private readonly List<(string Name, string Value)> _flags;
 
     public CommandLine(MachineCommand command, string[] arguments, ToolConsole console)
     {
         Console = console;
-        string help = $"See 'hexad {command.Name} --help'.";
-        for (int i = 0; i < arguments.Length; i++)
-        {
-            if (!arguments[i].StartsWith('-'))
-            {
-                if (Arguments.Length == command.MaxArguments || command.Argument.Length == 0)
-                    throw new MachineException($"Too many arguments. {help}");
-                Arguments = [.. Arguments, arguments[i]];
-                continue;
-            }
-
-            string[] parts = arguments[i].Split('=', 2);
-            Flag flag = Array.Find(command.AllFlags, flag => flag.Name == parts[0]) ?? throw new MachineException(
-                $"Unknown option {parts[0]}. {Misspelling.Question(parts[0], command.AllFlags.Select(static flag => flag.Name)) ?? help}");
-            bool takesValue = flag.Value.Length > 0;
-            string value = parts.Length == 2 ? parts[1]
-                : flag.Implied is { } implied && arguments.ElementAtOrDefault(i + 1) is null or ['-', '-', ..] ? implied
-                : takesValue ? arguments.ElementAtOrDefault(++i) ?? "" : "";
-            if (!takesValue && parts.Length == 2) throw new MachineException($"{flag.Name} takes no value.");
-            if (takesValue && (value is "" or ['-', '-', ..] || value.Any(char.IsControl) || !LosslessUtf8.IsValid(value)))
-                throw new MachineException($"{flag.Name} needs a value: {flag.Value}.");
-            _flags.Add((flag.Name, value));
-        }
-
+        (Arguments, _flags) = new VerbParser(command).Parse(arguments);
         Directory = MachineDirectory.Choose(Value("--dir"));
     }
 
     public ToolConsole Console { get; }
 
+    public ClusterReport Report { get; } = new();
+
     /// <summary>The words that belong to no option.</summary>
-    public string[] Arguments { get; } = [];
+    public string[] Arguments { get; }
 
     /// <summary>The first of the <see cref="Arguments"/>.</summary>
     public string? Argument => Arguments.FirstOrDefault();
@@ -142,11 +124,11 @@ internal sealed class CommandLine
 
     public int? Number(string flag, int min, int max) => Value(flag) is not { } text ? null
         : int.TryParse(text, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max ? number
-        : throw new MachineException($"{flag} needs a number from {min} to {max}, not '{text}'.");
+        : throw new MachineException($"{flag} needs a number from {min} to {max}{Not(text)}.");
 
     public long? DurationMs(string flag) => Value(flag) is not { } text ? null
         : TimeText.DurationMsOf(text) is >= 1000 and long ms ? ms
-        : throw new MachineException($"{flag} needs a duration such as 30s, 10m or 2h, not '{text}'.");
+        : throw new MachineException($"{flag} needs a duration such as 30s, 10m or 2h{Not(text)}.");
 
     /// <summary>Another command for the same directory, as the operator has to type it.</summary>
     public string Typed(string arguments) => Commands.MachineFrame.Around(arguments);
@@ -164,4 +146,6 @@ internal sealed class CommandLine
         Console.WriteLine(line);
         Console.Flush();
     }
+
+    private static string Not(string value) => ProgramHelp.MayRepeat(value) ? $", not '{value}'" : "";
 }

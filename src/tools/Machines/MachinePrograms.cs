@@ -11,7 +11,8 @@ namespace Hexad.Machines;
 /// <param name="openLauncher">Prepares this process for a number of nodes.</param>
 public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 {
-    public IEnumerable<string> Names => Commands.Select(static command => command.Name);
+    public IEnumerable<(string Title, ProgramHelp[] Commands)> HelpByTask =>
+        ByTask.Select(static task => (task.Title, Array.ConvertAll(task.Commands, static command => command.Help)));
 
     internal MachineCommand[] Commands => [.. ByTask.SelectMany(static task => task.Commands)];
 
@@ -55,7 +56,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
     /// <summary>Tells the checks of configuration files what only the server knows. The program calls it before any command.</summary>
     public static void UseServerRules(DirectiveRules rules) => MachineSystem.Real.DirectiveRules = rules;
 
-    /// <summary>Runs the command with one of the <see cref="Names"/>; returns the exit code.</summary>
+    /// <summary>Runs one of the commands of <see cref="HelpByTask"/>; returns the exit code.</summary>
     public int Run(string name, string[] arguments, ToolConsole console) =>
         Commands.Single(command => command.Name == name).Run(arguments, console);
 

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.Globalization;
 using System.IO;
@@ -145,9 +146,9 @@ public static class UpProgram
         ToolConsole console = ToolConsole.OfProcess();
         try
         {
-            Command command = programName.EndsWith("down", StringComparison.Ordinal) ? DownCommand(console) : UpCommand(console);
-            command.Add(new Option<bool>("--version") { Description = "Print the version", Action = new VersionAction(printVersion) });
-            int exitCode = Invoke(command, args);
+            string name = programName.EndsWith("down", StringComparison.Ordinal) ? "down" : "up";
+            ParseResult parsed = Parse(name, args, console, printVersion);
+            int exitCode = Invoke(name, parsed, console);
             console.Flush();
             return exitCode;
         }
@@ -159,28 +160,50 @@ public static class UpProgram
         }
     }
 
+    /// <summary>Describes "up" or "down".</summary>
+    public static ProgramHelp HelpOf(string name)
+    {
+        Command command = Parse(name, []).CommandResult.Command;
+        OptionHelp[] options = [.. command.Options.Select(static it => new OptionHelp(it.Name, it.HelpName ?? "", it.Description ?? ""))];
+        return new ProgramHelp(name, "", command.Description ?? "", options,
+            name == "up" ? "--durable --key-groups\n--single-shard --dir trial --detach" : "--dir trial");
+    }
+
+    /// <summary>What is wrong with the arguments of "up" or "down".</summary>
+    public static IEnumerable<string> ErrorsIn(string name, string[] args) => Parse(name, args).Errors.Select(static it => it.Message);
+
+    private static ParseResult Parse(string name, string[] args) =>
+        Parse(name, args, new ToolConsole(Stream.Null, Stream.Null, Stream.Null), static () => 0);
+
+    private static ParseResult Parse(string name, string[] args, ToolConsole console, Func<int> printVersion)
+    {
+        Command command = name == "up" ? UpCommand(console) : DownCommand(console);
+        command.Add(new Option<bool>("--version") { Description = "Prints the version", Action = new VersionAction(printVersion) });
+        return new RootCommand { command }.Parse([name, .. args]);
+    }
+
     private static Command UpCommand(ToolConsole console)
     {
-        Option<int?> nodes = NumberOption("--nodes", "Number of nodes [default: 6]");
-        Option<int?> replicas = NumberOption("--replicas", "Number of replicas per primary [default: 1]");
-        Option<int?> port = NumberOption("--port", "Lowest client port [default: 6379; 7379 if a standalone server has that]");
-        Option<int?> primaryPort = NumberOption("--primary-port",
+        Option<int?> nodes = NumberOption("--nodes", "COUNT", "Number of nodes (default: 6)");
+        Option<int?> replicas = NumberOption("--replicas", "COUNT", "Number of replicas per primary (default: 1)");
+        Option<int?> port = NumberOption("--port", "PORT", "Lowest client port (default: 6379; 7379 if a standalone server has that)");
+        Option<int?> primaryPort = NumberOption("--primary-port", "PORT",
             "Port of 127.0.0.1 on which several shards look like one server; 0 for none "
-            + (Platform.IsNative ? "[default: the lowest client port, on 127.1.0.1]" : "[default: after the client ports]"));
-        Option<int?> databases = NumberOption("--databases", "Number of databases [default: 1; 16 for a single shard]");
+            + (Platform.IsNative ? "(default: the lowest client port, on 127.1.0.1)" : "(default: after the client ports)"));
+        Option<int?> databases = NumberOption("--databases", "COUNT", "Number of databases (default: 1; 16 for a single shard)");
         Option<string> folder = FolderOption("Directory for configuration, data and log files");
-        Option<int?> timeout = NumberOption("--node-timeout", "cluster-node-timeout, in milliseconds [default: 15000]");
-        var detach = new Option<bool>("--detach") { Description = "Return once all nodes are healthy, and leave the cluster running" };
-        var durable = new Option<bool>("--durable") { Description = "Make the shards durable: no acknowledged write is lost" };
-        var changes = new Option<bool>("--changes") { Description = "Keep a log of changes that XREAD reads; implies --durable" };
-        var standby = new Option<bool>("--standby") { Description = "Start a standby too, 100 ports higher; implies --changes" };
+        Option<int?> timeout = NumberOption("--node-timeout", "MS", "cluster-node-timeout, in milliseconds (default: 15000)");
+        var detach = new Option<bool>("--detach") { Description = "Returns once all nodes are healthy, and leaves the cluster running" };
+        var durable = new Option<bool>("--durable") { Description = "Makes the shards durable: no acknowledged write is lost" };
+        var changes = new Option<bool>("--changes") { Description = "Keeps a log of changes that XREAD reads; implies --durable" };
+        var standby = new Option<bool>("--standby") { Description = "Starts a standby too, 100 ports higher; implies --changes" };
         var single = new Option<bool>("--single-shard")
         {
             Description = "One shard of three nodes that looks like a standalone server, for clients without cluster support",
         };
-        var known = new Option<bool>("--key-groups") { Description = "Keep the keys of BullMQ, RQ and other job queues in one slot each" };
-        var groups = new Option<string[]>("--key-group") { Description = "Keep these prefixes in one slot: NAME=PREFIX,PREFIX" };
-        var server = new Option<string?>("--server") { Description = "Server program to run instead of Hexad" };
+        var known = new Option<bool>("--key-groups") { Description = "Keeps the keys of BullMQ, RQ and other job queues in one slot each" };
+        var groups = new Option<string[]>("--key-group") { HelpName = "NAME=PREFIX,...", Description = "Keeps these prefixes in one slot" };
+        var server = new Option<string?>("--server") { HelpName = "PROGRAM", Description = "Server program to run instead of Hexad" };
         string addresses = Platform.IsNative ? "addresses 127.0.0.1, 127.0.0.2 and so on" : "address 127.0.0.1, with different ports";
         string summary = $"Starts a cluster on this machine. Its nodes use the {addresses}.\n"
             + "The directory keeps the cluster: run the same command again to restart it.";
@@ -210,7 +233,7 @@ public static class UpProgram
     private static Command DownCommand(ToolConsole console)
     {
         Option<string> folder = FolderOption("Directory of the cluster");
-        var command = new Command("down", "Stops a local cluster that \"hexad up\" started.") { folder };
+        var command = new Command("down", "Stops a local cluster that 'hexad up' started.") { folder };
         command.SetAction(parsed => Down(new ClusterFolder(FullPath(parsed.GetValue(folder) ?? DefaultFolder)), console));
         return command;
     }
@@ -219,11 +242,16 @@ public static class UpProgram
         ProcessArguments.FaultOfPath(folder) is { } fault
             ? throw new IOException(fault) : Path.GetFullPath(folder, Environment.CurrentDirectory);
 
-    private static Option<string> FolderOption(string description) =>
-        new("--dir") { Description = description, DefaultValueFactory = _ => DefaultFolder };
-
-    private static Option<int?> NumberOption(string name, string description) => new(name)
+    private static Option<string> FolderOption(string description) => new("--dir")
     {
+        HelpName = "DIRECTORY",
+        Description = $"{description} (default: {DefaultFolder})",
+        DefaultValueFactory = _ => DefaultFolder,
+    };
+
+    private static Option<int?> NumberOption(string name, string value, string description) => new(name)
+    {
+        HelpName = value,
         Description = description,
         CustomParser = static result =>
         {
@@ -234,9 +262,23 @@ public static class UpProgram
         },
     };
 
-    // With a root command, the help shows "hexad up" instead of "hexad". Run reports exceptions.
-    private static int Invoke(Command command, string[] args) => new RootCommand { command }.Parse([command.Name, .. args])
-        .Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
+    private static int Invoke(string name, ParseResult parsed, ToolConsole console)
+    {
+        switch (parsed.Action)
+        {
+            case HelpAction:
+                console.Write(HelpOf(name).Text());
+                return 0;
+            case ParseErrorAction:
+                string? question = parsed.UnmatchedTokens is [var unknown, ..]
+                    ? Misspelling.Question(unknown, parsed.CommandResult.Command.Options.Select(static option => option.Name)) : null;
+                console.WriteError($"hexad {name}: {parsed.Errors[0].Message} {question ?? $"See 'hexad {name} --help'."}\n");
+                return 1;
+            default:
+                // Run reports exceptions.
+                return parsed.Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
+        }
+    }
 
     private static int Down(ClusterFolder folder, ToolConsole console)
     {

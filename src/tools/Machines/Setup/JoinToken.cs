@@ -28,13 +28,15 @@ internal sealed record JoinToken(string Cluster, long ExpirationUnixSeconds, str
             Sign(machine, expiration), [.. services.Take(MaxAddresses)]);
     }
 
-    public static JoinToken Parse(string text) =>
+    public static JoinToken Parse(string text) => TryParse(text) ?? throw new MachineException($"This is not a whole token. {Advice}");
+
+    public static JoinToken? TryParse(string text) =>
         Unwrapped(text).Split(':', 7) is ["hexad", var cluster, var expiration, var hash, var signature, var portText, var addresses]
         && long.TryParse(expiration, CultureInfo.InvariantCulture, out long seconds)
         && ushort.TryParse(portText, CultureInfo.InvariantCulture, out ushort port)
         && addresses.Split(',') is { Length: <= MaxAddresses } hosts && hosts.All(IsAddress)
             ? new JoinToken(cluster, seconds, hash, signature, [.. hosts.Select(host => new Endpoint(host, port))])
-            : throw new MachineException($"This is not a whole token. {Advice}");
+            : null;
 
     /// <summary>Whether a text is an IP address in its usual form. .NET also takes one that is cut short, such as 10.0.</summary>
     public static bool IsAddress(string text) => IPAddress.TryParse(text, out IPAddress? address) && address.ToString() == text;
