@@ -1,6 +1,7 @@
 # make            builds out/hexad: NativeAOT, or the portable build when there is no C linker
 #                 on x86-64 it uses AVX2 if this machine has it; INSTRUCTION_SET=x86-64-v2 builds for processors without
 # make install    installs it into PREFIX (default /usr/local), with its other names and a sample configuration
+# make deb        builds the Debian package of that program, or of HEXAD_BINARY, in out/packages
 # make packages   builds NuGet packages, a Debian package, a container image and Kubernetes manifests in out/packages
 # make dist       builds what a release page offers in out/dist: the packages, archives for x86-64 and arm64, and checksums
 # make demo       builds it and starts a durable cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
@@ -38,7 +39,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 export INSTRUCTION_SET
 
-.PHONY: all install packages dist demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos life soak fuzz clean
+.PHONY: all install deb packages dist demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos life soak fuzz clean
 
 all:
 	@scripts/build
@@ -47,6 +48,10 @@ install:
 	@scripts/prepare build
 	@scripts/build
 	@scripts/install "$(PREFIX)"
+
+deb:
+	@$(if $(HEXAD_BINARY),:,scripts/prepare build && scripts/build)
+	@scripts/packages "$(or $(HEXAD_BINARY),out/hexad)"
 
 packages:
 	@scripts/prepare build packages

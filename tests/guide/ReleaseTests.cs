@@ -42,9 +42,10 @@ public sealed partial class ReleaseTests : IDisposable
             "hexad-1.2.3-linux-arm64.tar.gz: OK\nhexad-1.2.3-linux-x86-64.tar.gz: OK\nhexad-1.2.3.tgz: OK\n" +
             "hexad_1.2.3_amd64.deb: OK\nhexad_1.2.3_arm64.deb: OK\n",
             Run("cd dist && sha256sum --check SHA256SUMS | LC_ALL=C sort"));
-        Assert.Equal("amd64\namd64\narm64\nmanual\n", Run("""
+        Assert.Equal("amd64\namd64\narm64\nmanual\nman-page\ncompletion bash\n", Run("""
             for archive in dist/*.tar.gz; do tar -xzf $archive; done
             cd hexad-1.2.3-linux-x86-64 && ./hexad && x86-64-v3/hexad && ../hexad-1.2.3-linux-arm64/hexad && cat README.md
+            cat share/man/man1/hexad.1 share/bash-completion/completions/hexad
             """));
     }
 
@@ -54,6 +55,37 @@ public sealed partial class ReleaseTests : IDisposable
         Package("amd64", "hexad");
         Assert.Contains("no Debian package for arm64", Run("! $root/scripts/dist packages dist 2>&1 && test ! -e dist"));
     }
+
+    [Theory]
+    [InlineData("x86-64-v2", "amd64")]
+    [InlineData("arm64", "arm64")]
+    public void A_finished_program_becomes_the_package_of_its_architecture(string instructions, string architecture)
+    {
+        Assert.DoesNotContain("AVX2", PackFinished(instructions));
+        Assert.Equal($"{architecture}\n", Run($"dpkg-deb --field packages/hexad_1.2.3_{architecture}.deb Architecture"));
+        Assert.Equal("man-page\ncompletion bash\ncompletion zsh\ncompletion fish\n", Run("""
+            cmp program files/usr/bin/hexad
+            test ! -e files/DEBIAN/preinst
+            cd files/usr/share
+            zcat man/man1/hexad.1.gz
+            cat bash-completion/completions/hexad zsh/vendor-completions/_hexad fish/vendor_completions.d/hexad.fish
+            """));
+    }
+
+    [Fact]
+    public void A_package_that_needs_AVX2_says_so_installs_only_with_it_and_is_no_release()
+    {
+        Assert.Contains("only on processors with AVX2", PackFinished("x86-64-v3"));
+        Run("sed 's|/proc/cpuinfo|cpu|' files/DEBIAN/preinst >check; echo avx avx2 bmi1 bmi2 f16c fma abm movbe >cpu; sh check install");
+        Assert.Contains("needs a processor with avx2", Run("echo avx >cpu; ! sh check upgrade 2>&1"));
+        Assert.Contains("needs AVX2", Run("! $root/scripts/dist packages dist 2>&1"));
+    }
+
+    [Theory]
+    [InlineData("missing", "is no program")]
+    [InlineData("/bin/true", "is no native program")]
+    public void Another_file_becomes_no_package(string file, string error) =>
+        Assert.Contains(error, Run($"! $root/scripts/packages {file} packages 2>&1 && test ! -e packages"));
 
     /// <summary>The links to files in all pages of a folder that lead nowhere.</summary>
     internal static string[] DeadLinks(string folder)
@@ -72,12 +104,28 @@ public sealed partial class ReleaseTests : IDisposable
     private static string[] Links(string page) =>
         [.. Link().Matches(Code().Replace(File.ReadAllText(page), "")).Select(static link => link.Groups[1].Value)];
 
+    private string PackFinished(string instructions)
+    {
+        Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v dpkg-deb"]).Code == 0, "There is no dpkg-deb here");
+        File.WriteAllText(Path.Combine(_folder, "program"), $"""
+            #!/bin/sh
+            case $1 in
+            instruction-set) echo {instructions} ;;
+            --version) echo Hexad 1.2.3, ;;
+            sample-config) cat '{SourceTree.PathTo("hexad.conf")}' ;;
+            *) echo "$@" ;;
+            esac
+            """);
+        return Run("chmod +x program; $root/scripts/packages program packages; dpkg-deb --raw-extract packages/*.deb files");
+    }
+
     private void Package(string architecture, string programs)
     {
         Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v dpkg-deb"]).Code == 0, "There is no dpkg-deb here");
         Run($"""
             umask 022
             mkdir -p packages {architecture}/DEBIAN {architecture}/usr/share/doc/hexad
+            $root/scripts/install-help {architecture}/usr/share echo
             printf '#!/bin/sh\necho {architecture}\n' >program
             for name in {programs}; do install -D program {architecture}/usr/lib/hexad/$name; done
             echo manual >{architecture}/usr/share/doc/hexad/README.md
