@@ -37,12 +37,22 @@ internal static class BalancerSettings
     private static string Listener(ClientTarget target, string name, int port)
     {
         string At(string host) => ClientTarget.HostAndPort(new Endpoint(host, port));
+        MachineSettings settings = target.Ports.Settings;
+
+        // All ports of a machine follow from its "init --port", which may differ between regions.
+        string OfOtherRegion(Endpoint service, int index)
+        {
+            int shift = service.Port - MachineSettings.BusOffset - settings.Port;
+            return $"\n    server remote-{index + 1} {ClientTarget.HostAndPort(service with { Port = port + shift })}"
+                + (shift == 0 ? "" : $" port {settings.MetricsPort + shift}");
+        }
+
         return $"""
             listen {name}
                 bind {At(target.Balancer ?? "127.0.0.1")}
-                option httpchk GET /health/machine
-                default-server check port {target.Ports.Settings.MetricsPort} inter 1s fall 2 rise 1 on-marked-down shutdown-sessions
+                option httpchk GET /health/machine{(target.OtherRegions.Length > 0 ? "?writable" : "")}
+                default-server check port {settings.MetricsPort} inter 1s fall 2 rise 1 on-marked-down shutdown-sessions
             {string.Join('\n', target.View.Addresses.Select((address, index) => $"    server machine-{index + 1} {At(address)}"))}
-            """;
+            """ + string.Concat(target.OtherRegions.Select(OfOtherRegion));
     }
 }

@@ -19,6 +19,9 @@ internal sealed record ClientTarget(ClientView View, string User, string Authori
     /// <summary>The host of the load balancer; null if none was named.</summary>
     public string? Balancer { get; init; }
 
+    /// <summary>The services of the other regions' machines, if the balancer is to follow a switch.</summary>
+    public Endpoint[] OtherRegions { get; init; } = [];
+
     public ClientPorts Ports => View.Ports;
 
     /// <summary>A string literal that has this value in Python, JavaScript, Ruby, Go and C# alike.</summary>

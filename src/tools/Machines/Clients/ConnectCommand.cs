@@ -30,6 +30,7 @@ internal sealed class ConnectCommand(CommandLine line)
             new("--user", "NAME", "The application's user (default: default)"),
             new("--cacert", "FILE", "Where the client has its copy of the CA certificate (default: ca.crt)"),
             new("--balancer", "HOST", "Where HAProxy listens (default: 127.0.0.1), and where redis-cli connects"),
+            new("--all-regions", "", "Gives HAProxy the machines of all regions, so that its clients follow a switch"),
         ], static line => new ConnectCommand(line).Run())
     { Example = "redis-py --user web" };
 
@@ -47,16 +48,20 @@ internal sealed class ConnectCommand(CommandLine line)
 
     private string FailoverCommand => line.Typed($"clients --{ClientPorts.Sentinel} on --{ClientPorts.CloseIsolated} on");
 
+    private string AllRegionsCommand => line.Typed("connect haproxy --all-regions");
+
     private int Run()
     {
         ClientKind? kind = Array.Find(Kinds, kind => kind.Name.Equals(line.Argument, StringComparison.OrdinalIgnoreCase));
         if (kind is null && line.Argument is not null) throw new MachineException($"Unknown client. There are settings for {Names}.");
+        if (line.Has("--all-regions") && kind is not { Route: Route.Balancer })
+            throw new MachineException($"--all-regions is for the load balancer: {AllRegionsCommand}");
         using NodeSession node = NodeSession.ToCluster(Machine);
         ClientTarget target = ReadTarget(node);
         if (target.User == "default" && kind is not { Route: Route.Balancer }) Remark(UserCommand.Advice(line));
         if (kind is null) PrintOverview(target);
         else PrintSettings(kind, target);
-        WarnAboutRegions(node);
+        if (target.OtherRegions.Length == 0) WarnAboutRegions(node);
         if (kind is { IsJobQueue: true } && Machine.Settings.IsCache)
             Remark("Warning: This cluster was set up with --cache. It can evict jobs, and a failover can lose a job or end a worker.");
         return 0;
@@ -85,7 +90,15 @@ internal sealed class ConnectCommand(CommandLine line)
         {
             Password = line.Has("--show-password") ? Machine.Secret(MachineSecrets.Password) : null,
             Balancer = balancer,
+            OtherRegions = line.Has("--all-regions") ? ServicesOfOtherRegions(node) : [],
         };
+    }
+
+    private Endpoint[] ServicesOfOtherRegions(NodeSession node)
+    {
+        Endpoint[] services = [.. KnownRegion.AllIn(node.Facts).SelectMany(static region => region.Services)];
+        return services.Length > 0 ? services
+            : throw new MachineException($"This cluster knows no other region. See '{line.Typed("regions")}'.");
     }
 
     private void PrintOverview(ClientTarget target)
@@ -131,7 +144,7 @@ internal sealed class ConnectCommand(CommandLine line)
         if (node.IsStandby()) Remark("Warning: This region is a standby, and takes no writes.");
         if (Regions.OtherAddresses(node.Facts) is not [_, ..] others) return;
         Remark("Warning: The settings name only this region, so their clients do not follow a switch of regions.\n"
-            + $"For that, add {string.Join(", ", others)}: as sentinels, or to a balancer that checks /health/machine?writable.");
+            + $"For that, add {string.Join(", ", others)} as sentinels, or use a load balancer: {AllRegionsCommand}");
     }
 
     private void Remark(string text) => line.Console.WriteError($"{text}\n");
