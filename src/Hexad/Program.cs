@@ -33,6 +33,12 @@ internal static class Program
             return 1;
         }
 
+        if (Compatibility.WhyInvalid() is { } fault)
+        {
+            Console.Error.WriteLine($"hexad: {fault}");
+            return 1;
+        }
+
         arguments = ProcessArguments.Recover(arguments);
         string name = Path.GetFileName(Invocation.Typed);
         if (Find(name) is { } byName) return byName.Run(Invocation.Typed, arguments);

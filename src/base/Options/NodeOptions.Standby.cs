@@ -16,6 +16,11 @@ public sealed partial class NodeOptions
             + "source's certificate must have the host name or IP address that the standby uses for it.")]
     public partial bool StandbyTls { get; set; }
 
+    [Option("standby-reports-primary", false, Live = true,
+        Help = "Hexad only. Whether a standby passes /health/primary, reports role:master on primary-port, and names a primary on "
+            + "sentinel-port. It still refuses writes, so clients cannot follow a switch of regions by these probes.")]
+    public partial bool StandbyReportsPrimary { get; set; }
+
     [Option("standby-window", 67108864L, Live = true, Min = 1, Unit = OptionUnit.Memory,
         Help = "Hexad only. Bytes of changes that a standby's shard stores ahead of the slowest shard. maxmemory does not count them.")]
     public partial long StandbyWindowBytes { get; set; }

@@ -110,8 +110,10 @@ public sealed class NodeState
     /// <summary>The same of the other shards, while that of this node has no slots.</summary>
     public bool OtherShardsRefuseWrites { get; set; }
 
-    /// <summary>The one answer to probes for the side that accepts writes: on <c>primary-port</c>, the sentinel port and HTTP.</summary>
     public bool ClusterRefusesWrites => IsStandby || OtherShardsRefuseWrites;
+
+    /// <summary>Whether probes for a primary find none: on <c>primary-port</c>, the sentinel port and <c>/health/primary</c>.</summary>
+    public bool ReportsStandby => ClusterRefusesWrites && !Options.StandbyReportsPrimary;
 
     /// <summary>Whether a script has kept a write from the replicas (<c>redis.set_repl</c>).</summary>
     public bool HasLocalWrites { get; set; }

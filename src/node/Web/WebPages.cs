@@ -70,7 +70,7 @@ public sealed class WebPages(
         "/health/member" => (WhyNotReady() ?? (IsMember ? null : "not in a cluster")) is { } lack
             ? new WebResponse("503 Service Unavailable", lack + "\n")
             : new WebResponse("200 OK", "member\n"),
-        "/health/primary" => (WhyNotReady() ?? (!IsPrimary ? "not the primary" : node.ClusterRefusesWrites ? "standby" : null)) is { } why
+        "/health/primary" => (WhyNotReady() ?? (!IsPrimary ? "not the primary" : node.ReportsStandby ? "standby" : null)) is { } why
             ? new WebResponse("503 Service Unavailable", why + "\n")
             : new WebResponse("200 OK", "primary\n"),
         "/health/machine" => Machine(request.Query),

@@ -87,9 +87,9 @@ internal sealed class SentinelPort
         bool hasMoved = !_view.HaveSameAddress(old, primary);
         if (hasMoved) Switch(old, primary);
         // Clients that listen to the sentinels of both sides learn of a promotion in this way.
-        bool isNewToClients = !_node.ClusterRefusesWrites && _hasRefusedWrites && !hasMoved;
+        bool isNewToClients = !_node.ReportsStandby && _hasRefusedWrites && !hasMoved;
         if (isNewToClients) PublishSwitch(primary, primary);
-        (_primary, _hasRefusedWrites) = (primary, _node.ClusterRefusesWrites);
+        (_primary, _hasRefusedWrites) = (primary, _node.ReportsStandby);
         foreach (ClusterNode member in _view.Members) LookAt(member, primary);
         if (_known.Count == _view.Members.Count()) return;
         foreach (ClusterNode gone in _known.Keys.Except(_view.Members).ToList())
@@ -107,7 +107,7 @@ internal sealed class SentinelPort
         Publish("+new-epoch", _ => $"{primary.ConfigEpoch}");
         Publish("+promoted-slave", primary, old);
         Publish("+failover-end", old, old);
-        if (!_node.ClusterRefusesWrites && !_view.IsIsolated) PublishSwitch(old, primary);
+        if (!_node.ReportsStandby && !_view.IsIsolated) PublishSwitch(old, primary);
         foreach (ClusterNode member in _view.Members.Where(member => member != primary)) Publish("+slave", member, primary);
         if (_view.IsDown(old)) Publish("+sdown", old, primary);
     }

@@ -84,6 +84,8 @@ internal sealed class TargetServer : IDisposable
     private void FindPrimaries()
     {
         using var entrance = new TargetPrimary(Address, _login);
+        if (InfoText.Field(entrance.Info, "hexad_version") is not null && StandbyGuard.IsStandby(entrance.Call("INFO standby facts").Text))
+            throw new ImportException($"{Address} is a standby. Name the side that accepts writes.");
         IsCluster = InfoText.Number(entrance.Info, "cluster_enabled") == 1;
         if (!IsCluster)
         {

@@ -91,7 +91,7 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
 
     private void AskRunningBackup(string file)
     {
-        PrivateFiles.Create(file).Dispose();
+        BackupModes.Create(file).Dispose();
         if (AwaitDeletion(file)) return;
         Files.Delete(file);
         throw new IOException("The running backup has not answered. Stop it, and run this command again.");

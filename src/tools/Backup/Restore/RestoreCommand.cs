@@ -120,7 +120,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         // Added keys are ordinary writes, which readers and standbys follow.
         PlanStep[] newEra = request.Replace && map.Masters.Any(static master => master.CountKeys() != 0)
             ? new ChangesCommand(request, log).NewEra(map) : [];
-        string? question = newEra.Length > 0 && map.Masters.Any(HasStandby)
+        string? question = newEra.Length > 0 && !Compatibility.RestoreStopsStandby.IsOn && map.Masters.Any(HasStandby)
             ? "The standby will stop, and need a new copy. Go on? (type 'yes' to accept): " : null;
         // The number of keys after a replay, or without a manifest, is known only when a file is loaded.
         int exitCode = _run.Run(new Plan([.. adoption, .. steps, .. newEra, .. _settingsSteps])

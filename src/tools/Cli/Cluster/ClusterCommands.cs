@@ -192,7 +192,7 @@ public static class ClusterCommands
     public static int Run(ClusterRequest request, ToolConsole console, CommandLineForm form)
     {
         var log = new ClusterLog(request.Json ? console.OnStandardError() : console, ClusterLog.CommandsFor(form, request.Credentials));
-        int exitCode = Run(request, log);
+        int exitCode = Run(Compatibility.AcceptGap.IsOn ? request with { AcceptGap = true } : request, log);
         log.Console.Flush();
         if (request.Json) console.WriteLine(log.Report.Write(request.Command, request.DryRun, exitCode));
         console.Flush();
