@@ -119,10 +119,8 @@ public static class ReplicationCommands
         Doc = DocFlags.SysCmd,
         Summary = "Exchanges settings and replication offsets between a replica and its primary.", Complexity = "O(1)",
         Traits = Traits.ServesRecovery | Traits.ControlsLog)]
-    public static void Configure(
-        ref CommandContext call, Session session, NodeState node, ServingModule serving, ReplicationModule replication)
+    public static void Configure(ref CommandContext call, Session session, ServingModule serving, ReplicationModule replication)
     {
-        node.Statistics.CountNodeCommand();
         // A replica outside the single shard cannot succeed its primary, and needs no notes about redelivery.
         bool isNote = call.Count > 2 && (call.IsKeyword(1, "TAKEN"u8) || call.IsKeyword(1, "SETTLED"u8));
         if (isNote && (session.Flags & SessionFlags.Primary) != 0)

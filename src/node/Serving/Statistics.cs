@@ -18,9 +18,7 @@ public sealed class Statistics(int commandCount)
 
     private readonly Sampler _commands = new(), _input = new(), _output = new(), _replicationInput = new(), _replicationOutput = new();
     private readonly Sampler _cycles = new(), _cycleTime = new(), _clientCommands = new(), _cpuUs = new(), _busyUs = new();
-
-    // Those of CommandsProcessed that other nodes have sent: streams, acknowledgements and reports.
-    private long _nodeCommands;
+    private readonly Sampler _applicationCalls = new();
 
     private (string Kind, string Name)? _lastUnshardable;
 
@@ -91,14 +89,17 @@ public sealed class Statistics(int commandCount)
     /// <summary>Number of error replies, by code.</summary>
     public Dictionary<string, long> ErrorsByCode { get; } = [];
 
-    /// <summary>The commands of clients. Summed over a cluster, it counts each write once.</summary>
-    public long ClientCommands => CommandsProcessed - _nodeCommands;
+    /// <summary>The commands with <see cref="CommandRow.IsWorkload"/> that have run here, except those that were replicated.</summary>
+    public long ClientCommands { get; set; }
 
     /// <summary>Their rate.</summary>
     public long ClientCommandsPerSecond => _clientCommands.PerSecond;
 
-    /// <summary>The running command came from another node.</summary>
-    public void CountNodeCommand() => _nodeCommands++;
+    /// <summary>Requests for such commands by this node's clients. Each counts once, in however many shards or steps it runs.</summary>
+    public long ApplicationCalls { get; internal set; }
+
+    /// <summary>Their rate.</summary>
+    public long ApplicationCallsPerSecond => _applicationCalls.PerSecond;
 
     /// <summary>The last of <see cref="UnshardableCalls"/>, or an empty text.</summary>
     public string LastUnshardableCall => _lastUnshardable is var (kind, name) ? $"{kind} {name}" : "";
@@ -111,7 +112,7 @@ public sealed class Statistics(int commandCount)
     }
 
     /// <summary>All commands since <see cref="ClientCommands"/> had this value came from another node.</summary>
-    public void CountAsNodeCommands(long clientCommandsBefore) => _nodeCommands = CommandsProcessed - clientCommandsBefore;
+    public void CountAsNodeCommands(long clientCommandsBefore) => ClientCommands = clientCommandsBefore;
 
     /// <summary>Samples what INFO shows per second. Called ten times a second.</summary>
     internal void Sample(MonotonicMs now, long cpuNs, long busyNs)
@@ -120,6 +121,7 @@ public sealed class Statistics(int commandCount)
         _busyUs.Take(now, busyNs / 1000);
         _commands.Take(now, CommandsProcessed);
         _clientCommands.Take(now, ClientCommands);
+        _applicationCalls.Take(now, ApplicationCalls);
         _input.Take(now, BytesIn);
         _output.Take(now, BytesOut);
         _replicationInput.Take(now, ReplicationBytesIn);

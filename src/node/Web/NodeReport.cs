@@ -45,6 +45,7 @@ public static class NodeReport
         json.WriteNumber("at", node.Now.Wall.Value);
         json.WriteNumber("webPort", node.Options.MetricsPort);
         json.WriteNumber("clientCommandsPerSecond", node.Statistics.ClientCommandsPerSecond);
+        json.WriteNumber("applicationCallsPerSecond", node.Statistics.ApplicationCallsPerSecond);
         web.History.Write(json, RecentSamples);
         Write(json, "slow", withSlowCalls ? SlowCalls(serving) : []);
         Write(json, "hot", HotKeys(serving));

@@ -20,8 +20,6 @@ public static class ReportCommand
     {
         ReportAnswer answer = call.Count == 2 ? new ReportAnswer(NodeReport.Of(node, serving, cluster, slotMigrations, web))
             : Part(call, session, web);
-        // Not before the report: this call is not among the processed ones yet.
-        node.Statistics.CountNodeCommand();
         if (answer.Json is { } json) call.Reply.Bulk(Encoding.UTF8.GetBytes(json));
         else call.Reply.Error(Encoding.UTF8.GetBytes(answer.Error));
     }

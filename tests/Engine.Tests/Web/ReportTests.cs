@@ -54,7 +54,7 @@ public sealed class ReportTests
         Assert.InRange(samples.Length, 719, 721);
         Assert.All(samples, static sample => Assert.Equal(0, sample[EndsAt] % 5000));
         long[] busy = Assert.Single(samples, static sample => sample[Commands] > 0);
-        Assert.Equal((5, 2, 1, 100 << 20), (busy[Commands], busy[Hits], busy[Misses], busy[MaxBytes]));
+        Assert.Equal((4, 2, 1, 100 << 20), (busy[Commands], busy[Hits], busy[Misses], busy[MaxBytes]));
         Assert.InRange(busy[Median], 1000, 10_000);
         Assert.Equal(-1, samples[^1][Median]);
     }
@@ -85,10 +85,12 @@ public sealed class ReportTests
         for (int i = 0; i < 300; i++)
         {
             client.Run($"INCR {NetScene.KeyOf(page.Host)}");
+            client.Run("PING");
             page.Net.Run(10);
         }
 
         Assert.InRange(Report(page.Host).GetProperty("clientCommandsPerSecond").GetInt32(), 90, 110);
+        Assert.InRange(Report(page.Host).GetProperty("applicationCallsPerSecond").GetInt32(), 90, 110);
         Assert.Equal(0, Report(replica).GetProperty("clientCommandsPerSecond").GetInt32());
         page.Net.Run(10_000);
         Assert.Equal((300, 0), (Sum(page.Host) - before, Sum(replica) - replicaBefore));

@@ -33,6 +33,7 @@ public sealed unsafe class CommandRow
         Group = group;
         Categories = categories;
         Since = since;
+        IsWorkload = (flags & Flags.Admin) == 0 && group is not (Group.Connection or Group.Server or Group.Cluster or Group.Sentinel);
     }
 
     /// <summary>The function of a data command; null for others. Its type is a function of ref CommandContext.</summary>
@@ -107,6 +108,9 @@ public sealed unsafe class CommandRow
 
     /// <summary>Whether it needs nothing but its <see cref="CommandContext"/>.</summary>
     public bool IsDataCommand => DataEntry != null;
+
+    /// <summary>Whether it is about data, scripts or messages. Probes, logins, monitoring and the stream of changes are not.</summary>
+    public bool IsWorkload { get; }
 
     /// <summary>Whether a call may change data. The flags in the first line of a script are not looked at.</summary>
     public bool MayWrite => (Flags & Flags.Write) != 0 || (Flags & (Flags.RunsScript | Flags.ReadOnly)) == Flags.RunsScript;

@@ -51,7 +51,6 @@ public static class CallsCommand
         else
         {
             call.Reply.Ok();
-            serving.State.Statistics.CountNodeCommand();
             serving.Sessions.Remove(session);
             calls.Accept(peer, link, shown);
         }

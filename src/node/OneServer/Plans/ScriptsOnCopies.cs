@@ -103,6 +103,7 @@ internal sealed class ScriptsOnCopies
         Statistics statistics = _node.Statistics;
         foreach (CommandRow row in run.InnerCalls) statistics.ByCommand[row.Id].Calls++;
         statistics.CommandsProcessed += run.InnerCalls.Count + plan.Calls.Length;
+        statistics.ClientCommands += run.InnerCalls.Count + plan.Calls.Length;
         for (int i = 0; i < plan.Calls.Length; i++) Count(plan.Client, plan.Calls[i], run.Replies[i], run.DurationsNs[i]);
         if ((run.ScriptName ?? (plan.Calls.Length > 1 ? "MULTI" : null)) is not { } name) return;
         if (plan.Purpose == CopyPurpose.AroundLock) return;

@@ -133,7 +133,7 @@ public sealed class Dispatcher
 
         Call(session, row, call, reply, key, sharesTime);
         EndRequest(session, row);
-        return (session.Flags & SessionFlags.Unfinished) == 0;
+        return CountIfFinished(session, row);
     }
 
     /// <summary>Runs the call of a blocked client again from the start: its key may have a value now.</summary>
@@ -159,6 +159,7 @@ public sealed class Dispatcher
         counters.Calls++;
         if (failed) counters.Failed++;
         _node.Statistics.CommandsProcessed++;
+        if (row.IsWorkload) _node.Statistics.ClientCommands++;
     }
 
     /// <summary>Hides an argument of the running call, a secret, from monitors and the slow log.</summary>
@@ -339,7 +340,15 @@ public sealed class Dispatcher
         else if ((session.Flags & SessionFlags.Asking) != 0 && _gatekeeper.EndsAsking(session, row)) session.Flags &= ~SessionFlags.Asking;
         if ((session.Flags & SessionFlags.Unfinished) != 0) session.Flags |= once;
         else if (resumed != 0) session.EndProgress();
-        return hasRun && (session.Flags & SessionFlags.Unfinished) == 0;
+        return hasRun && CountIfFinished(session, row);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool CountIfFinished(Session session, CommandRow row)
+    {
+        if ((session.Flags & SessionFlags.Unfinished) != 0) return false;
+        if (row.IsWorkload && session is { IsClient: true, Link.Carrier: null }) _node.Statistics.ApplicationCalls++;
+        return true;
     }
 
     // Runs a call if the session or the node is not in its normal state.
@@ -521,6 +530,7 @@ public sealed class Dispatcher
         ref CommandCounters counters = ref statistics.ByCommand[row.Id];
         counters.Calls++;
         statistics.CommandsProcessed++;
+        if (row.IsWorkload) statistics.ClientCommands++;
         Outermost!.CallCount++;
         // An error of a call within this one has been counted there.
         if (reply.Errors == Math.Max(errorsBefore, _errorsCounted)) return;

@@ -10,11 +10,10 @@ internal sealed class CallTotals
     public CallTotals(NodeState node, ServingModule serving)
     {
         (At, Source) = (node.Now.Monotonic, node.Statistics);
-        (Commands, Hits, Misses) = (Source.ClientCommands, serving.Services.KeyspaceHits, serving.Services.KeyspaceMisses);
-        // Nodes acknowledge, report and move slots with administrative commands.
+        (Commands, Hits, Misses) = (Source.ApplicationCalls, serving.Services.KeyspaceHits, serving.Services.KeyspaceMisses);
         foreach (CommandRow row in node.Commands.All)
         {
-            if ((row.Flags & Flags.Admin) == 0 && Source.Latencies[row.Id] is { } latencies) Latencies.Add(latencies, times: 1);
+            if (row.IsWorkload && Source.Latencies[row.Id] is { } latencies) Latencies.Add(latencies, times: 1);
         }
     }
 

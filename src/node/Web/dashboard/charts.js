@@ -29,7 +29,7 @@ function fullest(samples) {
 // `ofAll` says how the figures of several nodes become one.
 const kinds = [
   {
-    id: 'commands', title: 'Commands', lines: [{ name: 'per second', style: 'first' }], format: rate, least: 10,
+    id: 'commands', title: 'Calls of applications', lines: [{ name: 'per second', style: 'first' }], format: rate, least: 10,
     valuesOf: samples => [sum(samples, sample => 1000 * sample.commands / Math.max(1, sample.durationMs))],
   },
   {

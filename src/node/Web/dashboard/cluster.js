@@ -121,6 +121,7 @@ function isReadable(report) {
   };
   try {
     return Object.values(report?.figures ?? {}).every(isText) && areNumbers(report?.at, report?.webPort, report?.clientCommandsPerSecond)
+      && areNumbers(report?.applicationCallsPerSecond)
       && Object.entries(lists).every(([name, isItem]) => (report?.[name] ?? []).every(isItem));
   } catch {
     return false;
@@ -183,6 +184,9 @@ export function commandsOf(node) {
   const all = Number(node.figures.instantaneous_ops_per_sec);
   return node.report.clientCommandsPerSecond ?? (Number.isNaN(all) || (cluster.isCluster && node.role === 'replica') ? undefined : all);
 }
+
+// The requests of its own clients, wherever they run.
+export const callsOf = node => node.hasFigures ? node.report.applicationCallsPerSecond ?? commandsOf(node) : undefined;
 
 // In what a node differs from most nodes of its version: 'users', 'options', both, or ''.
 export function driftOf(node) {

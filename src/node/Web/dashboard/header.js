@@ -1,5 +1,5 @@
 // The state of the whole cluster in a sentence, and its totals.
-import { cluster, commandsOf, isSilent, servingShards } from './cluster.js';
+import { callsOf, cluster, isSilent, servingShards } from './cluster.js';
 import { byId, facts, fill, show } from './dom.js';
 import { bytes, count, counted, durationOfMs } from './format.js';
 import { lacksBackup, logFigures } from './log-findings.js';
@@ -45,7 +45,7 @@ function showTotals() {
   facts(byId('totals'), [
     total('Keys', servingShards().map(shard => shard.find(node => node.hasFigures && follows(node))?.figures.keys), 'shards', count),
     total('Memory', nodes.map(node => node.figures.used_memory), 'nodes', bytes),
-    total('Commands/s', nodes.map(commandsOf), 'nodes', count),
+    total('Calls/s', nodes.map(callsOf), 'nodes', count),
     total('Connections', nodes.map(node => node.figures.connected_clients), 'nodes', count),
     ...log ? [['History', durationOfMs(log.changes_history_ms), lacksBackup(log) ? 'no backup' : '']] : [],
     ...lagFact(),

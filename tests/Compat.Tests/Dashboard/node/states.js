@@ -90,7 +90,7 @@ exports.states = async (browser, { open, address, picture }) => {
   };
 
   await page.locator('#state.good').waitFor();
-  assert.deepEqual(await totals(), ['Keys20', 'Memory4.0 KB', 'Commands/s200', 'Connections4']);
+  assert.deepEqual(await totals(), ['Keys20', 'Memory4.0 KB', 'Calls/s200', 'Connections4']);
   await charts(page);
   await reach(all => all.forEach((node, n) => { node.report.usersDigest = n === 2 ? 'b' : 'a'; }),
     'The cluster is up, with 1 problem', 'warn', 'risk', 'note');
@@ -98,7 +98,7 @@ exports.states = async (browser, { open, address, picture }) => {
   const silent = { fault: 'Any sentence.', faultCode: 'silent' };
   await reach(all => { all[1].fault = 'It refuses.'; all[3].ageMs = 4000; }, 'The cluster is up, with 2 problems', 'bad', 'fault', 'risk');
   assert.deepEqual(await totals(),
-    ['Keys≥ 101 of 2 shards', 'Memory≥ 2.0 KB2 of 4 nodes', 'Commands/s≥ 1002 of 4 nodes', 'Connections≥ 22 of 4 nodes']);
+    ['Keys≥ 101 of 2 shards', 'Memory≥ 2.0 KB2 of 4 nodes', 'Calls/s≥ 1002 of 4 nodes', 'Connections≥ 22 of 4 nodes']);
   await reach(all => { all[1].health = 'failed'; Object.assign(all[3], silent); },
     'Shards of which no node answers: 1 of 2', 'bad');
   await reach(all => [all[1], all[3]].forEach(node => Object.assign(node, silent, { faultCode: 'refused' })),
