@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>Follows the downgrade of docs/operations/upgrades.md, on a cluster that has used what older releases lack.</summary>
+/// <summary>Follows the downgrade of docs/by-hand/upgrades.md, on a cluster that has used what older releases lack.</summary>
 public sealed class DowngradePageTests : PageScene
 {
-    private const string Page = "docs/operations/upgrades.md";
+    private const string Page = "docs/by-hand/upgrades.md";
     private const string EachNode = "for node in $(ls hexad-cluster | grep ^127); do host=${node%-*} port=${node#*-};";
 
     public static TheoryData<string> Releases => [.. EarlierReleases.Versions];
