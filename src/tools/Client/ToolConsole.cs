@@ -25,6 +25,15 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     /// <summary>Whether the output is a terminal.</summary>
     public bool OutputIsTerminal { get; init; }
 
+    /// <summary>Whether standard error is a terminal.</summary>
+    public bool ErrorIsTerminal { get; init; }
+
+    /// <summary>Whether an operator is there to answer a question.</summary>
+    public bool IsInteractive { get => field || (InputIsTerminal && OutputIsTerminal); private init; }
+
+    /// <summary>What <see cref="OpenProgress"/> has returned.</summary>
+    public ProgressLine? Progress { get; private set; }
+
     /// <summary>Whether the terminal knows no escape sequences, so that they are left out of text.</summary>
     public bool IsDumb { get; init; }
 
@@ -47,11 +56,27 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     {
         InputIsTerminal = !Console.IsInputRedirected,
         OutputIsTerminal = fakesTerminal || !Console.IsOutputRedirected,
+        ErrorIsTerminal = !Console.IsErrorRedirected,
         IsDumb = Environment.GetEnvironmentVariable("TERM") is "dumb" or "cons25" or "emacs",
     };
 
     /// <summary>A console with the same input whose output goes to standard error.</summary>
-    public ToolConsole OnStandardError() => new(Input, error, error) { InputIsTerminal = InputIsTerminal, IsDumb = IsDumb };
+    public ToolConsole OnStandardError() =>
+        new(Input, error, error) { InputIsTerminal = InputIsTerminal, IsDumb = IsDumb, Progress = Progress };
+
+    /// <summary>The same for all text of a tool whose output is a document. It asks at least the questions that this one would.</summary>
+    public ToolConsole BesideDocument() => new(Input, error, error)
+    {
+        InputIsTerminal = InputIsTerminal,
+        OutputIsTerminal = ErrorIsTerminal,
+        ErrorIsTerminal = ErrorIsTerminal,
+        IsInteractive = IsInteractive,
+        IsDumb = IsDumb,
+        Progress = Progress,
+    };
+
+    /// <summary>Shows progress on standard error until the result is disposed; null if that is no terminal, or a dumb one.</summary>
+    public ProgressLine? OpenProgress() => Progress = ErrorIsTerminal && !IsDumb ? new ProgressLine(error) : null;
 
     /// <summary>Writes to the output.</summary>
     public void Write(string text)
@@ -75,7 +100,9 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     public void WriteError(string text)
     {
         Flush();
-        error.Write(LosslessUtf8.GetBytes(text));
+        byte[] bytes = LosslessUtf8.GetBytes(text);
+        using IDisposable? hidden = Progress?.GiveWay(bytes);
+        error.Write(bytes);
         error.Flush();
     }
 
@@ -85,6 +112,7 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
         if (_pending.Length == 0) return;
         try
         {
+            using IDisposable? hidden = Progress?.GiveWay(_pending.Bytes);
             if (!IsReaderGone) output.Write(_pending.Bytes);
             if (!IsReaderGone) output.Flush();
         }
@@ -105,6 +133,8 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
         Span<byte> one = stackalloc byte[1];
         while (Input.Read(one) == 1)
         {
+            // The terminal has echoed it.
+            Progress?.GiveWay(one).Dispose();
             if (one[0] == (byte)'\n') return _line.ToString();
             _line.Add(one);
         }

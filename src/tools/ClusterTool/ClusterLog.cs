@@ -23,7 +23,18 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     public CommandText Commands => commands;
 
     /// <summary>What the command planned, did and found.</summary>
-    public ClusterReport Report { get; } = new();
+    public ClusterReport Report { get; init; } = new();
+
+    /// <summary>How far the present step has come; null if that is unknown. Any thread may read it.</summary>
+    public string? Figures
+    {
+        get;
+        set
+        {
+            field = value;
+            console.Progress?.ShowFigures(value);
+        }
+    }
 
     /// <summary>The words for the command that finishes the work of this one.</summary>
     public string Repetition { get; set; } = "the same command again";
@@ -117,6 +128,13 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     /// <summary>Prints the progress: on a terminal in a line that the next output replaces.</summary>
     public void Status(string text)
     {
+        Figures = text;
+        if (console is { Progress: not null, OutputIsTerminal: true })
+        {
+            console.Flush();
+            return;
+        }
+
         console.Write(console.OutputIsTerminal ? ClearLine + text : (_isWithinLine ? "\n" : "") + text + "\n");
         console.Flush();
         _isWithinLine = false;
@@ -126,6 +144,7 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     /// <summary>Removes the line with the progress from the terminal.</summary>
     public void ClearStatus()
     {
+        Figures = null;
         if (!_hasStatus) return;
         console.Write(ClearLine);
         _hasStatus = false;

@@ -30,9 +30,18 @@ public sealed class ClusterReport
     /// <summary>The errors.</summary>
     public List<string> Errors { get; } = [];
 
+    /// <summary>Whether the last question has got another answer than "yes", or none.</summary>
+    public bool WasDeclined { get; set; }
+
+    /// <summary>The member <c>error</c>, which the document of a machine's verb has after a failure.</summary>
+    public (string Code, string Message)? Failure { get; set; }
+
     /// <summary>The errors as one line for a status, each once.</summary>
     public string ErrorLine => string.Join(' ', Errors.Distinct()
         .SelectMany(static error => error.Replace("[ERR] ", "", StringComparison.Ordinal).Split('\n', StringSplitOptions.TrimEntries)));
+
+    /// <summary>Adds a result, for a command that has several kinds of them.</summary>
+    public void Add(string kind, params (string Name, object? Value)[] facts) => Results.Add([("kind", kind), .. facts]);
 
     /// <summary>Writes the document: one line, in UTF-8.</summary>
     public string Write(string command, bool isDryRun, int exitCode)
@@ -53,6 +62,12 @@ public sealed class ClusterReport
             json.WriteEndArray();
             Texts(json, "warnings", Warnings);
             Texts(json, "errors", Errors);
+            if (Failure is var (code, message))
+            {
+                json.WritePropertyName("error");
+                Object(json, [("code", code), ("message", message)]);
+            }
+
             if (Findings is not null) FindingJson.Write(json, Findings);
             json.WriteEndObject();
         }
@@ -71,6 +86,7 @@ public sealed class ClusterReport
                 case bool flag: json.WriteBoolean(name, flag); break;
                 case int number: json.WriteNumber(name, number); break;
                 case long number: json.WriteNumber(name, number); break;
+                case IEnumerable<string> texts: Texts(json, name, texts); break;
                 default: json.WriteString(name, value.ToString()); break;
             }
         }
@@ -78,7 +94,7 @@ public sealed class ClusterReport
         json.WriteEndObject();
     }
 
-    private static void Texts(Utf8JsonWriter json, string name, List<string> texts)
+    private static void Texts(Utf8JsonWriter json, string name, IEnumerable<string> texts)
     {
         json.WriteStartArray(name);
         foreach (string text in texts) json.WriteStringValue(text.Trim());

@@ -11,7 +11,7 @@ public sealed class Progress(ClusterLog log, string unit, long total)
     private const int TerminalEveryMs = 200;
     private const int LineEveryMs = 10_000;
     private readonly long _start = Ambient.Timestamp;
-    private long _shown = Ambient.Timestamp;
+    private long _shown = Ambient.Timestamp, _updated = Ambient.Timestamp;
     private long _finished;
     private long _done;
 
@@ -19,9 +19,13 @@ public sealed class Progress(ClusterLog log, string unit, long total)
     public void Advance(long count)
     {
         _done = Math.Min(total, _done + count);
-        if (Ambient.Elapsed(_shown).TotalMilliseconds < (log.Console.OutputIsTerminal ? TerminalEveryMs : LineEveryMs)) return;
+        if (Ambient.Elapsed(_updated).TotalMilliseconds < TerminalEveryMs) return;
+        _updated = Ambient.Timestamp;
+        string text = Text(_done, total, unit, Ambient.Elapsed(_start));
+        log.Figures = text;
+        if (!log.Console.OutputIsTerminal && Ambient.Elapsed(_shown).TotalMilliseconds < LineEveryMs) return;
         _shown = Ambient.Timestamp;
-        log.Status(Text(_done, total, unit, Ambient.Elapsed(_start)));
+        log.Status(text);
     }
 
     /// <summary>Counts a whole step, of which parts have been counted before. Their sum may differ from its estimated size.</summary>

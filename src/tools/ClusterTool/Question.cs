@@ -16,12 +16,13 @@ public static class Question
 
     /// <summary>For a guard that scripts pass with a warning: it asks only at a terminal.</summary>
     public static bool IsAcceptedIfAsked(ClusterRequest request, ClusterLog log, string question) =>
-        request.Yes || request.DryRun || log.Console is not { InputIsTerminal: true, OutputIsTerminal: true } || IsAccepted(log, question);
+        request.Yes || request.DryRun || !log.Console.IsInteractive || IsAccepted(log, question);
 
     private static bool AskForYes(ClusterLog log, string question)
     {
         string? answer = Ask(log, question);
         if (answer is null) log.Refuse($"\n[ERR] Nobody has answered. To accept without a question, add {log.Option("yes")}.");
+        log.Report.WasDeclined = answer != "yes";
         return answer == "yes";
     }
 }

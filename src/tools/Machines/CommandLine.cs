@@ -41,24 +41,7 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
 
     public ProgramHelp Help => new(Name, Argument, Summary, AllFlags, Example) { Choices = Choices };
 
-    public int Run(string[] arguments, ToolConsole console)
-    {
-        try
-        {
-            if (!arguments.Any(static it => it is "--help" or "-h")) return Body(new CommandLine(this, arguments, console));
-            console.Write(Help.Text());
-            return 0;
-        }
-        catch (Exception e) when (MachineException.IsExpected(e))
-        {
-            console.WriteError($"hexad {Name}: {e.Message}\n");
-            return 1;
-        }
-        finally
-        {
-            console.Flush();
-        }
-    }
+    public int Run(string[] arguments, ToolConsole console) => VerbRun.Run(this, arguments, console);
 }
 
 /// <summary>The arguments of a <see cref="MachineCommand"/>. Invalid ones cause a <see cref="MachineException"/>.</summary>
@@ -75,6 +58,7 @@ internal sealed class CommandLine
 
     public ToolConsole Console { get; }
 
+    /// <summary>What <c>--json</c> prints at the end.</summary>
     public ClusterReport Report { get; } = new();
 
     /// <summary>The words that belong to no option.</summary>
@@ -98,13 +82,14 @@ internal sealed class CommandLine
             }
             catch (UnauthorizedAccessException)
             {
-                throw new MachineException($"This user may not read {Directory.Root}. Use sudo.");
+                throw new MachineException($"This user may not read {Directory.Root}. Use sudo.", ErrorCode.PermissionDenied);
             }
             catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
             {
-                if (RetirementDuty.HasRetired(Directory)) throw new MachineException(RetirementDuty.Explanation(Directory));
+                if (RetirementDuty.HasRetired(Directory))
+                    throw new MachineException(RetirementDuty.Explanation(Directory), ErrorCode.NoMachine);
                 throw new MachineException($"{Directory.Root} is not the directory of a machine. Run 'hexad init' or 'hexad join', or "
-                    + $"name the directory with --dir or {MachineDirectory.Variable}.");
+                    + $"name the directory with --dir or {MachineDirectory.Variable}.", ErrorCode.NoMachine);
             }
         }
     }
@@ -124,11 +109,11 @@ internal sealed class CommandLine
 
     public int? Number(string flag, int min, int max) => Value(flag) is not { } text ? null
         : int.TryParse(text, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max ? number
-        : throw new MachineException($"{flag} needs a number from {min} to {max}{Not(text)}.");
+        : throw MachineException.Usage($"{flag} needs a number from {min} to {max}{Not(text)}.");
 
     public long? DurationMs(string flag) => Value(flag) is not { } text ? null
         : TimeText.DurationMsOf(text) is >= 1000 and long ms ? ms
-        : throw new MachineException($"{flag} needs a duration such as 30s, 10m or 2h{Not(text)}.");
+        : throw MachineException.Usage($"{flag} needs a duration such as 30s, 10m or 2h{Not(text)}.");
 
     /// <summary>Another command for the same directory, as the operator has to type it.</summary>
     public string Typed(string arguments) => Commands.MachineFrame.Around(arguments);

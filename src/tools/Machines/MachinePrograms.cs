@@ -50,7 +50,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
           check     Says whether it may stop now, and would start again. stop and restart check that too.
           run       Runs it in this process.
           wait      Waits until its nodes have caught up.
-        """, [StopCommands.Yes], ControlService)
+        """, [StopCommands.Yes, VerbRun.Json], ControlService)
     { Example = "restart" };
 
     /// <summary>Tells the checks of configuration files what only the server knows. The program calls it before any command.</summary>
@@ -84,6 +84,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
     private int SetUp(CommandLine line, Action write, Action<MembershipState> report)
     {
         var control = new ServiceControl(line.Directory);
+        line.ShowProgress("Setting up this machine");
         NewMachine.Attempt(() =>
         {
             if (line.Has("--foreground") && control.UsesSystemd)
@@ -91,9 +92,14 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             if (line.Has("--foreground") && line.Directory.Exists) NameIgnoredArguments(line, write);
             else write();
         });
-        if (line.Has("--foreground")) return new MachineService(line.Machine, openLauncher).Run(whenStarted: ReportAside);
+        if (line.Has("--foreground"))
+        {
+            line.Console.Progress?.Dispose();
+            return new MachineService(line.Machine, openLauncher).Run(whenStarted: ReportAside);
+        }
+
         control.Start();
-        report(control.AwaitMembership(line.Print));
+        report(control.AwaitMembership(line.Print, line.Console.Progress));
         if (!control.UsesSystemd)
             line.Print($"\nThe service runs in the background. After a reboot, start it with '{line.Typed("service start")}'.");
         return 0;
@@ -114,7 +120,9 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
     private int ControlService(CommandLine line)
     {
         if (line.Argument is not ("start" or "stop" or "restart" or "check" or "run" or "wait" or "duties" or ImportWorker.Verb))
-            throw new MachineException("Name what to do: start, stop, restart, check, run or wait.");
+            throw MachineException.Usage("Name what to do: start, stop, restart, check, run or wait.");
+        if (line.Has(VerbRun.Json.Name) && line.Argument is "run" or "duties" or ImportWorker.Verb)
+            throw MachineException.Usage($"The output of '{line.Argument}' is the service's log, so it takes no {VerbRun.Json.Name}.");
         var control = new ServiceControl(line.Machine);
         var checks = new StopCommands(line);
         switch (line.Argument)
@@ -131,21 +139,24 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
                 checks.Stop();
                 return 0;
             case "start":
+                line.ShowProgress(ServiceControl.Starting);
                 checks.CheckFiles();
                 control.Start();
                 OwnAddress.Require(line.Machine, line.Commands);
-                control.AwaitMembership(line.Print);
+                control.AwaitMembership(line.Print, line.Console.Progress);
                 checks.NameIgnoredEdits();
                 checks.WarnOfUnusableFiles();
                 return 0;
             case "restart":
                 checks.StopForRestart();
+                line.ShowProgress(ServiceControl.Starting);
                 checks.CheckFiles();
                 control.Start();
                 break;
         }
 
         OwnAddress.Require(line.Machine, line.Commands);
+        line.ShowProgress("Waiting until the nodes have caught up");
         bool haveCaughtUp = control.AwaitNodes();
         checks.NameIgnoredEdits();
         return haveCaughtUp ? 0 : throw new MachineException(

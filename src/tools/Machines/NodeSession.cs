@@ -76,7 +76,7 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         catch (ConnectionException e)
         {
             Dispose();
-            throw new MachineException($"{Node} does not answer: {e.Message}");
+            throw new MachineException($"{Node} does not answer: {e.Message}", ErrorCode.Unreachable);
         }
     }
 
@@ -112,6 +112,6 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
             Dispose();
         }
 
-        throw new MachineException($"No node answers.{string.Concat(faults)}");
+        throw new MachineException($"No node answers.{string.Concat(faults)}", ErrorCode.Unreachable);
     }
 }

@@ -18,7 +18,7 @@ internal static class RotateCommand
             new("--finish", "", "Takes the old password or authority away, once all clients have the new one"),
             OldClients.Option,
             new("--forget-other-regions", "", "Leaves out the other regions from now on, since they are gone for good"),
-            .. TheftCommand.Flags,
+            .. TheftCommand.Flags, VerbRun.Json,
         ],
         static line => TheftCommand.IsMeant(line) ? new TheftCommand(line).Run() : Run(line))
     { Example = "password\npassword --finish" };
@@ -26,11 +26,12 @@ internal static class RotateCommand
     private static int Run(CommandLine line)
     {
         if (line.Argument is not ((MachineSecrets.Password or MachineSecrets.Authority or "secrets") and string name))
-            throw new MachineException("Name what to replace: password, authority or secrets.");
+            throw MachineException.Usage("Name what to replace: password, authority or secrets.");
         OldClients.CheckOption(line);
         MachineDirectory machine = line.Machine;
         DamagedSecrets.RequireNone(machine);
         if (MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
+        line.ShowProgress($"Replacing the {name}");
         using var regions = new Regions(machine);
         if (line.Has("--forget-other-regions"))
         {
@@ -73,6 +74,7 @@ internal static class RotateCommand
         {
             foreach (string secret in Rotation.Internal)
             {
+                line.ShowProgress($"Replacing the {secret}");
                 rotation.Offer(secret);
                 rotation.Finish(secret);
             }
@@ -128,12 +130,13 @@ internal static class RotateCommand
     // A script may have taken the new password from the files, so only an operator is asked.
     private static void ConfirmUnprintedPassword(CommandLine line)
     {
-        line.Console.WriteError("Warning: The rotation has printed no new password yet. Finishing it locks out the clients with the old "
-            + $"one. The new one is then in {line.Machine.SecretFile(MachineSecrets.Password)}.\n");
-        if (line.Console is not { InputIsTerminal: true, OutputIsTerminal: true }) return;
+        line.Warn("The rotation has printed no new password yet. Finishing it locks out the clients with the old "
+            + $"one. The new one is then in {line.Machine.SecretFile(MachineSecrets.Password)}.");
+        if (!line.Console.IsInteractive) return;
         line.Console.Write("Finish it anyway? (type 'yes' to accept): ");
         line.Console.Flush();
-        if (line.Console.ReadLine()?.Trim() != "yes")
-            throw new MachineException($"The old password still works. To get the new one, run '{line.Typed("rotate password")}' again.");
+        if (line.Console.ReadLine()?.Trim() == "yes") return;
+        throw new MachineException($"The old password still works. To get the new one, run '{line.Typed("rotate password")}' again.",
+            ErrorCode.NotConfirmed);
     }
 }

@@ -17,6 +17,7 @@ public sealed class DivisionConsentTests
         machines.Type(1, "init --single-shard");
         for (int number = 2; number <= 5; number++) machines.Join(number);
         machines.Type(1, "status --wait");
+        VerbDocument.Of(machines, 1, "scale --shards 2", "not-confirmed", answer: "no\n");
         string[] changes = ["cli --cluster key-groups 10.1.0.1:6380 add mail=mail:", "cli -e eval redis.call('keys','*') 0"];
         foreach (string change in changes) Assert.Contains("while the question was open", AssertExit(1, DivideAfter(machines, change)));
 
@@ -24,6 +25,7 @@ public sealed class DivisionConsentTests
         VirtualTool scale = DivideAfter(machines, "cli -e set mail:1 text");
         Assert.True(Ambient.Host!.Wait(() => scale.HasEnded || scale.Output.Contains(">>>"), 60_000));
         Assert.Matches("division .*mail", machines.Type(1, "cli -e cluster facts get manager:goal"));
+        Assert.Equal(2, (int)VerbDocument.Of(machines, 1, "status", "findings").One("division")["shards"]!);
     });
 
     private static VirtualTool DivideAfter(SimulatedMachines machines, string meanwhile)

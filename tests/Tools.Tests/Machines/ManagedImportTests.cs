@@ -35,6 +35,10 @@ public sealed class ManagedImportTests
 
         shown.Append(machines.Type(1, import));
         Assert.Matches("Import: .* on 10.1.0.1: following, 1 keys, lag 0 ms", machines.Type(2, "status", exitCode: 1));
+        VerbDocument[] documents = [VerbDocument.Of(machines, 2, "import --dry-run"), VerbDocument.Of(machines, 2, "status", "findings")];
+        Assert.All(documents, static document => Assert.Equal("following", $"{document.One("import")["state"]}"));
+        shown.Append(documents[0].Root);
+        VerbDocument.Of(machines, 2, "import --cancel", "not-confirmed");
         machines.Type(2, "rotate secrets");
         machines.Reboot(1);
         source.Call("SET", "b", "2");

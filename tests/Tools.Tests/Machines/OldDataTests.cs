@@ -19,6 +19,7 @@ public sealed class OldDataTests
         machines.Type(1, $"discard {KeptLog}", exitCode: 1);
         disk.Place($"{Elsewhere}/appendonlydir/appendonly.aof.manifest", []);
         machines.Type(1, $"discard {KeptLog}");
+        Assert.Equal(KeptDump, $"{VerbDocument.Of(machines, 1, "discard", "usage").One("set-aside")["path"]}");
         machines.Type(1, $"discard {KeptDump}");
         Assert.False(disk.HasFolder(KeptLog));
         Assert.Null(disk.Find(KeptDump));

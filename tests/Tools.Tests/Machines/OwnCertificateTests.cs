@@ -139,6 +139,7 @@ public sealed class OwnCertificateTests
         machines.Type(1, $"init {Small}");
         Provide(machines, 1, authority, authority.Issue(Name));
         machines.Type(1, $"certificate {Given} --cacert /ca");
+        Assert.Equal(Name, $"{VerbDocument.Of(machines, 1, "certificate").One("certificate")["names"]![0]}");
         machines.Type(1, "service stop");
         foreach (string file in (string[])["own.pem", "own.crt"]) On(machines, 1, () => Files.WriteAllText($"{Root}/{file}", "?"));
         machines.Type(1, "service start");

@@ -31,6 +31,9 @@ public enum FindingCode
     // Only "hexad scale" has these.
     NextStep, ClusterBusy, MachineTooSmall, TooFewMachines, CallsWouldFail, GroupTooLarge, DataTooLarge,
 
+    // Only "hexad service check" has these.
+    MachineNeeded, CannotRestart,
+
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,
     ShardDividing, StandbyNotReady,

@@ -1,9 +1,11 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+
 using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 
@@ -57,7 +59,7 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
             bool isGap = last.Last + 1 < next.First;
             if (isGap || last.Ending is SpanEnding.LostShard or SpanEnding.OtherCluster)
             {
-                ShowRange(first, last.Last);
+                ShowRange(first, last.Last, last.Ending == SpanEnding.None ? SpanEnding.Gap : last.Ending);
                 string reason = last.Ending is SpanEnding.None or SpanEnding.Gap
                     ? "changes were not saved" : SpanEndings.TextOf(last.Ending);
                 log.Line(isGap ? $"    a gap of {(next.First - last.Last + 999) / 1000} s: {reason}" : $"    then {reason}");
@@ -69,10 +71,14 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
             }
         }
 
-        ShowRange(first, last.Last);
+        ShowRange(first, last.Last, SpanEnding.None);
     }
 
-    private void ShowRange(long first, long last) => log.Line($"  from {TimeText.Of(first + 1)} to {TimeText.Of(last + 1)}");
+    private void ShowRange(long first, long last, SpanEnding ending)
+    {
+        log.Line($"  from {TimeText.Of(first + 1)} to {TimeText.Of(last + 1)}");
+        log.Report.Add("range", ("from_unix_ms", first + 1), ("to_unix_ms", last + 1), ("ending", Codes.Of(ending)));
+    }
 
     private void ShowFlushes(HistoryFolder history, HistoryIndex index)
     {
@@ -90,6 +96,10 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
         });
         var advice = new FlushAdvice(request, log);
         foreach (Flush flush in flushes.TakeLast(ListedFlushCount))
-            log.Line($"  {TimeText.Of(flush.Stamp)}  {FlushAdvice.Describe(flush)}\n    {restoreWith(advice.OptionsToUndo(flush))}");
+        {
+            string undo = restoreWith(advice.OptionsToUndo(flush));
+            log.Line($"  {TimeText.Of(flush.Stamp)}  {FlushAdvice.Describe(flush)}\n    {undo}");
+            log.Report.Add("flush", ("unix_ms", flush.Stamp), ("database", flush.Database), ("slots", flush.Slots.Count), ("undo", undo));
+        }
     }
 }

@@ -23,6 +23,13 @@ public sealed class RestoreRehearsal(ClusterLog log)
     /// <summary>The directory, or the address of the one backup, that <see cref="Run(string, BucketOptions)"/> has read.</summary>
     public string Place { get; private set; } = "";
 
+    /// <summary>What a run that has succeeded could restore.</summary>
+    public (long KeyCount, long UnixMs) Restored { get; private set; }
+
+    /// <summary>The same for <c>--json</c>.</summary>
+    public static (string, object?)[] ResultOf(long? keyCount, long? unixMs) =>
+        [("kind", "check"), ("keys", keyCount), ("unix_ms", unixMs)];
+
     /// <summary>Takes a directory or the address of a bucket, and returns the exit code.</summary>
     public int Run(string place, BucketOptions options) =>
         S3Store.IsAddress(place) ? BucketFiles.Use(place, options, log, Run) : Run(place, BackupFiles.OnDisk);
@@ -41,6 +48,8 @@ public sealed class RestoreRehearsal(ClusterLog log)
             log.Step($">>> Rehearsing a restore of {time} from {path}");
             long keyCount = Load(history, latest);
             if (latest.Last < RequiredUnixMs) return log.Fail($"{keyCount} keys can be restored, but the backup has nothing after {time}.");
+            Restored = (keyCount, latest.Last + 1);
+            log.Report.Results.Add(ResultOf(keyCount, Restored.UnixMs));
             log.Good($"[OK] {keyCount} keys of {time} can be restored. Earlier snapshots were not read, and the cluster was not changed.");
             return 0;
         }

@@ -20,7 +20,7 @@ internal static class OldClients
     public static void CheckOption(CommandLine line)
     {
         if (line.Has(Option.Name) && !(line.Argument == MachineSecrets.Password && line.Has("--finish")))
-            throw new MachineException($"{Option.Name} is only for '{line.Typed("rotate password --finish")}'.");
+            throw MachineException.Usage($"{Option.Name} is only for '{line.Typed("rotate password --finish")}'.");
     }
 
     /// <summary>Prints how many there are on these machines. With <see cref="Option"/>, it closes them, or fails.</summary>
@@ -42,10 +42,11 @@ internal static class OldClients
             }
         }
 
+        line.Report.Add("old-clients", ("count", hosts.Count), ("hosts", hosts.Distinct()), ("closed", closes));
         if (hosts.Count > 0) line.Print(Describe(line, hosts));
         else if (failures.Count == 0) line.Print("No client is connected with the old password.");
         if (closes && failures.Count > 0) throw new MachineException(string.Join('\n', failures));
-        foreach (string failure in failures) line.Console.WriteError($"Warning: {failure}\n");
+        foreach (string failure in failures) line.Warn(failure);
     }
 
     /// <summary>Answers <see cref="Request"/> with the host of each such connection.</summary>

@@ -21,6 +21,7 @@ internal static class BackupActions
         line.Print($"Taking a snapshot for {own.Place}. It goes on if you interrupt this command.");
         string[] reply = AskWriter(line.Machine, node, BackupRequests.Snapshot, whenSlow: failure => ExplainWait(line, node, failure));
         long unixMs = InfoFields.NumberIn(reply[0]) ?? throw new MachineException($"'{reply[0]}' is no time of a snapshot.");
+        line.Report.Add("snapshot", ("unix_ms", unixMs));
         line.Print($"The backup has a snapshot of {TimeText.Of(unixMs)}. "
             + $"Like all history, it stays for {BackupChange.InWords(own.NextAge?.Age ?? own.MaxAge)}.");
         return 0;
@@ -28,7 +29,7 @@ internal static class BackupActions
 
     public static int Check(CommandLine line)
     {
-        var log = new ClusterLog(line.Console, line.Commands);
+        ClusterLog log = line.Log(line.Commands);
         string? keyFile = line.Value("--key-file");
         if (line.Argument is { } place) return Rehearse(new RestoreRehearsal(log), place, RestoreVerb.AccessTo(place, line), log);
         MachineDirectory machine = line.Machine;
@@ -45,11 +46,14 @@ internal static class BackupActions
             return Rehearse(RehearsalOf(own, node, log), own.Target, options, log);
         }
 
-        if (keyFile is not null) throw new MachineException("Only a bucket has a key and a login.");
+        if (keyFile is not null) throw MachineException.Usage("Only a bucket has a key and a login.");
         if (own.Machine == machine.Settings.Address) return RehearsalOf(own, node, log).Run(own.Target, new());
         line.Print($"The backup is in {own.Place}, which checks it now.");
         string[] reply = AskWriter(machine, node, BackupRequests.Check);
         line.Print(reply[^1].TrimEnd());
+        if (reply is ["0", var keys, var time, ..])
+            line.Report.Results.Add(RestoreRehearsal.ResultOf(InfoFields.NumberIn(keys), InfoFields.NumberIn(time)));
+        else if (reply is ["1", var error, ..]) line.Report.Errors.Add(error);
         return reply[0] == "0" ? 0 : 1;
     }
 
@@ -59,7 +63,8 @@ internal static class BackupActions
         return BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true } own ? own : throw NoBackup();
     }
 
-    public static MachineException NoBackup() => new("This cluster keeps no backup. To begin one: hexad backup s3://BUCKET/PREFIX");
+    public static MachineException NoBackup() =>
+        new("This cluster keeps no backup. To begin one: hexad backup s3://BUCKET/PREFIX", ErrorCode.NoBackup);
 
     /// <summary>The cluster's own backup must also be the right one, and current.</summary>
     public static RestoreRehearsal RehearsalOf(BackupAssignment own, NodeSession node, ClusterLog log) => new(log)

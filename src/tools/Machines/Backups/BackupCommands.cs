@@ -27,20 +27,21 @@ internal static class BackupCommands
         For a bucket, all machines get AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL and AWS_CA_BUNDLE
         from this command, so that another can take over. To change the login or the key, run it again.
         """,
-        [Now, List, Check, MaxAge, PruneNow, .. BucketSetup.Flags, Consent.Yes],
+        [Now, List, Check, MaxAge, PruneNow, .. BucketSetup.Flags, Consent.Yes, VerbRun.Json],
         Run)
     { Example = "s3://backups/shop\n--list" };
 
     private static int Run(CommandLine line)
     {
         if (Array.Find([Now, List, Check], flag => line.Has(flag.Name)) is not { } action) return Assign(line);
-        Flag[] fitting = action == Now ? [action, Consent.Yes] : [action, Consent.Yes, .. BucketSetup.Flags];
+        Flag[] fitting = [action, Consent.Yes, VerbRun.Json, .. action == Now ? [] : BucketSetup.Flags];
         if (Backup.Flags.Except(fitting).FirstOrDefault(flag => line.Has(flag.Name)) is { } other)
-            throw new MachineException($"{action.Name} cannot be combined with {other.Name}.");
+            throw MachineException.Usage($"{action.Name} cannot be combined with {other.Name}.");
+        line.ShowProgress(action == Now ? "Taking a snapshot" : "Reading the backup");
         if (action == List) return BackupListing.Run(line);
         if (action == Check) return BackupActions.Check(line);
         return line.Argument is null ? BackupActions.TakeSnapshot(line)
-            : throw new MachineException($"{Now.Name} takes no name or target. It adds a snapshot to the running backup.");
+            : throw MachineException.Usage($"{Now.Name} takes no name or target. It adds a snapshot to the running backup.");
     }
 
     private static int Assign(CommandLine line)
@@ -94,7 +95,7 @@ internal static class BackupCommands
             state = e.Message;
         }
 
-        return new MachineException($"{BackupTarget.Kinds}\n{state}");
+        return MachineException.Usage($"{BackupTarget.Kinds}\n{state}");
     }
 
     // The flag, word or address that the name of a directory resembles; null if there is none.
@@ -125,7 +126,7 @@ internal static class BackupCommands
             return isOther && BucketSetup.FindAgeMs(line, next.Target) is { } ms ? change with { FoundAge = $"{ms / 1000}s" } : change;
         }
 
-        if (BucketSetup.Flags.Any(flag => line.Has(flag.Name))) throw new MachineException("Only a bucket has a key and a login.");
+        if (BucketSetup.Flags.Any(flag => line.Has(flag.Name))) throw MachineException.Usage("Only a bucket has a key and a login.");
         if (node.KnownGoal()?.Find(machine.Settings.Address) is { Stays: false })
             throw new MachineException("This machine is leaving the cluster, and its backup would end with it. Choose another machine.");
         // The service may have other rights than this command.
@@ -157,6 +158,7 @@ internal static class BackupCommands
     private static void AwaitSnapshot(CommandLine line, NodeSession node, BackupAssignment assignment)
     {
         line.Print("Waiting until the backup can be restored. It goes on if you interrupt this command.");
+        line.ShowProgress("Taking a snapshot");
         long startMs = Ambient.UnixMs - (assignment.IsBucket ? ChangeFindings.UploadToleranceMs : 0);
         for (long healthyAtMs = Ambient.NowMs; !(assignment.RestorableUntilMs(node.Readers()) >= startMs); Ambient.Sleep(LookEveryMs))
         {

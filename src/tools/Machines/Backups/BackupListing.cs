@@ -17,7 +17,7 @@ internal static class BackupListing
         if (line.Argument is not null) restore.Add(Invocation.Word(place));
         if (line.Value("--key-file") is { } keyFile) restore.AddRange("--key-file", Invocation.Word(keyFile));
         if (line.Has(BucketSetup.InstanceRole.Name)) restore.Add(BucketSetup.InstanceRole.Name);
-        var log = new ClusterLog(line.Console, RestoreVerb.CommandsAfterRestore(line));
+        ClusterLog log = line.Log(RestoreVerb.CommandsAfterRestore(line));
         return new RestorableTimes(request, log, options => line.Typed($"{string.Join(' ', restore)} {options}")).Run(place);
     }
 

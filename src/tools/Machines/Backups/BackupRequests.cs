@@ -23,7 +23,7 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
     /// <summary>With a name. The result is the time of a new snapshot.</summary>
     public const string Snapshot = "BACKUP-SNAPSHOT";
 
-    /// <summary>With a name. The result is the exit code and the output of a rehearsal.</summary>
+    /// <summary>With a name. The result is 0, the keys and the time of a rehearsal, or 1 and its error; then its output.</summary>
     public const string Check = "BACKUP-CHECK";
 
     /// <summary>
@@ -92,9 +92,12 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
         try
         {
             BackupAssignment own = BackupActions.OwnBackup(node);
-            int exitCode = BackupActions.RehearsalOf(own, node, new ClusterLog(console, CommandText.Plain)).Run(own.Target, new());
+            var log = new ClusterLog(console, CommandText.Plain);
+            RestoreRehearsal rehearsal = BackupActions.RehearsalOf(own, node, log);
+            string[] result = rehearsal.Run(own.Target, new()) == 0
+                ? ["0", $"{rehearsal.Restored.KeyCount}", $"{rehearsal.Restored.UnixMs}"] : ["1", log.Report.ErrorLine];
             console.Flush();
-            return [$"{exitCode}", Encoding.UTF8.GetString(output.ToArray())];
+            return [.. result, Encoding.UTF8.GetString(output.ToArray())];
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {

@@ -7,17 +7,18 @@ internal static class Consent
 {
     public static readonly Flag Yes = new("--yes", "", "Asks no questions");
 
-    public static bool Asks(CommandLine line) => !line.Has(Yes.Name) && line.Console is { InputIsTerminal: true, OutputIsTerminal: true };
+    public static bool Asks(CommandLine line) => !line.Has(Yes.Name) && line.Console.IsInteractive;
 
     /// <summary>Prints the warnings. If there are any, it asks at a terminal, and throws unless the answer is "yes".</summary>
     public static void Require(CommandLine line, IReadOnlyList<string> warnings)
     {
-        if (!IsGiven(line, warnings)) throw new MachineException("Nothing was changed.");
+        if (!IsGiven(line, warnings)) throw new MachineException("Nothing was changed.", ErrorCode.NotConfirmed);
     }
 
     /// <summary>The same, but another answer returns false.</summary>
     public static bool IsGiven(CommandLine line, IReadOnlyList<string> warnings)
     {
+        line.Report.Warnings.AddRange(warnings);
         foreach (string warning in warnings) line.Print($"*** {warning}");
         if (warnings.Count == 0 || !Asks(line)) return true;
         line.Console.Write("Go on? (type 'yes' to accept): ");

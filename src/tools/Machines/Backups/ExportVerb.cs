@@ -23,13 +23,14 @@ internal static class ExportVerb
             new("--cert", "FILE", "A client certificate for the target"),
             new("--key", "FILE", "Its private key"),
             new("--dry-run", "", "Shows the report, and changes nothing"),
-            new("--json", "", "Writes the result as one JSON document; all other text goes to standard error"),
+            VerbRun.Json,
         ], Run)
     { Example = "redis://10.0.0.9:6379 --password-file target-password\ndump.rdb --for valkey-9.1" };
 
     private static int Run(CommandLine line)
     {
-        string place = line.Argument ?? throw new MachineException("Name a server, as in redis://HOST:PORT, or a file that ends in .rdb.");
+        string place = line.Argument
+            ?? throw MachineException.Usage("Name a server, as in redis://HOST:PORT, or a file that ends in .rdb.");
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         var request = new ClusterRequest
@@ -48,13 +49,8 @@ internal static class ExportVerb
             AcceptLoss = line.Has("--accept-loss"),
             AllowEviction = line.Has("--allow-eviction"),
             DryRun = line.Has("--dry-run"),
-            Json = line.Has("--json"),
         };
-        ToolConsole console = request.Json ? line.Console.OnStandardError() : line.Console;
-        var log = new ClusterLog(console, line.Commands with { Form = CommandLineForm.RedisTrib });
-        int exitCode = new ExportCommand(request, log).Run(node.Node, place);
-        console.Flush();
-        if (request.Json) line.Print(log.Report.Write(request.Command, request.DryRun, exitCode));
-        return exitCode;
+        line.ShowProgress(request.DryRun ? "Examining" : "Exporting");
+        return new ExportCommand(request, line.Log(line.Commands with { Form = CommandLineForm.RedisTrib })).Run(node.Node, place);
     }
 }

@@ -35,7 +35,10 @@ internal static class RestoreVerb
 
     public static readonly MachineCommand Command = new("restore", "[DIRECTORY|s3://BUCKET/PREFIX]",
         "Copies the data of a backup into this cluster. The default is the cluster's own backup.",
-        [.. ToolFlags, new("--key-file", "FILE", "The key for the bucket (default: this cluster's)"), BucketSetup.InstanceRole],
+        [
+            .. ToolFlags, new("--key-file", "FILE", "The key for the bucket (default: this cluster's)"), BucketSetup.InstanceRole,
+            VerbRun.Json,
+        ],
         RunRestore)
     { Example = "--before-flush --only-missing\ns3://backups/shop --key-file backup.key" };
 
@@ -46,7 +49,7 @@ internal static class RestoreVerb
     public static BackupAssignment OwnBackup(CommandLine line, NodeSession node)
     {
         if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is not { IsOn: true } own)
-            throw new MachineException("This cluster keeps no backup. Name a directory or a bucket.");
+            throw new MachineException("This cluster keeps no backup. Name a directory or a bucket.", ErrorCode.NoBackup);
         if (own.IsBucket || own.Machine == line.Machine.Settings.Address) return own;
         const string Elsewhere = "mount or copy that directory here, and add its path to this command.";
         throw new MachineException(node.KnownGoal()?.Find(own.Machine) is null
@@ -76,6 +79,7 @@ internal static class RestoreVerb
     private static int RunRestore(CommandLine line)
     {
         MachineDirectory machine = line.Machine;
+        line.ShowProgress(line.Has("--dry-run") ? "Reading the backup" : "Restoring");
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
         string place = line.Argument ?? OwnTarget(line, node);
@@ -94,7 +98,7 @@ internal static class RestoreVerb
         foreach (string flag in ToolFlags.Select(static flag => flag.Name).Where(line.Has))
             request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], line.Value(flag)!)!;
         if (line.Has("--database")) request = request with { Databases = string.Join(',', line.Values("--database")) };
-        var log = new ClusterLog(line.Console, CommandsAfterRestore(line));
+        ClusterLog log = line.Log(CommandsAfterRestore(line));
         string[] sizes = [.. node.Call("CONFIG", "GET", "maxmemory", "repl-backlog-size").Elements.Select(static word => word.Text)];
         int exitCode = new SpoolFolder(machine, place) is { Destination: var (bucket, _) } spool
             ? spool.Restore(request with { Bucket = AccessTo(bucket, line) }, log, node.Node)

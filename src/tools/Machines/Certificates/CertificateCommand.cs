@@ -16,7 +16,7 @@ internal sealed class CertificateCommand(CommandLine line)
     public static readonly MachineCommand Command = new("certificate", "[remove]", """
         Shows, replaces or removes your own certificate on this machine, without a restart. Unless 'hexad init' has got --cacert, only
         clients that ask for one of its host names get it, and the nodes keep the cluster's authority.
-        """, [.. GivenCertificate.Flags, new("--cacert", "FILE", "Its authority, if this system does not know that")],
+        """, [.. GivenCertificate.Flags, new("--cacert", "FILE", "Its authority, if this system does not know that"), VerbRun.Json],
         static line => new CertificateCommand(line).Run())
     { Example = "--cert fullchain.pem --key privkey.pem" };
 
@@ -52,7 +52,7 @@ internal sealed class CertificateCommand(CommandLine line)
                 TakeRenewal();
                 break;
             default:
-                throw new MachineException("Give either --cert and --key, or 'remove', or nothing.");
+                throw MachineException.Usage("Give either --cert and --key, or 'remove', or nothing.");
         }
 
         return 0;
@@ -115,7 +115,10 @@ internal sealed class CertificateCommand(CommandLine line)
 
     private void Describe(string pem)
     {
-        if (CertificateFacts.Of(pem) is { } facts)
+        var facts = CertificateFacts.Of(pem);
+        line.Report.Add("certificate", ("names", facts?.Names ?? []), ("expires_unix_ms", facts?.Expiration.ToUnixTimeMilliseconds()),
+            ("cert_file", Own.Source.CertificateFile), ("key_file", Own.Source.KeyFile));
+        if (facts is not null)
             line.Print($"Your certificate for {string.Join(", ", facts.Names)} is valid until {facts.Expiration:u}.");
         line.Print($"Renewals come from {Own.Source.CertificateFile} and {Own.Source.KeyFile}.");
         if (NoticeForClients(Machine) is { } notice) line.Print(notice);

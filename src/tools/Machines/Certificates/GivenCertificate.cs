@@ -23,7 +23,7 @@ internal sealed record GivenCertificate(string Pem, CertificateSource Source, st
     public static GivenCertificate Read(CommandLine line)
     {
         if (line.Value("--cert") is not { } certificate || line.Value("--key") is not { } key)
-            throw new MachineException("Name both files of the certificate, with --cert and --key.");
+            throw MachineException.Usage("Name both files of the certificate, with --cert and --key.");
         MachineDirectory machine = line.Directory;
         var source = new CertificateSource(RenewalWay.ByHand, Path.GetFullPath(certificate), Path.GetFullPath(key));
         string pem = source.Read();

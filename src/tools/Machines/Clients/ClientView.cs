@@ -24,6 +24,14 @@ internal sealed record ClientView(ClientPorts Ports, string[] Addresses, bool Is
         return new ClientView(ports, addresses, options.Find(TlsOnlyOption)?.Text == "yes", options.Find(NameOption)?.Text ?? "mymaster");
     }
 
+    public (string, object?)[] ToResult() =>
+    [
+        ("kind", "ports"), ("machines", Addresses), ("tls_port", Ports.Settings.TlsPort),
+        ("plain_port", Ports.HasPlain ? Ports.PlainPort : null), ("tls_only", IsTlsOnly),
+        ("sentinel_port", Ports.HasSentinel ? Ports.SentinelPort : null), ("sentinel_tls", Ports.PrefersTls), ("sentinel_name", MasterName),
+        ("close_isolated", Ports.ClosesWhenIsolated),
+    ];
+
     public string Describe()
     {
         string plain = !Ports.HasPlain ? "off" : $"port {Ports.PlainPort}{(IsTlsOnly ? $", refused by {TlsOnlyOption}" : "")}";

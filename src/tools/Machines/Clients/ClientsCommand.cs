@@ -18,6 +18,7 @@ internal sealed class ClientsCommand(CommandLine line)
             new($"--{ClientPorts.Sentinel}", "on|off", "Answers Sentinel's protocol on port 26379"),
             new($"--{ClientPorts.CloseIsolated}", "on|off", "Makes a machine that is cut off from the others disconnect its clients"),
             new($"--{ClientPorts.Plain}", "on|off", "Admits clients without TLS on port 6378, or on 6379 after init --no-client-tls"),
+            VerbRun.Json,
         ], static line => new ClientsCommand(line).Run())
     { Example = "--sentinel on" };
 
@@ -30,7 +31,8 @@ internal sealed class ClientsCommand(CommandLine line)
         ClientView view = ClientView.Read(Machine, node);
         if (choices.Count > 0) view = Change(node, view, choices);
         line.Print(view.Describe());
-        foreach (string warning in StrayPorts.Warnings(line, view)) line.Print(warning);
+        line.Report.Results.Add(view.ToResult());
+        foreach (string warning in StrayPorts.Warnings(line, view)) line.Warn(warning);
         return 0;
     }
 
@@ -40,7 +42,7 @@ internal sealed class ClientsCommand(CommandLine line)
         foreach (string name in (string[])[ClientPorts.Sentinel, ClientPorts.CloseIsolated, ClientPorts.Plain])
         {
             if (line.Value($"--{name}") is not { } value) continue;
-            if (value is not ("on" or "off")) throw new MachineException($"--{name} needs on or off, not '{value}'.");
+            if (value is not ("on" or "off")) throw MachineException.Usage($"--{name} needs on or off, not '{value}'.");
             choices[name] = value == "on";
         }
 
@@ -64,15 +66,15 @@ internal sealed class ClientsCommand(CommandLine line)
         });
         if (opensPlain)
         {
-            line.Print($"Warning: On port {ports.PlainPort}, passwords and data cross the network unencrypted, and can be read or changed "
+            line.Warn($"On port {ports.PlainPort}, passwords and data cross the network unencrypted, and can be read or changed "
                 + $"on their way.\nLet the firewall admit only the clients that need it. To close it: {line.Typed("clients --plain off")}");
             if (view.IsTlsOnly) node.Call("CONFIG", "SET", ClientView.TlsOnlyOption, "no");
         }
 
         if (view.Ports.HasSentinel && ports.HasSentinel && ports.PrefersTls != view.Ports.PrefersTls)
-            line.Print($"Warning: The sentinel port now names port {ports.PreferredPort}. Its clients need new settings.");
+            line.Warn($"The sentinel port now names port {ports.PreferredPort}. Its clients need new settings.");
         foreach (string address in absent)
-            line.Print($"The machine {address} does not answer, or runs 0.6.0. It keeps its ports until it is back and upgraded.");
+            line.Warn($"The machine {address} does not answer, or runs 0.6.0. It keeps its ports until it is back and upgraded.");
         AwaitNodes(ports, [.. view.Addresses.Except(absent).SelectMany(Machine.Settings.NodesAt)]);
         return view with { Ports = ports, IsTlsOnly = view.IsTlsOnly && !opensPlain };
     }
@@ -82,7 +84,7 @@ internal sealed class ClientsCommand(CommandLine line)
         bool HaveFollowed()
         {
             Dictionary<Endpoint, Reply[]> answers = QuickCalls.Ask(Machine, nodes, NodeTimeoutMs, ports.Query());
-            foreach (Endpoint silent in nodes.Except(answers.Keys)) line.Print($"The node {silent} does not answer. It follows later.");
+            foreach (Endpoint silent in nodes.Except(answers.Keys)) line.Warn($"The node {silent} does not answer. It follows later.");
             nodes = Array.FindAll(nodes, node => answers.TryGetValue(node, out Reply[]? replies) && !ports.AreIn(replies[0]));
             return nodes.Length == 0;
         }

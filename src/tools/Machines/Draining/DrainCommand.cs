@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Net;
 
 using Hexad.Client;
@@ -20,7 +21,7 @@ internal static class DrainCommand
         """,
         [
             new("--lost", "", "The machine is gone for good"), new("--cancel", "", "Keeps a machine whose drain has not finished"),
-            new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines"), Consent.Yes,
+            new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines"), Consent.Yes, VerbRun.Json,
         ],
         Run)
     { Example = "10.0.0.4\n10.0.0.3 --lost" };
@@ -29,11 +30,11 @@ internal static class DrainCommand
     {
         MachineDirectory machine = line.Machine;
         string name = IPAddress.TryParse(line.Argument, out IPAddress? address) ? $"{address}"
-            : throw new MachineException($"Name the machine by its IP address, as '{line.Typed("status")}' lists it.");
+            : throw MachineException.Usage($"Name the machine by its IP address, as '{line.Typed("status")}' lists it.");
         bool isLost = line.Has("--lost");
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
-        var log = new ClusterLog(line.Console, line.Commands with { IsOnMachine = true });
+        ClusterLog log = line.Log(line.Commands with { IsOnMachine = true });
         ManagedCluster cluster = node.Manage(log);
         if (line.Has("--cancel"))
         {
@@ -50,10 +51,11 @@ internal static class DrainCommand
             log.Warn($"*** {advice}.");
         }
 
+        line.ShowProgress($"Draining {name}");
         bool mayHaveBacklog = !isLost && machine.FindSecret(BackupTarget.KeySecret) is not null && node.KnownGoal()?.Find(name) is not null;
         string? rescue = mayHaveBacklog ? UploadBacklog.Await(line, name) : null;
         bool uploads = BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsBucket: true } own && own.Machine == name;
-        if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(cluster, name)) return 1;
+        if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(line, cluster, name)) return 1;
         if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, LookEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
         line.Print(isLost
@@ -65,7 +67,7 @@ internal static class DrainCommand
         return 0;
     }
 
-    private static bool AwaitRemoval(ManagedCluster cluster, string name)
+    private static bool AwaitRemoval(CommandLine line, ManagedCluster cluster, string name)
     {
         // Without a quorum, a node's copy of the goal may be from before the drain.
         bool hasBegun = false;
@@ -73,6 +75,8 @@ internal static class DrainCommand
         {
             if (state.Goal.Find(name) is not { } leaving) return true;
             if (hasBegun && leaving.Stays) throw new MachineException($"The drain has been canceled, and {name} stays.");
+            int copies = state.NodesOf(leaving).Count(static node => node.Serves || node.Self.IsSlave);
+            line.ShowProgress($"Draining {name}{(copies > 0 ? $": {copies} of its nodes in use" : "")}");
             hasBegun = !leaving.Stays;
             return false;
         }, PatienceMs);

@@ -41,6 +41,7 @@ internal static class AddressCommand
         line.Print($"This machine has the address {address}. Give it to the clients or their load balancer.");
         if (line.Has("--no-start")) return 0;
 
+        line.ShowProgress(ServiceControl.Starting);
         control.Start();
         var identity = new MachineIdentity(machine);
         bool isRegistered = Polling.Until(() => identity.IsRegistered, PatienceMs, LookEveryMs);

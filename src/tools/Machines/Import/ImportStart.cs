@@ -72,10 +72,11 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         };
         if (Files.PathExists(line.Argument) && Path.GetFullPath(line.Argument) is var path)
             return (request with { From = path }, new SourceAccess(path));
-        if (ImportOptions.ResolveSource(ref request) is { } error) throw new MachineException($"The URL is invalid: {error.TrimEnd('.')}.");
+        if (ImportOptions.ResolveSource(ref request) is { } error)
+            throw MachineException.Usage($"The URL is invalid: {error.TrimEnd('.')}.");
         // The argument is not repeated, since it may have a password.
         if (request.From!.Contains('@') || !Endpoint.TryParse(request.From, out Endpoint source))
-            throw new MachineException("The source is neither a file nor a URL such as redis://HOST:PORT.");
+            throw MachineException.Usage("The source is neither a file nor a URL such as redis://HOST:PORT.");
         return (request, SourceAccess.Of(source, request));
     }
 

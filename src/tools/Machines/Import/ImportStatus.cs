@@ -17,6 +17,9 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
 
     public IEnumerable<string> Overview => Summary is null ? [] : [$"Import:   {Summary}"];
 
+    /// <summary>The overview for programs.</summary>
+    public IEnumerable<(string, object?)[]> Results => sight.Goal is { IsActive: true } goal ? [ResultOf(goal, Reading)] : [];
+
     /// <summary>Null if the worker has not reported lately.</summary>
     public ImportReading? Reading => IsSilent ? null : sight.Report?.Reading;
 
@@ -27,6 +30,13 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
     private bool IsSilent => unixMs - sight.Report?.UnixMs > WorkerReport.SilenceMs;
 
     private Remedy GivingUp => "\n    To give the import up, with all keys that it has copied: " + Chosen("--cancel");
+
+    public static (string, object?)[] ResultOf(ImportGoal goal, ImportReading? reading) =>
+    [
+        ("kind", "import"), ("source", goal.Source), ("machine", goal.Machine),
+        ("state", goal.Stage == ImportStage.Running && reading is not null ? Codes.Of(reading.Phase) : Codes.Of(goal.Stage)),
+        ("keys", reading?.KeyCount), ("lag_ms", reading?.LagMs), ("lag_bytes", reading?.LagBytes),
+    ];
 
     /// <summary>Puts these findings in the place of the one that advises the cluster tool.</summary>
     public IEnumerable<Finding> Amend(IEnumerable<Finding> findings)

@@ -42,7 +42,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             new("--accept-loss", "", "Cuts over although the source is lost or cannot be closed, or ends a scan although it changes"),
             new("--dry-run", "", "Shows the report or the plan, and changes nothing"),
             new("--yes", "", "Asks no questions"),
-            new("--json", "", "Writes the result as one JSON document; all other text goes to standard error"),
+            VerbRun.Json,
         ], Run)
     { Example = "redis://10.0.0.9:6379 --password-file old-password\n--cut-over" };
 
@@ -57,33 +57,22 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
 
     private static int Run(CommandLine line)
     {
-        var log = new ClusterLog(line.Has("--json") ? line.Console.OnStandardError() : line.Console, AdviceBy(line.Commands));
-        int exitCode = 1;
-        try
-        {
-            CheckFlags(line);
-            using NodeSession node = NodeSession.ToCluster(line.Machine);
-            node.RequireCluster();
-            exitCode = line.Argument is null ? new ImportVerb(line, node, log).Continue() : new ImportStart(line, node, log).Run();
-        }
-        catch (Exception e) when (MachineException.IsExpected(e))
-        {
-            log.Refuse($"hexad import: {e.Message}");
-        }
-
-        log.Console.Flush();
-        if (line.Has("--json")) line.Print(log.Report.Write(Command.Name, line.Has("--dry-run"), exitCode));
-        return exitCode;
+        CheckFlags(line);
+        line.ShowProgress(line.Has("--dry-run") ? "Examining" : "Importing");
+        ClusterLog log = line.Log(AdviceBy(line.Commands));
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        node.RequireCluster();
+        return line.Argument is null ? new ImportVerb(line, node, log).Continue() : new ImportStart(line, node, log).Run();
     }
 
     private static void CheckFlags(CommandLine line)
     {
         string[] Given(Flag[] flags) => [.. flags.Select(static flag => flag.Name).Where(line.Has)];
-        if (Given(Orders) is [var first, var second, ..]) throw new MachineException($"{first} and {second} are separate commands.");
+        if (Given(Orders) is [var first, var second, ..]) throw MachineException.Usage($"{first} and {second} are separate commands.");
         if (line.Argument is not null && Given(Orders) is [var order])
-            throw new MachineException($"{order} takes no source, since the cluster knows it. Run: {line.Typed($"import {order}")}");
-        if (line.Argument is null && Given(OfSource) is [var ofSource, ..]) throw new MachineException($"{ofSource} needs a URL.");
-        if (line.Has("--no-compare") && !line.Has("--cut-over")) throw new MachineException("--no-compare belongs to --cut-over.");
+            throw MachineException.Usage($"{order} takes no source, since the cluster knows it. Run: {line.Typed($"import {order}")}");
+        if (line.Argument is null && Given(OfSource) is [var ofSource, ..]) throw MachineException.Usage($"{ofSource} needs a URL.");
+        if (line.Has("--no-compare") && !line.Has("--cut-over")) throw MachineException.Usage("--no-compare belongs to --cut-over.");
     }
 
     private int Continue()
@@ -112,6 +101,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
     private int Recall(ImportGoal over)
     {
         log.Line($"The import from {over.Source} is over, and this command changes nothing. It ended with:\n{over.Outcome}");
+        log.Report.Results.Add(ImportStatus.ResultOf(over, null));
         return 0;
     }
 
@@ -119,7 +109,9 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
     {
         if (line.Has("--dry-run") || goal.Stage == ImportStage.Watching)
         {
-            log.Line($"Import {new ImportStatus(sight, line.Commands, Ambient.UnixMs).Summary}");
+            var status = new ImportStatus(sight, line.Commands, Ambient.UnixMs);
+            log.Line($"Import {status.Summary}");
+            log.Report.Results.AddRange(status.Results);
             return 0;
         }
 

@@ -16,6 +16,7 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
     /// <summary>Returns the exit code.</summary>
     public int Run(ImportGoal ordered)
     {
+        line.ShowProgress("Waiting");
         for (long wellAtMs = Ambient.NowMs; ; Ambient.Sleep(LookMs))
         {
             bool isPatient = Ambient.NowMs - wellAtMs < PatienceMs;
@@ -57,15 +58,14 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
         if (!goal.IsActive)
         {
             log.Line(goal.Outcome);
-            log.Report.Results.Add([("state", $"{goal.Stage}".ToLowerInvariant()), ("text", goal.Outcome)]);
+            log.Report.Results.Add(ImportStatus.ResultOf(goal, null));
             if (ordered == ImportStage.Cancelling)
                 return goal.Stage == ImportStage.Cancelled ? 0 : log.Fail("The cluster was open already, and keeps its keys.");
             return goal.Stage == ImportStage.Done ? 0 : log.Fail("Another command has ended the import. The cluster is open.");
         }
 
         if (ordered == ImportStage.Cancelling || goal.Stage != ImportStage.Running || reading?.Phase != ImportPhase.Following) return null;
-        log.Report.Results.Add(
-            [("state", "following"), ("keys", reading.KeyCount), ("lag_ms", reading.LagMs), ("lag_bytes", reading.LagBytes)]);
+        log.Report.Results.Add(ImportStatus.ResultOf(goal, reading));
         log.Good($"[OK] The cluster has {reading.KeyCount} keys, and follows {goal.Source}. '{line.Typed("status")}' shows the lag.");
         log.Line($"It refuses writes until you run: {line.Typed("import --cut-over")}");
         return 0;
@@ -82,6 +82,7 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
 
     private void Show(string text)
     {
+        log.Figures = text;
         if (Ambient.NowMs < _printAtMs) return;
         _printAtMs = Ambient.NowMs + (log.Console.OutputIsTerminal ? WorkerReport.EveryMs : LogLineMs);
         log.Status(text);

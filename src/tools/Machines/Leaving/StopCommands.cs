@@ -17,7 +17,9 @@ internal sealed class StopCommands(CommandLine line)
     /// <summary>Returns the exit code: 0 if the machine may restart now.</summary>
     public int Check()
     {
-        string[] objections = [.. Objections(StopCheck.Of(Machine, line.Commands))];
+        var check = StopCheck.Of(Machine, line.Commands);
+        line.Report.Findings = [.. FindingsOf(check)];
+        string[] objections = [.. Objections(check)];
         foreach (string text in objections.DefaultIfEmpty("OK: the cluster can do without this machine, and it can start again."))
             line.Print(text);
         return objections.Length == 0 ? 0 : 1;
@@ -52,8 +54,9 @@ internal sealed class StopCommands(CommandLine line)
             change();
         }
 
+        line.ShowProgress(ServiceControl.Starting);
         control.Start();
-        control.AwaitMembership(line.Print);
+        control.AwaitMembership(line.Print, line.Console.Progress);
 
         void Ask()
         {
@@ -83,18 +86,27 @@ internal sealed class StopCommands(CommandLine line)
     public void WarnOfUnusableFiles()
     {
         if (new ConfigCheck(Machine).Faults.Count == 0) return;
-        line.Console.WriteError("Warning: The service runs, but no node can start with a file that has an error. Correct it, and run "
-            + "this command again.\n");
+        line.Warn("The service runs, but no node can start with a file that has an error. Correct it, and run this command again.");
     }
 
     private static IEnumerable<string> Objections(StopCheck check) =>
         check.Obstacles.Select(static obstacle => $"This machine would not start again. {obstacle}").Prepend(check.WhyNeeded)
             .OfType<string>();
 
+    private IEnumerable<Finding> FindingsOf(StopCheck check)
+    {
+        string address = Machine.Settings.Address;
+        if (check.WhyNeeded is { } reason)
+            yield return Finding.Risk(FindingCode.MachineNeeded, address, "The cluster may need this machine.", reason, "");
+        foreach (string obstacle in check.Obstacles)
+            yield return Finding.Risk(FindingCode.CannotRestart, address, "This machine would not start again.", obstacle, "");
+    }
+
     private void StopAfter(Action confirm)
     {
         using IDisposable? intent = StopIntent.Declare(Machine);
         if (MachineService.IsRunning(Machine)) confirm();
+        line.ShowProgress("Stopping the service");
         new ServiceControl(Machine).Stop();
     }
 
@@ -107,10 +119,11 @@ internal sealed class StopCommands(CommandLine line)
     private void Confirm(StopCheck check)
     {
         string[] objections = [.. Objections(check)];
-        foreach (string objection in objections) line.Console.WriteError($"Warning: {objection}\n");
-        if (objections.Length == 0 || line.Has(Yes.Name) || line.Console is not { InputIsTerminal: true, OutputIsTerminal: true }) return;
+        foreach (string objection in objections) line.Warn(objection);
+        if (objections.Length == 0 || line.Has(Yes.Name) || !line.Console.IsInteractive) return;
         line.Console.Write("Stop it anyway? (type 'yes' to accept): ");
         line.Console.Flush();
-        if (line.Console.ReadLine()?.Trim() != "yes") throw new MachineException($"Nothing was stopped. See '{line.Typed("status")}'.");
+        if (line.Console.ReadLine()?.Trim() != "yes")
+            throw new MachineException($"Nothing was stopped. See '{line.Typed("status")}'.", ErrorCode.NotConfirmed);
     }
 }

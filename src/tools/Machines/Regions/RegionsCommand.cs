@@ -13,7 +13,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
             new("--name", "NAME", "Names this region"),
             new("--users", "follow|separate", "Whether later changes of users reach the standbys (default of new ones: follow)"),
             new("--forget", "NAME", "Leaves that region out from now on, since it is gone for good"),
-            new("--yes", "", "Forgets it although it answers"),
+            new("--yes", "", "Forgets it although it answers"), VerbRun.Json,
         ], Run)
     { Example = "--name east" };
 
@@ -22,8 +22,9 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
     private static int Run(CommandLine line)
     {
         string[] changes = [.. line.Values("--name"), .. line.Values("--users"), .. line.Values("--forget")];
-        if (changes.Length > 1) throw new MachineException("Give only one of --name, --users and --forget.");
-        if (line.Value("--users") is not (null or "follow" or "separate")) throw new MachineException("--users needs follow or separate.");
+        if (changes.Length > 1) throw MachineException.Usage("Give only one of --name, --users and --forget.");
+        if (line.Value("--users") is not (null or "follow" or "separate"))
+            throw MachineException.Usage("--users needs follow or separate.");
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         var command = new RegionsCommand(line, node);
@@ -41,14 +42,17 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         line.Print($"{"REGION".PadRight(width)}  ID        STATE      USERS     MACHINES");
         foreach (KnownRegion region in _survey.All)
         {
-            line.Print($"{region.Name.PadRight(width)}  {region.Id,-8}  {_survey.StateOf(region),-9}  {UsersOf(region),-8}  "
+            string? users = UsersOf(region);
+            line.Report.Add("region", ("name", region.Name), ("id", region.Id), ("state", _survey.StateOf(region)), ("users", users),
+                ("machines", region.Services.Select(static service => service.Host)), ("own", region == _survey.Own));
+            line.Print($"{region.Name.PadRight(width)}  {region.Id,-8}  {_survey.StateOf(region),-9}  {users ?? "-",-8}  "
                 + region.Addresses + (region == _survey.Own ? " (this region)" : ""));
         }
     }
 
-    private string UsersOf(KnownRegion region)
+    private string? UsersOf(KnownRegion region)
     {
-        if (!_survey.Answers(region) || _survey.TakesWrites(region) || _survey.Others.Count == 0) return "-";
+        if (!_survey.Answers(region) || _survey.TakesWrites(region) || _survey.Others.Count == 0) return null;
         using var standby = new NodeSession(line.Machine, region.FirstNodes());
         return standby.Known(UserBaseline.Entry) is null ? "separate" : "follow";
     }
@@ -56,7 +60,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
     private void Rename(string name)
     {
         if (name.Length > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0]) || !name.All(IsNameCharacter))
-            throw new MachineException($"A name has up to {MaxNameLength} letters, digits and hyphens, such as eu-west-1.");
+            throw MachineException.Usage($"A name has up to {MaxNameLength} letters, digits and hyphens, such as eu-west-1.");
         if (Named(name).Count > 0) throw new MachineException($"Another region has the name {name}.");
         node.Facts.Update(RegionProfile.Entry, text => (RegionProfile.Parse(text, _survey.Own.Id) with { Name = name }).Encode());
         line.Print($"This region has the name {name} now.");
@@ -84,7 +88,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         {
             throw new MachineException($"The region {name} answers, and forgetting it cannot be undone. "
                 + string.Concat(leaving[1..].Select(static standby => $"Its standby {standby.Name} would be forgotten too. "))
-                + "To do that anyway, add --yes.");
+                + "To do that anyway, add --yes.", ErrorCode.NotConfirmed);
         }
 
         Regions.Forget(node.Call, leaving);

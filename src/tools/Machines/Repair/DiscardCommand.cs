@@ -11,7 +11,7 @@ internal static class DiscardCommand
 {
     public static readonly MachineCommand Command = new("discard", "DIRECTORY|FILE",
         "Deletes files that this machine has set aside or keeps as kept-*, with the keys in them. 'hexad status' names them.",
-        [], Run)
+        [VerbRun.Json], Run)
     { Example = "/var/lib/hexad/machine/node-1/kept-5f3a9c21.rdb" };
 
     private static int Run(CommandLine line)
@@ -24,8 +24,12 @@ internal static class DiscardCommand
             throw new MachineException($"Nothing is set aside in {line.Machine.Root} on this machine. For another directory, add --dir.");
 
         string[] paths = line.Argument is [_, ..] typed ? [Path.GetFullPath(typed, root), Path.GetFullPath(typed)] : [];
-        string chosen = paths.Select(static path => Path.TrimEndingDirectorySeparator(path)).Intersect(unused).FirstOrDefault()
-            ?? throw new MachineException($"Name one of these:\n  {string.Join("\n  ", unused)}");
+        if (paths.Select(static path => Path.TrimEndingDirectorySeparator(path)).Intersect(unused).FirstOrDefault() is not { } chosen)
+        {
+            foreach (string path in unused) line.Report.Add("set-aside", ("path", path));
+            throw MachineException.Usage($"Name one of these:\n  {string.Join("\n  ", unused)}");
+        }
+
         if (folders.Find(folder => folder.Path == chosen) is { } aside)
         {
             string size = aside.MeasureSize();

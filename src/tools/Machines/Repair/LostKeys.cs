@@ -31,7 +31,7 @@ internal static class LostKeys
     public static int Accept(CommandLine line)
     {
         if (SlotSet.Parse(line.Value(AcceptFlag) ?? "", ',') is not { Count: > 0 } slots)
-            throw new MachineException($"Add {AcceptFlag} with the slots that '{line.Typed("status")}' names, such as 0-5460,7000.");
+            throw MachineException.Usage($"Add {AcceptFlag} with the slots that '{line.Typed("status")}' names, such as 0-5460,7000.");
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         if (!KeyLoss.AllIn(node.Facts.Get(KeyLoss.Entry)).Any(loss => loss.Slots.Overlaps(slots.Bits)))

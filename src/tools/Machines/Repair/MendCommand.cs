@@ -27,6 +27,7 @@ internal static class MendCommand
             new("--token", "TOKEN", "For secrets: what 'hexad token' prints on another machine; - reads it from the input"),
             new("--no-restart", "", "For secrets: leaves the restart to you"),
             new(LostKeys.AcceptFlag, "SLOTS", "For slots: those whose keys you will not restore"),
+            VerbRun.Json,
         ],
         static line => line.Argument switch
         {
@@ -48,7 +49,7 @@ internal static class MendCommand
         string[] damaged = DamagedSecrets.NamesOn(machine);
         bool isRefused = Readmission.RefusalOf(machine) is not null;
         if (damaged.Length == 0 && !isRefused && !line.Has("--token")) throw new MachineException("No secret of this machine is damaged.");
-        string typed = line.Value("--token") ?? throw new MachineException($"Add --token. {JoinToken.Advice}");
+        string typed = line.Value("--token") ?? throw MachineException.Usage($"Add --token. {JoinToken.Advice}");
         JoinToken token = JoinToken.Parse(typed == "-" ? line.Console.ReadLine() ?? "" : typed);
         if (token.Cluster != machine.Settings.Cluster) throw new MachineException("The token is that of another cluster.");
 
@@ -99,13 +100,14 @@ internal static class MendCommand
         MachineDirectory machine = line.Machine;
         string[] names = [.. machine.Nodes.Select((_, each) => Path.GetFileName(machine.NodeFolder(each)))];
         int index = Array.IndexOf(names, line.Argument);
-        if (index < 0) throw new MachineException($"Name what to mend: {string.Join(", ", names)}, secrets or slots.");
+        if (index < 0) throw MachineException.Usage($"Name what to mend: {string.Join(", ", names)}, secrets or slots.");
         if (Array.FindAll(Enum.GetValues<Mending>(), each => line.Has(FlagOf(each))) is not [var mending])
-            throw new MachineException($"Add either {FlagOf(Mending.StartEmpty)} or {FlagOf(Mending.LoadAnyway)}.");
+            throw MachineException.Usage($"Add either {FlagOf(Mending.StartEmpty)} or {FlagOf(Mending.LoadAnyway)}.");
         RequireService(line);
         if (NodeTrouble.Of(machine, index) is not ({ IsDamage: true } or { HasUnfitData: true }))
             throw new MachineException($"{names[index]} has no damaged files now. See '{line.Typed("status")}'.");
 
+        line.ShowProgress($"Loading {names[index]}");
         var copy = new CopyRepair(machine, index);
         if (copy.Ordered is null) copy.Order(mending);
         if (!Polling.Until(() => copy.Ordered is null, TakeMs, LookEveryMs))

@@ -31,8 +31,8 @@ internal static class DivisionCommand
         };
         if (proposal.Refusals.Count > 0 || line.Has(ScaleVerb.DryRun)) return ScaleOutput.Show(line, proposal);
         ScaleOutput.Print(line, proposal);
-        if (!line.Has(ScaleVerb.Json)) Consent.Require(line, ["Each restart closes the connections to its machine."]);
-        if (Consent.Asks(line) && !line.Has(ScaleVerb.Json) && !IsCurrent(plan, line, shardCount))
+        Consent.Require(line, ["Each restart closes the connections to its machine."]);
+        if (Consent.Asks(line) && !IsCurrent(plan, line, shardCount))
             throw new MachineException("The cluster or its calls have changed while the question was open. Run this command again.");
 
         var division = new Division(Ambient.UnixMs, shardCount, plan.Replicas, plan.Groups)
@@ -44,7 +44,7 @@ internal static class DivisionCommand
         ClusterLog log = ScaleOutput.LogOf(line);
         ManagedCluster cluster = node.Manage(log);
         if (cluster.Amend(goal => Begin(goal, survey.State.Goal, division, log))) Await(cluster, division.Id, DivisionStage.Done, log);
-        return ScaleOutput.End(line, proposal, log.Report);
+        return ScaleOutput.ExitCodeOf(log);
     }
 
     public static int Cancel(CommandLine line, ScaleSurvey survey)
@@ -63,7 +63,7 @@ internal static class DivisionCommand
             log.Line("The division can be called off. Nothing was changed.");
         }
 
-        return ScaleOutput.End(line, new ScaleProposal([], []), log.Report);
+        return ScaleOutput.ExitCodeOf(log);
     }
 
     // The plan replaces all key groups, and a rare job may have run since.
@@ -98,7 +98,7 @@ internal static class DivisionCommand
         ScaleOutput.Print(line, proposal);
         ClusterLog log = ScaleOutput.LogOf(line);
         if (!line.Has(ScaleVerb.DryRun)) Await(node.Manage(log), open.Id, DivisionStage.Done, log);
-        return ScaleOutput.End(line, proposal, log.Report);
+        return ScaleOutput.ExitCodeOf(log);
     }
 
     private static ClusterGoal? Begin(ClusterGoal goal, ClusterGoal planned, Division division, ClusterLog log)
@@ -124,7 +124,13 @@ internal static class DivisionCommand
     private static void Await(ManagedCluster cluster, long id, DivisionStage wanted, ClusterLog log)
     {
         ManagedState? last = null;
-        if (!cluster.Await(state => (last = state).Goal.Division is { HasEnded: true } it && it.Id == id, PatienceMs)) return;
+        bool HasEnded(ManagedState state)
+        {
+            if (DivisionStatus.Lines(state).FirstOrDefault() is { } step) log.Console.Progress?.Show(step);
+            return (last = state).Goal.Division is { HasEnded: true } it && it.Id == id;
+        }
+
+        if (!cluster.Await(HasEnded, PatienceMs)) return;
         Division ended = last!.Goal.Division!;
         string outcome = ended.Stage == DivisionStage.Done
             ? $"The shard is divided, and clients keep their settings. Shards: {last.ShardCount} of {ended.Shards}."

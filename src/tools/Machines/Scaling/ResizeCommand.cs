@@ -38,9 +38,9 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
     private int Carry(ScaleProposal proposal, Resize? change)
     {
         if (proposal.Refusals.Count > 0 || line.Has(ScaleVerb.DryRun)) return ScaleOutput.Show(line, proposal);
-        bool mayAsk = !line.Has(ScaleVerb.Json);
-        ScaleOutput.Print(line, mayAsk ? proposal with { Warnings = [] } : proposal);
-        if (mayAsk) Consent.Require(line, proposal.Warnings);
+        ScaleOutput.Print(line, proposal with { Warnings = [] });
+        Consent.Require(line, proposal.Warnings);
+        line.ShowProgress("Changing the size");
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         ManagedCluster cluster = node.Manage(_log);
@@ -52,8 +52,7 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
             _ = Polling.Until(IsManagerIdle, NextRoundMs, LookEveryMs);
         }
 
-        _log.Console.Flush();
-        return ScaleOutput.End(line, proposal, _log.Report);
+        return ScaleOutput.ExitCodeOf(_log);
     }
 
     // Each node shows its own copy of the status.

@@ -8,7 +8,7 @@ namespace Hexad.Machines;
 internal static class ScaleVerb
 {
     public const string NodeMemory = "--node-memory", Replicas = "--replicas", Shards = "--shards";
-    public const string DryRun = "--dry-run", Cancel = "--cancel", Json = "--json", Force = "--force", AllowEviction = "--allow-eviction";
+    public const string DryRun = "--dry-run", Cancel = "--cancel", Force = "--force", AllowEviction = "--allow-eviction";
 
     private const int MaxReplicas = 4;
 
@@ -24,7 +24,7 @@ internal static class ScaleVerb
             new(Cancel, "", "Undoes a change that has not finished"),
             new(Force, "", "Goes on in spite of a refusal that names this option"),
             new(AllowEviction, "", "Lets a cache evict the keys that do not fit"),
-            new(Json, "", "Writes one JSON document; all other text goes to standard error"),
+            VerbRun.Json,
             Consent.Yes,
         ], Run)
     { Example = "--node-memory 8gb --dry-run" };
@@ -37,6 +37,7 @@ internal static class ScaleVerb
             IsForced = line.Has(Force),
             AllowsEviction = line.Has(AllowEviction),
         };
+        line.ShowProgress("Examining the cluster");
         ScaleSurvey survey = ScaleSurvey.Take(line);
         bool isDividing = survey.State.Goal.IsDividing;
         if (line.Has(Cancel)) return isDividing ? DivisionCommand.Cancel(line, survey) : new ResizeCommand(line, survey).Cancel();
@@ -44,7 +45,7 @@ internal static class ScaleVerb
         if (request.Shards is > 1 and int shardCount && (isDividing || survey.State.Cluster.IsSingleShard))
         {
             if (line.Has(NodeMemory) || line.Has(Replicas))
-                throw new MachineException($"A division takes only {Shards}. Change the memory or the replicas before it, or afterwards.");
+                throw MachineException.Usage($"A division takes only {Shards}. Change the memory or the replicas before or after it.");
             return DivisionCommand.Run(line, survey, shardCount);
         }
 

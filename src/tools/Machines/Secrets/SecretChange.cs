@@ -81,7 +81,7 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
         foreach (Contact absent in Absent)
         {
             string outlook = absent.State == ContactState.Silent ? "It catches up when it is back" : absent.Reason.TrimEnd('.');
-            line.Console.WriteError($"Warning: {absent.Service.Host} has not confirmed this. {outlook}. See '{line.Typed("status")}'.\n");
+            line.Warn($"{absent.Service.Host} has not confirmed this. {outlook}. See '{line.Typed("status")}'.");
         }
     }
 

@@ -148,7 +148,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
         while (_membership.State is { Phase: not MembershipPhase.Member } before && !context.Stopping.IsCancellationRequested)
         {
             if (before.Phase != MembershipPhase.Starting || machine.Nodes.All(nodes.Answers)) _membership.Advance(LogTo(context.Console));
-            if (_membership.State != before) context.Log(_membership.State.Text);
+            if (_membership.State.Text != before.Text) context.Log(_membership.State.Text);
             Ambient.SleepUnlessCanceled(_membership.State.Phase == MembershipPhase.Starting ? 50 : 300, context.Stopping);
         }
     }

@@ -37,14 +37,18 @@ internal sealed record MembershipState(MembershipPhase Phase, string Text)
 {
     public static readonly MembershipState Member = new(MembershipPhase.Member, "The cluster is set up.");
 
+    /// <summary>How far the copy of a backup or of a source has come; null if that is unknown.</summary>
+    public string? Figures { get; init; }
+
     /// <summary>Asks the service of this machine.</summary>
     public static MembershipState Of(MachineDirectory machine) => Parse(Peers.CallOwn(machine, "STATE"));
 
     public static MembershipState Parse(string[] reply) =>
         reply is [var word, var text, ..] && Enum.TryParse(word, out MembershipPhase phase) && Enum.IsDefined(phase)
-            ? new MembershipState(phase, text) : throw new MachineException("A machine of another version has an unknown state.");
+            ? new MembershipState(phase, text) { Figures = reply.ElementAtOrDefault(2) }
+            : throw new MachineException("A machine of another version has an unknown state.");
 
-    public string[] Encode() => [$"{Phase}", Text];
+    public string[] Encode() => Figures is null ? [$"{Phase}", Text] : [$"{Phase}", Text, Figures];
 }
 
 /// <summary>Takes a machine into its cluster. One thread calls <see cref="Advance"/>; all other members are for any thread.</summary>
@@ -64,7 +68,10 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     // The cluster that has accepted this machine.
     private ManagedCluster? _cluster;
 
-    public MembershipState State => _state;
+    private volatile ClusterLog? _foundingLog;
+
+    public MembershipState State =>
+        _state is { Phase: MembershipPhase.Forming } forming && _foundingLog is { } log ? forming with { Figures = log.Figures } : _state;
 
     private Endpoint Self => machine.Settings.ServiceAt(machine.Settings.Address);
 
@@ -159,6 +166,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             return;
         }
 
+        _foundingLog = log;
         _state = _failures.Begin(StateWith(founders.Count));
         Write(machine, FoundingFile, founders);
         MachineSettings settings = machine.Settings;

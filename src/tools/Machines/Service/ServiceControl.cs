@@ -9,6 +9,8 @@ namespace Hexad.Machines;
 /// <summary>Starts and stops a machine's service: with the package's unit of systemd, or else as a process in the background.</summary>
 internal sealed class ServiceControl(MachineDirectory machine)
 {
+    public const string Starting = "Starting the service";
+
     private const string Unit = "hexad.service";
     private const int LookEveryMs = 100, ReadyMs = 30_000, NodesMs = 10_000, JoinMs = 60_000, StopMs = 600_000;
 
@@ -85,7 +87,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
     }
 
     /// <summary>Waits until the machine is a member of its cluster, or only other machines are missing.</summary>
-    public MembershipState AwaitMembership(Action<string> progress)
+    public MembershipState AwaitMembership(Action<string> print, ProgressLine? progress = null)
     {
         using var nodes = new LocalNodes(machine);
         (MembershipState? before, long waitedMs) = (null, 0);
@@ -101,12 +103,14 @@ internal sealed class ServiceControl(MachineDirectory machine)
                 return state;
             if (state.Phase == MembershipPhase.Member && nodes.AreIsolated && !machine.Nodes.Any(nodes.IsLoading))
             {
-                progress("The port for clients stays closed until this machine reaches a shard that serves.");
+                print("The port for clients stays closed until this machine reaches a shard that serves.");
                 return state;
             }
 
             if (waitedMs > NodesMs) DamagedSecrets.RequireNone(machine);
-            if (state.Phase == MembershipPhase.Forming && state != before) progress((before = state).Text);
+            if (state.Phase == MembershipPhase.Forming && state.Text != before?.Text) print((before = state).Text);
+            progress?.Show(state.Phase is MembershipPhase.Starting or MembershipPhase.Member ? Starting : state.Text.TrimEnd('.'));
+            progress?.ShowFigures(state.Figures);
             if (waitedMs > JoinMs && !machine.Nodes.Any(nodes.IsLoading))
                 throw new MachineException($"This machine does not serve yet. {state.Text}\nIts service keeps trying: see {Log}.");
             Pause();

@@ -20,7 +20,7 @@ internal static class StatusCommand
             new("--wait", "[SECONDS]", "Waits up to this long until all is well (default: 600)") { Implied = "600" },
             new("--strict", "", "Also fails for a weaker setting, such as appendfsync everysec, and without a backup"),
             new("--all", "", "Prints in full the findings that follow from another"),
-            new("--json", "", "Writes the findings as one JSON document; all other text goes to standard error"),
+            VerbRun.Json,
         ], Run)
     { Example = "--wait 120\n--strict --json" };
 
@@ -30,26 +30,32 @@ internal static class StatusCommand
         long deadline = Ambient.NowMs + ((line.Number("--wait", 0, int.MaxValue) ?? 0) * 1000L);
         // A handover that takes longer holds clients up, and is reported.
         long handoverDeadline = Math.Max(deadline, Ambient.NowMs + HandoverMs);
+        line.ShowProgress("Examining the cluster");
         for (int pauseMs = FirstPauseMs; ; Ambient.Sleep(pauseMs), pauseMs = Math.Min(LongestPauseMs, pauseMs * 5 / 4))
         {
-            (IEnumerable<string> overview, List<Finding> seen, bool mayShowHandover) = Look(line, machine);
+            Observation look = Look(line, machine);
+            (IEnumerable<string> overview, List<Finding> seen, bool mayShowHandover) = look;
             // Without the service or the cluster, no report has these.
             IEnumerable<Finding> unreported = OwnFindings.Of(machine, line.Commands)
                 .Where(own => !seen.Exists(found => (found.Code, found.Subject) == (own.Code, own.Subject)));
             List<Problem> problems = Causes.Fold(TheftMark.WithoutRepetitions([.. unreported, .. seen], machine, line.Commands));
             int count = problems.Count(static problem => problem.Severity > Severity.Note);
+            string verdict = count == 0 ? "OK" : count == 1 ? "1 problem" : $"{count} problems";
             // A standby needs a moment to report a change that was made in both regions.
             bool mayPass = mayShowHandover || seen.Exists(static found => found.Code == FindingCode.RevocationPending);
-            if (count > 0 && Ambient.NowMs < (mayPass ? handoverDeadline : deadline)) continue;
-            ToolConsole console = line.Has("--json") ? line.Console.OnStandardError() : line.Console;
+            if (count > 0 && Ambient.NowMs < (mayPass ? handoverDeadline : deadline))
+            {
+                line.ShowProgress($"Waiting, {verdict}: {problems[0].Cause.Problem}");
+                continue;
+            }
+
             List<Finding> findings = [.. problems.SelectMany(static problem => problem.Findings)];
             IEnumerable<string> texts = line.Has("--all") ? findings.Select(Problem.TextOf) : problems.SelectMany(static it => it.Lines());
-            foreach (string text in overview.Concat(texts)) console.WriteLine(text);
-            console.WriteLine(count == 0 ? "OK" : count == 1 ? "1 problem" : $"{count} problems");
-            console.Flush();
-            int exitCode = count == 0 ? 0 : 1;
-            if (line.Has("--json")) line.Print(new ClusterReport { Findings = findings }.Write(Command.Name, isDryRun: false, exitCode));
-            return exitCode;
+            foreach (string text in overview.Concat(texts)) line.Console.WriteLine(text);
+            line.Print(verdict);
+            line.Report.Findings = findings;
+            line.Report.Results.AddRange(look.Results);
+            return count == 0 ? 0 : 1;
         }
     }
 
@@ -84,7 +90,8 @@ internal static class StatusCommand
             ofCluster = import.Amend(ofCluster);
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             return new([.. report.Overview(), .. import.Overview, ""], [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets],
-                report.MayShowHandover);
+                report.MayShowHandover)
+            { Results = report.Results().Concat(import.Results) };
         }
         catch (MachineException e)
         {
@@ -147,5 +154,8 @@ internal static class StatusCommand
         return "When all clients have the new one: " + commands.ForMachine("rotate", name, "--finish").If(Precondition.ClientsUpdated);
     }
 
-    private sealed record Observation(IEnumerable<string> Overview, List<Finding> Findings, bool MayShowHandover = false);
+    private sealed record Observation(IEnumerable<string> Overview, List<Finding> Findings, bool MayShowHandover = false)
+    {
+        public IEnumerable<(string, object?)[]> Results { get; init; } = [];
+    }
 }

@@ -74,6 +74,34 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         $"Manager:  {State.Status.Text}",
     ];
 
+    /// <summary>The overview for programs.</summary>
+    public IEnumerable<(string, object?)[]> Results()
+    {
+        yield return [("kind", "cluster"), ("single_shard", Cluster.IsSingleShard), ("used", State.UsedBytes),
+            ("capacity", State.CapacityBytes > 0 ? State.CapacityBytes : null), ("manager", Codes.Of(State.Status.Phase)),
+            ("standby", IsStandby), ("standby_lag_ms", Standby()?.LagMs)];
+        foreach (ManagedMachine machine in State.Goal.Machines)
+        {
+            (string state, int primaries, int replicas, int spares, string[] versions) = FiguresOf(machine);
+            yield return [("kind", "machine"), ("name", machine.Name), ("state", state), ("primaries", primaries), ("replicas", replicas),
+                ("spares", spares), ("versions", versions)];
+        }
+
+        foreach (NodeView primary in Primaries)
+        {
+            ObservedNode? node = Cluster.Find(primary.Id);
+            yield return [("kind", "shard"), ("primary", node?.Address ?? primary.Address),
+                ("replicas", Cluster.Replicas[primary.Id].Select(static it => it.Address)), ("slots", primary.Slots.Count),
+                ("keys", node?.Keys), ("used", node?.UsedBytes)];
+        }
+
+        if (State.Goal.Division is { HasEnded: false } division)
+            yield return [("kind", "division"), ("stage", Codes.Of(division.Stage)), ("shards", division.Shards)];
+        if (Backup is not { IsOn: true }) yield break;
+        yield return [("kind", "backup"), ("target", Backup.Target), ("machine", Backup.Machine), ("max_age_ms", Backup.MaxAgeMs),
+            ("until_unix_ms", Backup.RestorableUntilMs(Readers))];
+    }
+
     private static IEnumerable<string> Table(string[][] rows)
     {
         int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
@@ -118,12 +146,17 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     private string[] RowOf(ManagedMachine machine)
     {
+        (string state, int primaries, int replicas, int spares, string[] versions) = FiguresOf(machine);
+        return [machine.Name, state, $"{primaries}", $"{replicas}", $"{spares}", Listed(versions)];
+    }
+
+    private (string State, int Primaries, int Replicas, int Spares, string[] Versions) FiguresOf(ManagedMachine machine)
+    {
         ObservedNode[] nodes = [.. State.NodesOf(machine)];
         string state = machine.State != MachineState.Active ? machine.StateName.ToLowerInvariant()
             : nodes.Length == machine.Addresses.Count ? "up" : nodes.Length == 0 ? "down" : "partly-up";
         int primaries = nodes.Count(static node => node.Serves), replicas = nodes.Count(static node => node.Self.IsSlave);
-        return [machine.Name, state, $"{primaries}", $"{replicas}", $"{nodes.Length - primaries - replicas}",
-            Listed(nodes.Select(static node => node.Version))];
+        return (state, primaries, replicas, nodes.Length - primaries - replicas, [.. nodes.Select(static node => node.Version).Distinct()]);
     }
 
     private string[] RowOf(NodeView primary)
@@ -134,12 +167,13 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             : [primary.Address, replicas, $"{primary.Slots.Count}", "?", "?"];
     }
 
+    private StandbyStatus? Standby() => IsStandby ? StandbyStatus.Of(Cluster) : Cluster.Nodes
+        .Where(static node => node.Serves && node.Info["changes_standby_position"] is not null)
+        .Select(static node => SourceFindings.StatusOf(node.Info)).FirstOrDefault();
+
     private IEnumerable<string> StandbyLag()
     {
-        StandbyStatus? standby = IsStandby ? StandbyStatus.Of(Cluster) : Cluster.Nodes
-            .Where(static node => node.Serves && node.Info["changes_standby_position"] is not null)
-            .Select(static node => SourceFindings.StatusOf(node.Info)).FirstOrDefault();
-        if (standby is not null) yield return $"Standby:  {(standby.LagMs is { } ms ? $"{ms} ms behind" : "its lag is unknown")}";
+        if (Standby() is { } standby) yield return $"Standby:  {(standby.LagMs is { } ms ? $"{ms} ms behind" : "its lag is unknown")}";
     }
 
     private string BackupText() => Backup is not { IsOn: true } ? HasSeparateBackup ? "by a separate service" : "none"

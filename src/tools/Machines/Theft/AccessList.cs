@@ -23,6 +23,8 @@ internal sealed record AccessEntry(string Region, AccessKind Kind, string Name, 
     /// <summary>What the operator sees of the value.</summary>
     public string Description { get; init; } = Value;
 
+    public string EscapedDescription => QuotedText.Escape(LosslessUtf8.GetBytes(Description));
+
     /// <summary>What the operator types to strike it. It has no character that a shell would interpret.</summary>
     public string Label => $"{Codes.Of(Kind)}:{string.Concat(LosslessUtf8.GetBytes(Name).Select(Escape))}";
 
@@ -77,8 +79,7 @@ internal sealed record AccessList(IReadOnlyList<AccessEntry> Entries)
         foreach (AccessEntry entry in Entries)
         {
             string label = entry.Kind == AccessKind.Region ? entry.Label : $"  {entry.Label}";
-            string description = QuotedText.Escape(LosslessUtf8.GetBytes(entry.Description));
-            text.Append($"{label,-LabelColumns}  {description}".TrimEnd()).Append('\n');
+            text.Append($"{label,-LabelColumns}  {entry.EscapedDescription}".TrimEnd()).Append('\n');
         }
 
         return text.ToString();

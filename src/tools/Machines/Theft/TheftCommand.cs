@@ -34,9 +34,11 @@ internal sealed class TheftCommand(CommandLine line)
     {
         RequireValidCall();
         line.Print("This interrupts all applications, until they have the new password and the new ca.crt. Both are named at the end.");
+        line.ShowProgress("Examining the cluster");
         AccessList shown = line.Value(Confirm) is { } code ? Recall(code) : Ask();
         AccessList confirmed = shown.Without(_struck);
         var lockout = new Lockout(line, shown, confirmed, _stolen);
+        line.ShowProgress("Replacing all secrets");
         lockout.RequireMachines();
         AuditLog.Write(_machine, $"rotation after the theft of {StolenText} begun{string.Concat(_struck.Select(it => $", without {it}"))}");
         try
@@ -52,18 +54,22 @@ internal sealed class TheftCommand(CommandLine line)
         AccessList.Delete(_machine);
         line.Print($"\nAll secrets of the machines are new, and all earlier connections have ended.\n{ClientAccess.Describe(_machine)}");
         line.Print("\nOnly you can do the rest:");
-        foreach (string task in new RemainingTasks(line, shown, confirmed).All()) line.Print($"- {task}");
+        string[] tasks = [.. new RemainingTasks(line, shown, confirmed).All()];
+        foreach (string task in tasks) line.Print($"- {task}");
+        line.Report.Warnings.AddRange(tasks);
         return 0;
     }
 
     private static string ParseAddress(string text) => IPAddress.TryParse(text, out IPAddress? address) ? $"{address}"
-        : throw new MachineException($"{Stolen} needs the IP address of a machine, or '{None}'.");
+        : throw MachineException.Usage($"{Stolen} needs the IP address of a machine, or '{None}'.");
+
+    private static MachineException Unconfirmed(string message) => new(message, ErrorCode.NotConfirmed);
 
     private void RequireValidCall()
     {
-        if (!line.Has(Stolen)) throw new MachineException($"{Strike} and {Confirm} need {Stolen}.");
-        if (line.Argument is not null || RotateCommand.Command.Flags.Except(Flags).Any(flag => line.Has(flag.Name)))
-            throw new MachineException($"{Stolen} replaces all secrets, and goes only with {Strike} and {Confirm}.");
+        if (!line.Has(Stolen)) throw MachineException.Usage($"{Strike} and {Confirm} need {Stolen}.");
+        if (line.Argument is not null || RotateCommand.Command.Flags.Except([.. Flags, VerbRun.Json]).Any(flag => line.Has(flag.Name)))
+            throw MachineException.Usage($"{Stolen} replaces all secrets, and goes only with {Strike} and {Confirm}.");
         if (_stolen.Contains(_machine.Settings.Address)) throw new MachineException("Run this on a machine that has not been stolen.");
         DamagedSecrets.RequireNone(_machine);
         if (MembershipState.Of(_machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
@@ -76,7 +82,7 @@ internal sealed class TheftCommand(CommandLine line)
         if (CodeOf(list) != code)
         {
             Show(list);
-            throw new MachineException($"That code is of another list. If this one is right, run: {Accepting(list)}");
+            throw Unconfirmed($"That code is of another list. If this one is right, run: {Accepting(list)}");
         }
 
         RequireStrikable(list);
@@ -88,15 +94,15 @@ internal sealed class TheftCommand(CommandLine line)
         AccessList list = Survey();
         Show(list);
         RequireStrikable(list);
-        if (line.Console is not { InputIsTerminal: true, OutputIsTerminal: true })
-            throw new MachineException($"Nothing was changed. Add {Strike} ENTRY for each that is not yours, and run: {Accepting(list)}");
+        if (!line.Console.IsInteractive)
+            throw Unconfirmed($"Nothing was changed. Add {Strike} ENTRY for each that is not yours, and run: {Accepting(list)}");
         while (true)
         {
             line.Console.Write("Type an entry to strike it, 'yes' to accept the rest, or 'no': ");
             line.Console.Flush();
             string answer = line.Console.ReadLine()?.Trim() ?? "no";
             if (answer == "yes") return list;
-            if (answer == "no") throw new MachineException("Nothing was changed.");
+            if (answer == "no") throw Unconfirmed("Nothing was changed.");
             string? refusal = WhyNotStrikable(list, answer);
             if (refusal is null) _struck.Add(answer);
             line.Print(refusal ?? $"{answer} is struck.");
@@ -116,8 +122,15 @@ internal sealed class TheftCommand(CommandLine line)
         return list;
     }
 
-    private void Show(AccessList list) => line.Print("Any entry may have been added or changed with the stolen secrets. What you "
-        + $"confirm stays. All other machines and nodes are shut out.\n\n{list.Without(_struck).Describe()}");
+    private void Show(AccessList list)
+    {
+        AccessList kept = list.Without(_struck);
+        line.Print("Any entry may have been added or changed with the stolen secrets. What you confirm stays. All other machines and "
+            + $"nodes are shut out.\n\n{kept.Describe()}");
+        foreach (AccessEntry entry in kept.Entries)
+            line.Report.Add("access", ("region", entry.Region), ("entry", entry.Label), ("description", entry.EscapedDescription));
+        line.Report.Add("confirmation", ("code", CodeOf(list)));
+    }
 
     // A list that was made for another theft may have the stolen machine.
     private string CodeOf(AccessList list) => AccessList.Digest($"{StolenText} {list.Code}");
