@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using Hexad.Control;
 using Xunit;
 
@@ -34,6 +35,15 @@ public sealed class JoiningTests
     [Fact]
     public void A_node_that_does_not_answer_keeps_the_others_waiting() =>
         Assert.NotNull(Missing(B + Master + "6-9", A + Master + "0-5", secondAnswers: false));
+
+    [Theory]
+    [InlineData(6, 10_000)]
+    [InlineData(100, 100_000)]
+    public void The_gossip_of_a_large_cluster_may_pause_for_longer(int count, int timeoutMs)
+    {
+        Step step = Joining.OfNewCluster([.. Enumerable.Range(1, count).Select(n => ObservedNode.Of($"10.0.0.{n}:7000", "", A + Self)!)]);
+        Assert.Equal(timeoutMs, step.Orders[^1].TimeoutMs);
+    }
 
     private static Wait? Missing(string knownToFirst, string knownToSecond, bool secondAnswers = true) => Joining.Missing(new(
     [

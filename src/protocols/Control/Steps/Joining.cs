@@ -9,13 +9,16 @@ public static class Joining
 {
     private const int TimeoutMs = 10_000;
 
+    /// <summary>Redis pings one random node a second, so news of slots can pause for longer in a larger cluster.</summary>
+    private const int TimeoutMsPerNode = 1000;
+
     /// <summary>The nodes of a new cluster. One that already has a config epoch refuses another, which does no harm.</summary>
     public static Step OfNewCluster(IReadOnlyList<ObservedNode> nodes) => new("join", $"Join {nodes.Count} nodes",
     [
         Order.Say(">>> Nodes configuration updated"), Order.Say(">>> Assign a different config epoch to each node"),
         .. nodes.Select(static (node, i) =>
             new Order(node.Address, ["CLUSTER", "SET-CONFIG-EPOCH", $"{i + 1}"]) { IsHarmless = _ => true }),
-        Order.Say(">>> Sending CLUSTER MEET messages to join the cluster"), .. MeetAndAwait(nodes.Skip(1), nodes[0]),
+        Order.Say(">>> Sending CLUSTER MEET messages to join the cluster"), .. MeetAndAwait([.. nodes.Skip(1)], nodes[0]),
     ]);
 
     /// <summary>A node that keeps its id.</summary>
@@ -81,10 +84,10 @@ public static class Joining
         };
     }
 
-    private static Order[] MeetAndAwait(IEnumerable<ObservedNode> nodes, ObservedNode member) =>
+    private static Order[] MeetAndAwait(ObservedNode[] nodes, ObservedNode member) =>
     [
         .. nodes.Select(node => Meet(node, member)), Order.Say("Waiting for the cluster to join"),
-        Order.Await(null, Missing, TimeoutMs) with { PrintsDots = true },
+        Order.Await(null, Missing, Math.Max(TimeoutMs, (nodes.Length + member.Views.Count) * TimeoutMsPerNode)) with { PrintsDots = true },
     ];
 
     private static Order Meet(ObservedNode node, ObservedNode member) => new(node.Address, [member.Address]) { Kind = OrderKind.Meet };
