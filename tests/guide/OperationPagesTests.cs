@@ -19,12 +19,14 @@ public sealed class OperationPagesTests : MachinesScene
 
     private static string Applications => SourceTree.PathTo("tests/tools/Applications");
 
+    // The theft comes before the switch, since a former source disconnects its clients for minutes, and the thief's must stay.
     private static string[] Sequence =>
     [
         .. Commands(Read(SetupPage)), .. Commands(Read("docs/start/connect.md")),
         .. Recipes("status", "security", "monitoring", "dashboard", "upgrades", "repair"),
-        .. Backups, .. DeletedData, .. MachinesAndSecrets, .. Recipes("object-storage"),
-        .. Switch, .. Recipes("disaster"), .. Theft, .. TotalLoss, "grep 'single-shard yes' c/machine.conf",
+        .. Backups, .. DeletedData, .. MachinesAndSecrets, .. Recipes("object-storage", "second-region"),
+        "HEXAD_DIR=x hexad cli --user shop --pass shop-password get shop:greeting     # prints hello",
+        .. Theft, .. Switch, .. Recipes("disaster"), .. TotalLoss, "grep 'single-shard yes' c/machine.conf",
         .. LostMachines, .. Recipes("division"), .. Commands(Read("docs/start/export.md")),
         "hexad cli exists alice bob price late hello news     # prints 6",
     ];
@@ -38,10 +40,13 @@ public sealed class OperationPagesTests : MachinesScene
         """,
     ];
 
+    // A client keeps writing. In an idle cluster, each restore would wait ten seconds for the backup to reach the present.
     private static string[] DeletedData =>
     [
         """
         seq 30 | sed 's/.*/set k& v/' | hexad cli | grep -c OK     # prints 30
+        hexad cli -r -1 -i 0.2 incr visits > /dev/null &
+        visitor=$!
         hexad cli set user:1 Ada
         hexad cli del user:1
         id=$(hexad cli --changes --since oldest --pattern user:1 | sed -n '$s/.*"id":"\([0-9-]*\)".*/\1/p')
@@ -57,6 +62,7 @@ public sealed class OperationPagesTests : MachinesScene
         seq 30 | sed 's/.*/get k&/' | hexad cli | grep -cx v     # prints 29
         hexad cli get k1     # prints newer
         hexad cli get user:1     # prints Ada
+        kill $visitor
         grep -c ^span history/history.txt     # prints 1
         """,
     ];
@@ -88,8 +94,7 @@ public sealed class OperationPagesTests : MachinesScene
     // Machine a has the balancer's usual address. The client writes once HAProxy offers exactly the machines of the expected region.
     private static string[] Switch =>
     [
-        .. Recipes("second-region"), Recipes("switch")[2], $$"""
-        HEXAD_DIR=x hexad cli --user shop --pass shop-password get shop:greeting     # prints hello
+        Recipes("switch")[2], $$"""
         sed -i 's/bind 127.0.0.1:6379/bind 127.0.0.1:7379/' haproxy.cfg
         printf '\nlisten stats\n mode http\n bind 127.0.0.1:7380\n stats uri /\n stats show-legends\n' >> haproxy.cfg
         {{HaProxy}} -db -f haproxy.cfg > haproxy.log 2>&1 &
