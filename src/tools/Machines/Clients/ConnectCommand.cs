@@ -31,6 +31,7 @@ internal sealed class ConnectCommand(CommandLine line)
             new("--cacert", "FILE", "Where the client has its copy of the CA certificate (default: ca.crt)"),
             new("--balancer", "HOST", "Where HAProxy listens (default: 127.0.0.1), and where redis-cli connects"),
             new("--all-regions", "", "Gives HAProxy the machines of all regions, so that its clients follow a switch"),
+            VerbRun.Json,
         ], static line => new ConnectCommand(line).Run())
     { Example = "redis-py --user web" };
 
@@ -53,17 +54,20 @@ internal sealed class ConnectCommand(CommandLine line)
     private int Run()
     {
         ClientKind? kind = Array.Find(Kinds, kind => kind.Name.Equals(line.Argument, StringComparison.OrdinalIgnoreCase));
-        if (kind is null && line.Argument is not null) throw new MachineException($"Unknown client. There are settings for {Names}.");
+        if (kind is null && line.Argument is not null) throw MachineException.Usage($"Unknown client. There are settings for {Names}.");
         if (line.Has("--all-regions") && kind is not { Route: Route.Balancer })
-            throw new MachineException($"--all-regions is for the load balancer: {AllRegionsCommand}");
+            throw MachineException.Usage($"--all-regions is for the load balancer: {AllRegionsCommand}");
         using NodeSession node = NodeSession.ToCluster(Machine);
         ClientTarget target = ReadTarget(node);
         if (target.User == "default" && kind is not { Route: Route.Balancer }) Remark(UserCommand.Advice(line));
         if (kind is null) PrintOverview(target);
         else PrintSettings(kind, target);
+        line.Report.Results.Add(target.View.ToResult());
+        line.Report.Add("login", ("user", target.User), ("ca_file", Machine.TrustFile),
+            ("password", kind is { Route: Route.Balancer } ? null : target.Password));
         if (target.OtherRegions.Length == 0) WarnAboutRegions(node);
         if (kind is { IsJobQueue: true } && Machine.Settings.IsCache)
-            Remark("Warning: This cluster was set up with --cache. It can evict jobs, and a failover can lose a job or end a worker.");
+            line.Warn("This cluster was set up with --cache. It can evict jobs, and a failover can lose a job or end a worker.");
         return 0;
     }
 
@@ -71,7 +75,7 @@ internal sealed class ConnectCommand(CommandLine line)
     {
         string user = line.Value("--user") ?? "default";
         if (line.Has("--show-password") && user != "default")
-            throw new MachineException("Only the password of the user 'default' can be shown. The cluster stores hashes of the others.");
+            throw MachineException.Usage("Only the password of the user 'default' can be shown. The cluster stores hashes of the others.");
         if (line.Has("--show-password") && !UserPasswords.IsValid(Machine, node))
         {
             throw new MachineException("The password has been changed by hand, and the cluster stores only its hash. Leave "
@@ -82,9 +86,9 @@ internal sealed class ConnectCommand(CommandLine line)
             throw new MachineException($"The cluster has no user '{user}'. Create it first: {line.Typed("add-user NAME")}");
         string? balancer = line.Value("--balancer");
         if (balancer?.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or ':') == false)
-            throw new MachineException($"--balancer needs a host name or an IP address, not '{balancer}'.");
+            throw MachineException.Usage($"--balancer needs a host name or an IP address, not '{balancer}'.");
         if (balancer is not null && Uri.CheckHostName(balancer) == UriHostNameType.Unknown)
-            throw new MachineException($"--balancer needs a host without a port, not '{balancer}'.");
+            throw MachineException.Usage($"--balancer needs a host without a port, not '{balancer}'.");
 
         return new ClientTarget(ClientView.Read(Machine, node), user, line.Value("--cacert") ?? "ca.crt")
         {
@@ -113,7 +117,7 @@ internal sealed class ConnectCommand(CommandLine line)
               {Names}
             """);
         if (CertificateCommand.NoticeForClients(Machine) is { } notice) line.Print(notice);
-        foreach (string warning in StrayPorts.Warnings(line, target.View)) Remark(warning);
+        foreach (string warning in StrayPorts.Warnings(line, target.View)) line.Warn(warning);
         if (!target.Ports.HasSentinel) line.Print($"The libraries need the sentinel port. To open it: {FailoverCommand}");
     }
 
@@ -128,7 +132,9 @@ internal sealed class ConnectCommand(CommandLine line)
         if (kind.Route != Route.Balancer && !target.Ports.PrefersTls && target.View.IsTlsOnly)
             throw new MachineException($"The port without TLS refuses new clients. Close it first: {line.Typed("clients --plain off")}");
 
-        line.Print(kind.Write(target));
+        string settings = kind.Write(target);
+        line.Print(settings);
+        line.Report.Add("settings", ("client", kind.Name), ("text", settings));
         if (kind.Route == Route.Balancer) return;
         if (target.Ports.PrefersTls) Remark($"Copy {Machine.TrustFile} to the client, as {target.AuthorityFile}.");
         if (target.Balancer is not null && CertificateCommand.NoticeForClients(Machine) is { } notice) Remark(notice);
@@ -141,9 +147,9 @@ internal sealed class ConnectCommand(CommandLine line)
 
     private void WarnAboutRegions(NodeSession node)
     {
-        if (node.IsStandby()) Remark("Warning: This region is a standby, and takes no writes.");
+        if (node.IsStandby()) line.Warn("This region is a standby, and takes no writes.");
         if (Regions.OtherAddresses(node.Facts) is not [_, ..] others) return;
-        Remark("Warning: The settings name only this region, so their clients do not follow a switch of regions.\n"
+        line.Warn("The settings name only this region, so their clients do not follow a switch of regions.\n"
             + $"For that, add {string.Join(", ", others)} as sentinels, or use a load balancer: {AllRegionsCommand}");
     }
 

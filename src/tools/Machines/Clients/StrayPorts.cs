@@ -22,7 +22,7 @@ internal static class StrayPorts
             from answer in answers
             group answer.Key by answer.Value[0].Find(option)?.Text into nodes
             where nodes.Key != $"{chosen}"
-            select $"Warning: {option} is {nodes.Key} on {string.Join(", ", nodes)}. To make all nodes follow the table: "
+            select $"{option} is {nodes.Key} on {string.Join(", ", nodes)}. To make all nodes follow the table: "
                 + line.Typed($"clients --{name} {(chosen == 0 ? "off" : "on")}");
     }
 }
