@@ -96,7 +96,7 @@ public sealed partial class VerbHelpTests
 
     // A command ends at an operator of the shell, or at two spaces. The lookahead lets a command within another be found, too.
     [GeneratedRegex("""
-        (?<=(^|[(|&;!]|\$\ |sudo|\ --|\b[A-Z_]+=\S+)\ *(out/|\./)?)hexad\ (?<verb>[a-z][a-z-]*)
+        (?<=(^|[(|&;!]|\$\ |sudo|\ --\ |\b[A-Z_]+=\S+)\ *(out/|\./)?)hexad\ (?<verb>[a-z][a-z-]*)
         (?=(\ (?!\d>)(?<word>("[^"\n]*"|'[^'\n]*'|\$\([^)\n]*\)|[^\s|&;<>)\#"'\\])+))*)
         """, RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Call();
