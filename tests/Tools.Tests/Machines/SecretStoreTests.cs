@@ -67,7 +67,7 @@ public sealed class SecretStoreTests
         Ambient.Sleep(5000);
         Assert.Contains("hexad token --for 10.1.0.3", machines.Type(3, "status", exitCode: 1));
         Assert.Equal(old, PasswordOn(machines, 3));
-        machines.Type(3, $"mend secrets --token {machines.Type(1, "token")}");
+        Assert.Contains("hexad token --for 10.1.0.3", machines.Type(3, $"mend secrets --token {machines.Type(1, "token")}", exitCode: 1));
         Assert.Contains("known with another key", machines.Type(1, "status --wait 5", exitCode: 1));
         machines.Type(3, $"mend secrets --token {machines.Type(1, "token --for 10.1.0.3")}");
         AssertThirdIsBack(machines, old);

@@ -199,6 +199,20 @@ public sealed class TheftTests
         Assert.False(foreground.WaitForExit(1), foreground.Output);
     });
 
+    [Fact]
+    [Trait("length", "long")]
+    public void A_machine_that_is_shut_out_has_joined_only_once_it_is_a_member_again() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", Listing));
+        string refusal = machines.Join(3, exitCode: 1);
+        Assert.DoesNotContain("has joined", refusal);
+        Assert.Contains("run 'hexad join TOKEN'", refusal);
+        machines.Join(3);
+        machines.AssertOkWithThreeKeys(3);
+        Assert.Contains("has joined", machines.Join(3));
+    });
+
     internal static void FormSingleShard(SimulatedMachines machines)
     {
         machines.Type(1, "init --single-shard");

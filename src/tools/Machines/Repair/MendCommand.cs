@@ -85,6 +85,7 @@ internal static class MendCommand
         if (!line.Has("--no-restart")) new StopCommands(line).RestartWithSecrets(Write, isCutOff);
         else if (MachineService.IsRunning(machine)) throw new MachineException($"First run '{line.Typed("service stop")}'.");
         else Write();
+        if (!line.Has("--no-restart")) Readmission.AwaitAdmission(machine, line.Commands);
         line.Print("This machine has the present secrets, and keeps its data.");
         return 0;
     }

@@ -6,27 +6,38 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
 
 internal static class Readmission
 {
+    // A machine that was removed learns that within this time.
+    private const int AdmissionMs = 30_000, AskEveryMs = 1000;
+
     public static readonly Flag For = new("--for", "ADDRESS", "Lets this member return with a new key, and revokes its present one");
 
     /// <summary>Keeps the reason why other machines refuse this one, for <c>status</c>.</summary>
     public static void Note(MachineDirectory machine, List<Contact> contacts)
     {
-        Contact[] refusing = [.. contacts.Where(static contact => contact.State is ContactState.Refused or ContactState.Stranger)];
-        int reachedCount = contacts.Count(static contact => contact.State == ContactState.Reached);
-        // A single stranger is itself the one that is shut out.
-        bool isShutOut = refusing.Length > reachedCount && refusing is not [{ State: ContactState.Stranger }];
-        if (isShutOut) GeneratedFile.Write(RefusalFile(machine), refusing[0].Reason);
+        if (RefusalIn(contacts) is { } reason) GeneratedFile.Write(RefusalFile(machine), reason);
         else if (Files.Exists(RefusalFile(machine))) MachineDirectory.Delete(RefusalFile(machine));
     }
 
     /// <summary>Null unless the other machines refuse this one.</summary>
     public static string? RefusalOf(MachineDirectory machine) => GeneratedFile.Read(RefusalFile(machine));
+
+    /// <summary>Throws if the other machines keep refusing this one, whose service runs.</summary>
+    public static void AwaitAdmission(MachineDirectory machine, CommandText commands)
+    {
+        string? refusal = null;
+        Polling.Until(() => RetirementDuty.HasRetired(machine) || (refusal = AskMembers(machine)) is null, AdmissionMs, AskEveryMs);
+        if (RetirementDuty.HasRetired(machine)) throw new MachineException(RetirementDuty.Explanation(machine));
+        if (refusal is null) return;
+        throw new MachineException($"The other machines refuse this one. {refusal}\n"
+            + $"If it is still a member, {Advice(machine.Settings.Address, commands)}");
+    }
 
     public static Remedy Advice(string address, CommandText commands) =>
         $"run 'hexad token {For.Name} {address}' on another machine of its cluster, and then on {address}, which keeps its data: "
@@ -70,6 +81,22 @@ internal static class Readmission
             .OrderBy(static name => name == MachineSecrets.ServiceKey);
         foreach (string name in names) machine.WriteSecret(name, invitation.Secrets.GetValueOrDefault(name, ""));
         PeerSearch.Name(machine, PeerSearch.Named(machine).Union([invitation.Services[0].Host]));
+    }
+
+    private static string? AskMembers(MachineDirectory machine)
+    {
+        // A service of release 0.6.0 has no key.
+        if (MachineKey.Find(machine) is not { } key) return null;
+        IEnumerable<string> others = RetirementDuty.LastMembers(machine).Except([machine.Settings.Address]);
+        return RefusalIn(new LedgerExchange(machine, key) { Patience = Patience.OfDuty }.Spread(others.Select(machine.Settings.ServiceAt)));
+    }
+
+    private static string? RefusalIn(List<Contact> contacts)
+    {
+        Contact[] refusing = [.. contacts.Where(static contact => contact.State is ContactState.Refused or ContactState.Stranger)];
+        int reachedCount = contacts.Count(static contact => contact.State == ContactState.Reached);
+        // A single stranger is itself the one that is shut out.
+        return refusing.Length > reachedCount && refusing is not [{ State: ContactState.Stranger }] ? refusing[0].Reason : null;
     }
 
     private static string RefusalFile(MachineDirectory machine) => machine.PathOf("refused");

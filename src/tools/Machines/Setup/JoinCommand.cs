@@ -16,6 +16,7 @@ internal sealed class JoinCommand(CommandLine line)
     ];
 
     private readonly NewMachine _new = new(line);
+    private readonly bool _wasSetUp = line.Directory.Exists;
 
     private MachineDirectory Machine => line.Directory;
 
@@ -72,6 +73,7 @@ internal sealed class JoinCommand(CommandLine line)
     public void Report(MembershipState state)
     {
         bool isMember = state.Phase == MembershipPhase.Member;
+        if (isMember && _wasSetUp) Readmission.AwaitAdmission(Machine, line.Commands);
         line.Print($"{Machine.Settings.Address} has joined. {state.Text}"
             + (isMember ? $" '{line.Typed("status")}' shows its machines and shards." : ""));
         if (isMember && Succession.NamedIn(line) is { } predecessor)
