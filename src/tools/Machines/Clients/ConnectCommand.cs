@@ -33,7 +33,7 @@ internal sealed class ConnectCommand(CommandLine line)
             new("--all-regions", "", "Gives HAProxy the machines of all regions, so that its clients follow a switch"),
             VerbRun.Json,
         ], static line => new ConnectCommand(line).Run())
-    { Example = "redis-py --user web" };
+    { Example = "redis-py --user web", Choices = [.. Kinds.Select(static kind => kind.Name)] };
 
     private enum Route
     {
