@@ -28,14 +28,17 @@ public sealed class FactsToolTests : TransferScene
     [Trait("length", "long")]
     public void Shrink_refuses_to_end_history_that_a_backup_needs_and_each_way_on_that_it_names_works()
     {
-        ServerProcess[] nodes = StartCluster(5, static () => ["--appendonly", "yes"]);
+        ServerProcess[] nodes = StartCluster(6, static () => ["--appendonly", "yes"]);
         string[] addresses = [.. nodes.Select(static node => node.Address)];
         Succeed("durability", addresses[0], "on");
         Succeed("changes", addresses[0], "on");
         string stream = nodes[1].Field("facts_stream", "INFO", "facts");
         Call([nodes[1]], 0, "XCHANGES", "STORED", "b1", stream, $"{DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}-0", "0", "0");
         Assert.Contains($"backup b1: has stored {stream}", Succeed("readers", addresses[1]));
-        Succeed(["shrink", .. addresses[..4], "--cluster-accept-gap"]);
+        Succeed(["shrink", .. addresses[..5], "--cluster-accept-gap"]);
+        string[] olderCaller = ["HEXAD_COMPAT=accept-gap", $"XDG_STATE_HOME={Folder}", SourceTree.Hexad, "cli", "--cluster"];
+        Outcome shrunk = Shell.Run("/usr/bin/env", [.. olderCaller, "shrink", .. addresses[..4], "--cluster-yes"], limitMs: 240_000);
+        Assert.True(shrunk.Code == 0, $"{shrunk}");
 
         Outcome refused = Tool(["shrink", .. addresses[..3]]);
         Assert.Equal(1, refused.Code);

@@ -13,28 +13,37 @@ public sealed class RoleChangeTests
     private const int MetricsOffset = 3000, SentinelOffset = 4000;
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(2)]
-    public void All_probes_but_the_ordinary_port_find_only_the_side_that_accepts_writes(int shards)
+    [InlineData(0, false)]
+    [InlineData(2, false)]
+    [InlineData(0, true)]
+    [InlineData(2, true)]
+    public void All_probes_but_the_ordinary_port_find_only_the_side_that_accepts_writes_or_by_option_both(int shards, bool findsBoth)
     {
         TwoRegions scene = new TwoRegions(shards, shards, change: options => (options.MetricsPort, options.SentinelPort) =
             (options.Port + MetricsOffset, shards == 0 ? options.Port + SentinelOffset : 0)).Follow();
         scene.Switch();
-        foreach ((Region side, bool writes) in ((Region, bool)[])[(scene.Source, true), (scene.Standby, false)])
+        foreach (NetHost host in scene.Standby.Hosts.Where(_ => findsBoth))
+            Assert.Equal(Ok, scene.Standby.Ask(host, "CONFIG SET standby-reports-primary yes"));
+        Assert.StartsWith("-READONLY", scene.Standby.Run("SET a 1"));
+        NetClient balancer = scene.Standby[0].ConnectToWeb();
+        balancer.Send("GET /health/machine?writable HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"u8.ToArray());
+        scene.Net.Run(20);
+        Assert.Matches("(?s)^HTTP/1.1 503.*standby", balancer.ReadAll());
+        foreach ((Region side, bool isFound) in ((Region, bool)[])[(scene.Source, true), (scene.Standby, findsBoth)])
         {
-            Assert.Contains(writes ? "role:master" : "role:slave", side.Run("INFO replication"));
-            Assert.Contains(writes ? "master" : "slave", side.Run("ROLE"));
-            Assert.Contains(writes ? "master" : "replica", side.Run("HELLO"));
+            Assert.Contains(isFound ? "role:master" : "role:slave", side.Run("INFO replication"));
+            Assert.Contains(isFound ? "master" : "slave", side.Run("ROLE"));
+            Assert.Contains(isFound ? "master" : "replica", side.Run("HELLO"));
             Assert.Contains("role:master", side.Ask(side[0], "INFO replication"));
             NetClient probe = side[0].ConnectToWeb();
             probe.Send("GET /health/primary HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"u8.ToArray());
             scene.Net.Run(20);
-            Assert.StartsWith(writes ? "HTTP/1.1 200" : "HTTP/1.1 503", probe.ReadAll());
+            Assert.StartsWith(isFound ? "HTTP/1.1 200" : "HTTP/1.1 503", probe.ReadAll());
             foreach (NetHost host in side.Hosts.Where(_ => shards == 0))
             {
                 NetClient sentinel = host.ConnectTo(host.Port + SentinelOffset, "127.0.0.1");
-                Assert.StartsWith(writes ? "*2" : "*-1", side.Call(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"));
-                Assert.Equal(!writes, side.Call(sentinel, "SENTINEL", "MASTERS").Contains("s_down", StringComparison.Ordinal));
+                Assert.StartsWith(isFound ? "*2" : "*-1", side.Call(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"));
+                Assert.Equal(!isFound, side.Call(sentinel, "SENTINEL", "MASTERS").Contains("s_down", StringComparison.Ordinal));
             }
         }
     }

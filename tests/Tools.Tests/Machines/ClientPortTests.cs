@@ -116,14 +116,18 @@ public sealed class ClientPortTests
     });
 
     [Fact]
-    public void Each_region_warns_that_the_settings_lack_the_other() => Play(static machines =>
+    public void Each_region_warns_that_the_settings_lack_the_other_unless_the_balancer_gets_all() => Play(static machines =>
     {
         FormSingleShard(machines, "");
-        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        Assert.Contains("no other region", machines.Type(1, "connect haproxy --all-regions", exitCode: 1));
+        Assert.Contains("is for the load balancer", machines.Type(1, "connect rq --all-regions", exitCode: 1));
+        machines.Type(4, $"init --port 7379 --standby-of {machines.Type(1, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait");
         Assert.Contains("add 10.1.0.4, 10.1.0.5, 10.1.0.6", machines.Type(1, "connect haproxy"));
         Assert.Matches("(?s)takes no writes.*add 10.1.0.1", machines.Type(4, "connect ioredis"));
+        Assert.Matches(@"(?s)machine\?writable.*10.1.0.3:6379\n.*10.1.0.6:7379 port 10121$",
+            machines.Type(1, "connect haproxy --all-regions"));
     });
 
     private static void FormSingleShard(SimulatedMachines machines, string flags)
