@@ -8,7 +8,7 @@ namespace Hexad.Releases.Tests;
 public sealed class MixedBucketTests
 {
     [Fact]
-    public void An_upgraded_machine_continues_the_bucket_and_both_releases_restore_from_it()
+    public void An_upgraded_machine_continues_the_bucket_also_when_taken_back_and_both_releases_restore_from_it()
     {
         Terminal.SkipUnlessAvailable();
         Assert.SkipUnless(File.Exists(Terminal.SeaweedFs), "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
@@ -36,5 +36,12 @@ public sealed class MixedBucketTests
             terminal.Require($"{restore} --before-flush");
             Assert.Equal("2", terminal.Require("hexad cli exists before after"));
         }
+
+        // The older writer finds a directory whose files are only in the bucket.
+        terminal.Install(release);
+        terminal.Require("hexad cli -e del before after && hexad service restart --dir a && hexad status --wait 120");
+        terminal.Require($"eventually sh -c \"'{SourceTree.Hexad}' backup --list 2>&1 | grep -i gap\"");
+        terminal.Require("hexad restore --before-flush");
+        Assert.Equal("2", terminal.Require("hexad cli exists before after"));
     }
 }

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>Machines that the last release has set up, in the rolling upgrade of the manual.</summary>
+/// <summary>Machines that the last release has set up, in the rolling upgrade of the manual and on its way back.</summary>
 [Trait("length", "long")]
 public sealed class MixedMachineTests
 {
@@ -20,7 +20,7 @@ public sealed class MixedMachineTests
         """;
 
     [Fact]
-    public void Three_machines_are_upgraded_one_by_one_without_losing_a_write_an_edit_or_their_backup()
+    public void Three_machines_are_upgraded_and_taken_back_one_by_one_without_losing_a_write_an_edit_or_their_backup()
     {
         Terminal.SkipUnlessAvailable();
         string? release = EarlierReleases.Program(EarlierReleases.Versions[0]);
@@ -55,6 +55,35 @@ public sealed class MixedMachineTests
         Assert.Equal(count, terminal.Require("hexad cli exists $(cat acknowledged)"));
         terminal.Require("hexad cli -e flushall && hexad restore --before-flush");
         Assert.Equal(count, terminal.Require("hexad cli exists $(cat acknowledged)"));
+
+        terminal.Require("hexad rotate secrets && hexad add-user web >web && hexad cli -e config set standby-reports-primary yes");
+        terminal.Require("hexad status --wait 120");
+        TakeBack(terminal, release);
+        Assert.Equal("0", terminal.Run(upgraded).Output.Trim());
+        AssertEdits(terminal);
+        Assert.Equal(count, terminal.Require("hexad cli --user web --pass $(cat web) exists $(cat acknowledged)"));
+        terminal.Require("hexad cli -e set last 1 && hexad cli -e flushall && hexad restore --before-flush");
+        Assert.Equal($"{count}\n1", terminal.Require("hexad cli exists $(cat acknowledged) && hexad cli get last"));
+
+        // The older release leaves the checksums and the ledger of the secrets behind.
+        terminal.Require("old=$(cat a/secrets/password) && hexad rotate password && hexad rotate password --finish");
+        const string Secrets = "cat ?/secrets/password ?/secrets/node-password ?/secrets/bus-secret ?/secrets/service-key";
+        string secrets = terminal.Require($"hexad rotate secrets >&2 && hexad status --wait 120 >&2 && {Secrets}");
+        terminal.Install(SourceTree.Hexad);
+        foreach (char machine in "abc") terminal.Require($"hexad service restart --dir {machine} && hexad status --wait 120");
+        Assert.Equal(secrets, terminal.Require(Secrets));
+        terminal.Require("hexad cli --user default --pass $old ping 2>&1 | grep WRONGPASS");
+    }
+
+    // "Undo an upgrade" in docs/operations/upgrades.md.
+    private static void TakeBack(Terminal terminal, string release)
+    {
+        terminal.Install(release);
+        foreach (char machine in "abc")
+        {
+            terminal.Require($"eventually '{SourceTree.Hexad}' service check --dir {machine} && hexad service restart --dir {machine}");
+            terminal.Require($"'{(machine == 'c' ? release : SourceTree.Hexad)}' status --dir c --wait 120");
+        }
     }
 
     private static void AssertEdits(Terminal terminal)

@@ -68,9 +68,18 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     /// <summary>A node's directory may be a link to a disk that is not mounted.</summary>
     public static bool IsBrokenLink(string folder) => !Files.FolderExists(folder) && Files.Exists(folder);
 
-    public void WriteSecrets() => MachineDirectory.Write(SecretsFile, SecretsText());
+    /// <summary>Whether release 0.6.0 has run here last. It writes <see cref="SecretsFile"/> at each start, without the comment.</summary>
+    public bool AreOfOlderRelease() =>
+        Files.Exists(SecretsFile) && Files.ReadAllText(SecretsFile).StartsWith("user default on ", StringComparison.Ordinal);
+
+    public void WriteSecrets()
+    {
+        DamagedSecrets.DropOutdatedChecksums(machine);
+        MachineDirectory.Write(SecretsFile, SecretsText());
+    }
 
     public string SecretsText() => $"""
+        # Generated from the secrets in this directory.
         user default on {Passwords(MachineSecrets.Password)} ~* &* +@all
         user {MachineDirectory.User} on {Passwords(MachineSecrets.NodePassword)} ~* &* +@all
         masteruser {MachineDirectory.User}
