@@ -27,7 +27,9 @@ public sealed partial class AdviceTests
         ["protocols/Cluster/Handshake.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
         ["protocols/Cluster/Operator.cs"] = (2, NoAdvice),
         ["node/Clustering/ClusterModule.cs"] = (1, "Keys_that_are_in_the_way_of_a_move_survive"),
-        ["node/Clustering/StrayData.cs"] = (3, "An_operator_founds_a_new_shard"),
+        // The second is played by Shrink_refuses_to_end_history_that_a_backup_needs.
+        ["base/Core/NodeAdvice.cs"] = (2, "A_stopped_shard_serves_again_and_a_node_with_damaged_records"),
+        ["node/Clustering/StrayData.cs"] = (2, "An_operator_founds_a_new_shard"),
         ["protocols/Durability/Shard/ShardMachine.cs"] = (1, "After_a_takeover_the_command_that_has_failed"),
         ["protocols/Durability/Shard/Succession.cs"] = (1, "A_stopped_shard_goes_on_with_the_member_that_has_most"),
         ["node/CrossShard/ShardData.cs"] = (1, "A_shard_with_a_replica_that_lacks_the_feature"),
@@ -108,6 +110,7 @@ public sealed partial class AdviceTests
     public void A_message_that_advises_giving_something_up_is_in_the_table()
     {
         Dictionary<string, string[]> found = Repository.Files("*.cs", "src/protocols", "src/node", "src/io", "src/tools", "src/Hexad")
+            .Append("src/base/Core/NodeAdvice.cs")
             .ToDictionary(static file => file["src/".Length..], static file => Repository.Read(file).Split('\n').Where(IsAdvice).ToArray());
         string[] unplayed = [.. found.Where(static file => file.Value.Length > Played.GetValueOrDefault(file.Key).Lines)
             .Select(static file => $"{file.Key} has {file.Value.Length}:\n{string.Join('\n', file.Value)}")];

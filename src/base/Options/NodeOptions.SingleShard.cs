@@ -1,3 +1,5 @@
+using Hexad.Core;
+
 namespace Hexad.Options;
 
 // A cluster that stays one shard.
@@ -50,6 +52,9 @@ public sealed partial class NodeOptions
     /// <summary>Whether the service of a machine chooses the ports for clients at each start, so CONFIG REWRITE leaves them out.</summary>
     [Option("client-ports-managed", false, Hidden = true)]
     public partial bool ClientPortsManaged { get; set; }
+
+    /// <summary>The commands that this node's operator has. Only the service of a machine manages the ports.</summary>
+    public NodeAdvice Advice => ClientPortsManaged ? NodeAdvice.OnMachine : NodeAdvice.ByHand;
 
     [Option("primary-port-tls-only", false, Live = true,
         Help = "Hexad only. Whether primary-port-plain refuses new connections, with an error that names primary-port.")]

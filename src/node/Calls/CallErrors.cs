@@ -1,4 +1,5 @@
 using Hexad.Cluster;
+using Hexad.Core;
 
 namespace Hexad.Calls;
 
@@ -29,7 +30,8 @@ public static class CallErrors
     internal static string NotServing(ClusterNode node) => $"CLUSTERDOWN {NameOf(node)} does not serve the hash slot at the moment";
 
     internal static string Moving(int slot, ClusterNode importer) =>
-        $"CLUSTERDOWN Hash slot {slot} is moving key by key. {NameOf(importer)} imports it; hexad cli --cluster check shows open moves";
+        $"CLUSTERDOWN Hash slot {slot} is moving key by key. {NameOf(importer)} imports it; "
+        + $"{NodeAdvice.ShowOpenMoves} shows open moves";
 
     internal static string Late(ClusterNode node) => $"CLUSTERDOWN {NameOf(node)} has not answered in time";
 

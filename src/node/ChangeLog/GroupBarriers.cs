@@ -47,7 +47,7 @@ internal sealed class GroupBarriers(
             && (!it.FollowsBarriers || it.Position == default)) is { } standby)
         {
             return "a standby has not finished its first copy, or has a node older than Hexad 0.6.0. If it is gone for good: "
-                + $"hexad cli --cluster readers {node.AddressForTool()} remove {standby.Id}";
+                + node.Options.Advice.ForgetReader(node.AddressForTool(), standby.Id);
         }
 
         // A backup of version 0.5.0 does not register.

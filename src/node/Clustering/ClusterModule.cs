@@ -487,8 +487,8 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
             _node.Host.Log(LogLevel.Warning,
                 $"{_storage.Files.Dump} has {foreignKeys} keys in {foreign.Count} slots that other nodes own ({Ranges(foreign)}). "
                 + "They are kept and not served: clients are sent to the owners. Is this the dump of another node? If the owners lack "
-                + "these keys, hexad cli --cluster restore with this file and --cluster-only-missing copies them there. If they are "
-                + "outdated, TRIMSLOTS on this node removes them.");
+                + $"these keys, {_node.Options.Advice.Restore} with this file and {_node.Options.Advice.OnlyMissing} copies them there. "
+                + "If they are outdated, TRIMSLOTS on this node removes them.");
         }
 
         if (mine.Count == 0) return;

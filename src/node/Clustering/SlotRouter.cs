@@ -77,7 +77,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     }
 
     private static string SlotIsSplit(int slot) => $"TRYAGAIN Hash slot {slot} is moving key by key, and this command may use any of its "
-        + "keys. If the move has been left open, hexad cli --cluster fix ends it";
+        + $"keys. If the move has been left open, {NodeAdvice.EndOpenMove} ends it";
 
     // The rules of a series move with it, but a new one gets destinations by ts-compaction-policy, whose names may be in use.
     private bool ReachesSlot(CommandRow row, in Arguments call) => !row.NamesAllKeys && ((row.Flags & Flags.RunsScript) != 0

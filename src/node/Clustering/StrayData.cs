@@ -10,11 +10,6 @@ namespace Hexad.Clustering;
 /// </summary>
 public static class StrayData
 {
-    /// <summary>The way back into the cluster for a node that has lost its identity.</summary>
-    public const string JoinAdvice =
-        "Move the node's directory aside, start it with an empty one, and add it with: hexad cli --cluster add-node NEW:PORT " +
-        "OTHER:PORT --cluster-slave. If its shard does not serve, run hexad cli --cluster recover OTHER:PORT first.";
-
     /// <summary>Whether the node may serve the data that it has loaded, whose files name this shard. If not, the node ends.</summary>
     public static bool Admits(NodeState node, ClusterModule cluster, ShardId shard)
     {
@@ -28,8 +23,9 @@ public static class StrayData
 
         DamagedNode.RefuseIdentity(node,
             $"The files have {node.Databases.KeyCount} keys of the durable shard {shard}, but {cluster.ConfigPath} does not make this " +
-            $"node a member. It does not start, since it would be a second primary of these keys. {JoinAdvice} Only if no member of " +
-            $"that shard will run again, found a new one with this data: start once with --cluster-adopt-shard {shard}");
+            $"node a member. It does not start, since it would be a second primary of these keys. {node.Options.Advice.Rejoin}" +
+            (node.Options.Advice == NodeAdvice.OnMachine ? "" : " Only if no member of that shard will run again, " +
+                $"found a new one with this data: start once with --cluster-adopt-shard {shard}"));
         return false;
     }
 

@@ -39,7 +39,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     {
         (_node, _serving, _calls, _transport, Data, _runner) = (node, serving, calls, transport, data, runner);
         _waits = new LockWaits(node, serving, Parts);
-        _participant = new Participant(Parts, data, this);
+        _participant = new Participant(Parts, data, this) { Advice = node.Options.Advice };
         _term = NewTerm();
         calls.Handle(TransactionTransport.Topic, Receive);
         calls.Handle(TransactionTransport.TakeOverTopic, Receive);
@@ -103,7 +103,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     {
         if (Parts.Naming(slots.Has) is not { } part) return null;
         Data.HoldBack(slots);
-        return $"the transaction {part.Id.Transaction} is open. See hexad cli --cluster check";
+        return $"the transaction {part.Id.Transaction} is open. See {_node.Options.Advice.ShowTransactions}";
     }
 
     /// <inheritdoc/>

@@ -95,7 +95,7 @@ internal sealed class LockWaits : ITransactionLocks
     /// <inheritdoc/>
     public string? Refusal(Session session, CommandRow row, in Arguments call, Flags effective) =>
         _resumed.GetValueOrDefault(session).IsOverdue && MayWait(session, row) && LockAgainst(session, row, call, effective) is { } held
-            ? $"TRYAGAIN The command has not run: {((OpenPart)held.Owner).DescribeLock()}"
+            ? $"TRYAGAIN The command has not run: {((OpenPart)held.Owner).DescribeLock(_node.Options.Advice)}"
             : null;
 
     /// <inheritdoc/>

@@ -49,6 +49,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
 
     bool IShardHost.MayFailOver => node.Options.MayFailOver();
 
+    NodeAdvice IShardHost.Advice => node.Options.Advice;
+
     bool IShardHost.HasPersistence => node.Options.AppendOnly || node.Options.Save.Rules.Length > 0;
 
     bool IShardHost.IsInScript => serving.LongScripts.Running is not null;
@@ -85,7 +87,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
             DamagedNode.RefuseIdentity(node,
                 $"Unrecoverable error: {Path} is {(_loaded is null ? "missing" : "damaged")}. It has this node's promises to durable " +
                 "shards, which would not be safe without them. Keep all files: they may have the only copy of some writes. " +
-                StrayData.JoinAdvice);
+                node.Options.Advice.Rejoin);
             return;
         }
 

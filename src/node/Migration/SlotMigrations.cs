@@ -131,12 +131,14 @@ public sealed class SlotMigrations : IModule, ISlotMoves
             if (_tasks.Exists(other => !other.IsOver && other.IsImport && other.Slots.Has(slot))) return $"Slot {slot} is being imported";
             // What has come of an interrupted move is nowhere else, and would be replaced.
             if (Machine.Slots.ImportingFrom(slot) is not null)
-                return $"A part of slot {slot} has been moved here with MIGRATE: finish that first, for example with --cluster fix";
+                return $"A part of slot {slot} has been moved here with MIGRATE: finish that first, for example with " +
+                    NodeAdvice.EndOpenMove;
             if (_node.Databases.CountInSlot(new SlotIndex((ushort)slot)) > 0 && !Machine.WillDropSlot(slot))
                 return $"Keys of slot {slot} are here from an older dump or an interrupted move, and would be replaced. CLUSTER " +
                     $"GETKEYSINSLOT lists them, TRIMSLOTS RANGES 1 {slot} {slot} removes them here. " +
                     "They may be the only copies: save them first with " +
-                    "hexad cli --rdb FILE, and copy them back after the move with --cluster restore and --cluster-only-missing";
+                    "hexad cli --rdb FILE, and copy them back after the move with " +
+                    $"{_node.Options.Advice.Restore} and {_node.Options.Advice.OnlyMissing}";
         }
 
         if (WhyNot(source!, me, slots, isForced) is { } reason) return reason;

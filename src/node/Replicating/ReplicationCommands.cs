@@ -21,7 +21,7 @@ public static class ReplicationCommands
         {
             call.Reply.Error("ERR REPLICAOF not allowed in cluster mode." + (!node.Options.ClusterSingleShard ? ""
                 : " This node belongs to a single shard (cluster-single-shard), which chooses its primary itself. To promote a replica, "
-                    + "send it CLUSTER FAILOVER. To add one, run hexad cli --cluster add-node NEW:PORT OTHER:PORT --cluster-slave"));
+                    + $"send it CLUSTER FAILOVER. To add one, run {node.Options.Advice.AddReplica}"));
             return;
         }
 

@@ -58,7 +58,7 @@ internal static class SearchErrors
     public static string MissingSlots(int count) => $"The result lacks {count} hash slots, whose shards do not answer";
 
     public static string SlotMoves(int slot) =>
-        $". Slot {slot} is not searched while it moves. If its move has stopped, hexad cli --cluster fix ends it";
+        $". Slot {slot} is not searched while it moves. If its move has stopped, {NodeAdvice.EndOpenMove} ends it";
 
     public static string NotSpread(string reason) => $"UNCOMMITTED The change is made, but not all shards have confirmed it yet: {reason}";
 

@@ -132,8 +132,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     {
         var order = new Order(OrderKind.Seal, successor);
         if (!node.IsStandby && node.KeySlots.ClosedFor is not null)
-            Fail("ERR A change of the key groups is open. To finish: "
-                + $"hexad cli --cluster key-groups {node.AddressForTool()} --cluster-move-keys");
+            Fail("ERR A change of the key groups is open. To finish: " + node.Options.Advice.FinishKeyMove(node.AddressForTool()));
         else Check(order, view => Dismiss(view, () => AwaitLastStamp(order)));
     }
 
@@ -280,7 +279,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
 
     private string? WhyUnlike(SourceDescription it) =>
         it is { Era: 0, IsStandby: true } ? "NOSOURCE That cluster is a standby itself"
-        : it.Era == 0 ? "NOSOURCE The log of changes is off there. Switch it on with hexad cli --cluster changes"
+        : it.Era == 0 ? $"NOSOURCE The log of changes is off there. Switch it on with {node.Options.Advice.LogChanges}"
         : (it.IsSharded ? !node.Options.IsSharded : calls.Nodes.Count(static peer => peer.ServesSlots) > 1)
             ? "MISMATCH A source and its standby must both be sharded, or both be single shards"
         : it.Databases > node.Databases.VisibleCount

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Control;
+using Hexad.Core;
 using Hexad.Migration;
 using Hexad.Options;
 using Hexad.Replicating;
@@ -28,7 +29,7 @@ internal static class StatusPage
         json.WriteEndArray();
         if (cluster is not null) json.WriteBoolean("isHealthy", cluster.Machine.IsHealthy);
         var observation = new OwnObservation(node, serving, cluster, web, web.Peers);
-        Write(json, observation, CommandText.Plain with
+        Write(json, observation, node.Options.Advice == NodeAdvice.OnMachine ? CommandText.Verbs : CommandText.Plain with
         {
             Tls = observation.UsesTls ? TlsOptions(node.Options) : "",
             User = login == "default" ? null : login,

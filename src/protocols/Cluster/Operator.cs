@@ -14,7 +14,7 @@ public sealed class Operator
 {
     /// <summary>What to do about a slot of which a tool has moved only database 0.</summary>
     public const string OtherDatabasesAdvice =
-        "Finish the move with hexad cli --cluster fix, and use a tool that moves all databases, as redis-cli does not";
+        $"Finish the move with {NodeAdvice.EndOpenMove}, and use a tool that moves all databases, as redis-cli does not";
 
     private readonly ClusterState _state;
     private readonly SlotClaims _claims;

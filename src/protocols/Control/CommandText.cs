@@ -11,6 +11,9 @@ public enum CommandLineForm
 
     /// <summary><c>redis-trib …</c></summary>
     RedisTrib,
+
+    /// <summary><c>hexad VERB</c>, on a cluster of <c>hexad init</c>.</summary>
+    Verbs,
 }
 
 /// <summary>Commands to type next, in the form that the user prefers and with the options that lead to this cluster.</summary>
@@ -19,6 +22,9 @@ public sealed record CommandText(CommandLineForm Form)
 {
     /// <summary>For a cluster without passwords and TLS.</summary>
     public static readonly CommandText Plain = new(CommandLineForm.RedisCli);
+
+    /// <summary>For any machine of a cluster of <c>hexad init</c>.</summary>
+    public static readonly CommandText Verbs = new(CommandLineForm.Verbs);
 
     /// <summary>Returns the command that starts a program, such as <c>cli</c>.</summary>
     public Func<string, string> Program { get; init; } = static name => $"hexad {name}";
@@ -40,13 +46,16 @@ public sealed record CommandText(CommandLineForm Form)
     public bool HasPassword { get; init; }
 
     /// <summary>Whether the user is on a machine of this cluster that <c>hexad init</c> or <c>hexad join</c> has set up.</summary>
-    public bool IsOnMachine { get; init; }
+    public bool IsOnMachine { get => field || UsesVerbs; init; }
+
+    /// <summary>Whether each command of the cluster tool is written as one of the <see cref="MachineVerbs"/>.</summary>
+    public bool UsesVerbs => Form == CommandLineForm.Verbs;
+
+    /// <summary>The region with a node at this address; null if that is not known.</summary>
+    public Func<string, (string Name, bool IsOwn)?> RegionAt { get; init; } = static _ => null;
 
     /// <summary>What leads a verb such as <c>drain</c> to the directory of this machine.</summary>
     public CommandFrame MachineFrame { get; init; } = new("hexad");
-
-    /// <summary>Returns <c>hexad restore</c> with these arguments, if the user has started that. Only it has the bucket's login.</summary>
-    public Func<string, string>? MachineRestore { get; init; }
 
     private string Login => Tls + (User is null ? "" : $" --user {Word(User)}") + (HasPassword ? " --pass PASSWORD" : "");
 
@@ -57,9 +66,14 @@ public sealed record CommandText(CommandLineForm Form)
     public AdvisedCommand ForMachine(string verb, params Argument[] arguments) =>
         new(CommandProgram.Machine, verb, arguments) { Frame = MachineFrame };
 
-    /// <summary>A command of the cluster tool.</summary>
+    /// <summary>A command of the cluster tool, or the verb that stands for it.</summary>
     public AdvisedCommand ForCluster(string verb, params Argument[] arguments) =>
-        new(CommandProgram.Cluster, verb, arguments) { Frame = ClusterFrame, NeedsPassword = HasPassword };
+        (UsesVerbs ? MachineVerbs.For(this, verb, arguments) : null)
+        ?? new(CommandProgram.Cluster, verb, arguments) { Frame = ClusterFrame, NeedsPassword = HasPassword };
+
+    /// <summary>A command for this machine's port for clients, which acts for the whole cluster.</summary>
+    public AdvisedCommand ForClientPort(string verb, params Argument[] arguments) =>
+        new(CommandProgram.Node, verb, arguments) { Frame = new(Program("cli")) };
 
     /// <summary>A command for a single node.</summary>
     public AdvisedCommand ForNode(string host, int port, string verb, params Argument[] arguments) =>
@@ -83,10 +97,19 @@ public sealed record CommandText(CommandLineForm Form)
     public string Option(string name) => (Form == CommandLineForm.RedisCli ? "--cluster-" : "--") + name;
 
     /// <summary>The text of <see cref="ForCluster"/>, for a message that is no finding.</summary>
-    public string Tool(string command) => ClusterFrame.Around(command);
+    public string Tool(string command)
+    {
+        // The parts of a quoted argument stay in order, and are joined again.
+        string[] words = command.Split(' ');
+        AdvisedCommand advised = ForCluster(words[0], [.. words[1..]]);
+        return advised.Machine is { } machine ? $"'{advised with { Frame = Verbs.MachineFrame }}' on {machine}" : advised.Text;
+    }
+
+    /// <summary>The name of the command that reports all findings.</summary>
+    public string Doctor => UsesVerbs ? "'hexad status'" : "doctor";
 
     /// <summary>A further restore to the cluster at this address.</summary>
-    public string Restore(string address, string arguments) => MachineRestore?.Invoke(arguments) ?? Tool($"restore {address} {arguments}");
+    public string Restore(string address, string arguments) => Tool($"restore {address} {arguments}");
 
     /// <summary>How to replace a lost machine of the managed cluster at this address: the end of a sentence, and a command.</summary>
     public string ReplaceMachine(string address) => IsOnMachine

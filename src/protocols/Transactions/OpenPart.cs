@@ -74,9 +74,10 @@ public sealed class OpenPart
     internal UnixMs LatestLockTime { get; set; }
 
     /// <summary>Says why what this part has locked cannot be used.</summary>
-    public string DescribeLock() => $"the transaction {Id.Transaction} keeps a hash slot locked" + (Record is Intent intent
-        ? $", and waits for the decision of the shard with slot {intent.CoordinatorSlot}. See hexad cli --cluster check"
-        : "");
+    public string DescribeLock(NodeAdvice advice) =>
+        $"the transaction {Id.Transaction} keeps a hash slot locked" + (Record is Intent intent
+            ? $", and waits for the decision of the shard with slot {intent.CoordinatorSlot}. See {advice.ShowTransactions}"
+            : "");
 
     internal void MoveTo(Stage next)
     {

@@ -25,6 +25,8 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     private readonly Coordinator _coordinator = new(parts, data, links);
     private readonly List<FormerCoordinator> _formerTerms = [];
 
+    public NodeAdvice Advice { get; init; } = NodeAdvice.ByHand;
+
     internal static Response NotServed { get; } = Response.Later("a hash slot is being moved, or has no primary that serves");
 
     internal static Response Paused { get; } = Response.Later("writes are paused");
@@ -284,7 +286,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     private static UnixMs LockTimeOf(OpenPart part) => part.Part!.Format == PartFormat.KeyLocks ? part.Claim!.Time : default;
 
     private Response WhyWaits(OpenPart part) => Response.Later(parts.Locks.LockAgainst(part.Claim!)?.Owner is OpenPart holder
-        ? holder.DescribeLock()
+        ? holder.DescribeLock(Advice)
         : "earlier calls wait for a key or its hash slot");
 
     private void RespondOnceReplicated(Request request, Response response) =>

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Cli;
@@ -25,7 +26,10 @@ public sealed class ChangesMode(Connection connection, CliOptions options, ToolC
         Reply info = connection.Call("INFO", "changes");
         if (info.IsError) return Fail(info.Text);
         if (InfoText.Field(info.Text, "changes_stream") is not { } name)
-            return Fail("The log of changes is off. To switch it on: hexad cli --cluster changes HOST:PORT on");
+        {
+            CommandText commands = options.Credentials.Machine is null ? CommandText.Plain : CommandText.Verbs;
+            return Fail($"The log of changes is off. To switch it on: {commands.Tool("changes HOST:PORT on")}");
+        }
 
         // The node knows the key groups.
         if (options.Pattern is { } key && Glob.LiteralLength(key) == key.Length

@@ -43,7 +43,8 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     internal SlotHold? Hold { get; set; }
 
     /// <summary>A log that only keeps its report.</summary>
-    public static ClusterLog Quiet() => new(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), CommandsFor());
+    public static ClusterLog Quiet(CommandText? commands = null) =>
+        new(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), commands ?? CommandsFor());
 
     /// <summary>Writes commands for the way in which this process was started.</summary>
     public static CommandText CommandsFor(CommandLineForm form = CommandLineForm.RedisCli, Credentials? login = null) => new(form)

@@ -56,6 +56,9 @@ public sealed class FactsCommands(ClusterRequest request, ClusterLog log)
             string stored = InfoFields.NumberIn(reader.Position.Split('-')[0]) is > 0 and long stamp
                 ? $"has stored {reader.Stream} up to {TimeText.Of(stamp)}" : "has no whole copy yet";
             log.Line($"{reader.Kind} {reader.Id}: {stored}, last heard {reader.IdleMs / 1000} s ago");
+            if (!log.Commands.UsesVerbs) continue;
+            log.Report.Add("reader", ("id", reader.Id), ("type", $"{reader.Kind}"), ("stream", reader.Stream),
+                ("position", reader.Position), ("idle_ms", reader.IdleMs));
         }
 
         return 0;

@@ -69,6 +69,9 @@ public static class FindingJson
         {
             CommandProgram.Machine => commands.ForMachine(TextOf(written, "verb"), arguments),
             CommandProgram.Cluster => commands.ForCluster(TextOf(written, "verb"), arguments),
+            // The document has no field for the address of any other.
+            CommandProgram.Node when CommandText.Verbs.ForClientPort(TextOf(written, "verb"), arguments).Text == TextOf(written, "text") =>
+                commands.ForClientPort(TextOf(written, "verb"), arguments),
             _ => null,
         };
         return command?.If(condition, TextOf(written, "subject"));

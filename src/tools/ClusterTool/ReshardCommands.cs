@@ -71,7 +71,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
         if (plan.NeedsNothing)
         {
             log.Note($"*** No rebalancing needed! All nodes are within the {request.ThresholdPercent:F2}% threshold.");
-            if (map.Masters.Count() > masters.Count)
+            if (map.Masters.Count() > masters.Count && !log.Commands.UsesVerbs)
                 log.Line($"Masters without slots get some only with {log.Option("use-empty-masters")}.");
             return 0;
         }

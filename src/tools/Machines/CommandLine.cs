@@ -95,7 +95,7 @@ internal sealed class CommandLine
     }
 
     /// <summary>Commands of the other tools for the same directory.</summary>
-    public CommandText Commands => ClusterLog.CommandsFor() with
+    public CommandText Commands => ClusterLog.CommandsFor(CommandLineForm.Verbs) with
     {
         Program = name => (Value("--dir") is { } dir ? $"{MachineDirectory.Variable}={Invocation.Word(dir)} " : "") + Invocation.Of(name),
         MachineFrame = new CommandFrame(Invocation.Command, Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : ""),

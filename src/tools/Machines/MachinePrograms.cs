@@ -20,11 +20,12 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
     [
         ("Set up a cluster", [Init, Join, Token]),
         ("Connect applications", [ConnectCommand.Command, UserCommand.Command, ClientsCommand.Command, CertificateCommand.Command]),
-        ("Operate", [StatusCommand.Command, Service, RotateCommand.Command]),
-        ("Change the cluster", [ScaleVerb.Command, DrainCommand.Command, AddressCommand.Command]),
+        ("Operate", [StatusCommand.Command, Service, RotateCommand.Command, ManagerVerb.Command, ChangesVerb.Command]),
+        ("Change the cluster", [ScaleVerb.Command, DrainCommand.Command, AddressCommand.Command, KeyGroupsVerb.Command,
+            RebalanceVerb.Command]),
         ("Back up and move data", [BackupCommands.Backup, RestoreVerb.Command, ImportVerb.Command, ExportVerb.Command]),
-        ("Keep a second region", [RegionsCommand.Command]),
-        ("Repair", [MendCommand.Command, DiscardCommand.Command]),
+        ("Keep a second region", [RegionsCommand.Command, RoleVerbs.Switch, RoleVerbs.Promote, RoleVerbs.Standby]),
+        ("Repair", [RecoverVerb.Command, MendCommand.Command, DiscardCommand.Command]),
     ];
 
     private MachineCommand Init => new("init", "",

@@ -60,6 +60,9 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
 
     public RegisteredReader[] Readers() => [.. RegisteredReader.AllOf(new InfoFields(Call("INFO", "facts").Text))];
 
+    /// <summary>Finds the <see cref="Node"/> without a command.</summary>
+    public void Connect() => _connection ??= Open();
+
     /// <summary>An error reply is a <see cref="MachineException"/>.</summary>
     public Reply Call(params string[] command)
     {

@@ -99,7 +99,7 @@ public sealed class DamagedCopyTests
         PrintedCommand[] advice = DamageBoth(machines, scene, Data, 16383);
         string status = machines.Type(1, "status", exitCode: 1);
         Assert.True(status.EndsWith("\n2 problems", StringComparison.Ordinal), status);
-        Assert.Contains("'hexad mend'", machines.Type(1, "cli --cluster recover", exitCode: 1));
+        Assert.Contains("'hexad mend'", machines.Type(1, "recover", exitCode: 1));
         machines.Type(2, "rotate secrets");
         foreach (PrintedCommand command in advice[3..]) scene.Follow(command);
         machines.Type(1, "status --wait 60");

@@ -9,7 +9,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class FormerRegionTests
 {
-    private const string Switch = "cli --cluster switch 10.1.0.2:6379 10.1.0.4:6379 --cluster-yes";
+    private const string Switch = "switch 10.1.0.4 --yes";
 
     [Fact]
     public void A_switch_that_a_lost_backup_interrupts_is_finished_and_a_restore_ends_with_the_other_region() => Play(static machines =>
@@ -26,9 +26,9 @@ public sealed class FormerRegionTests
         machines.Type(1, $"cli -p 6380 -e xchanges stored lost {place} 0 0");
         machines.Type(1, "cli incr count");
 
-        Assert.Matches("(?s)add --cluster-accept-gap.*accepts writes.*run this command again", machines.Type(1, Switch, exitCode: 1));
+        Assert.Matches("(?s)add --accept-gap.*accepts writes.*run this command again", machines.Type(1, Switch, exitCode: 1));
         Assert.Equal("2", machines.Type(4, "cli incr count"));
-        machines.Type(1, $"{Switch} --cluster-accept-gap");
+        machines.Type(1, $"{Switch} --accept-gap");
         Ambient.Sleep(8000);
         Assert.Matches($"(?s)Restored 1 keys.*switch of regions.*{url}-2", machines.Type(4, $"restore {url} --pattern count --yes"));
     });

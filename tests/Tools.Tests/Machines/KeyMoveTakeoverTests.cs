@@ -104,7 +104,7 @@ public sealed class KeyMoveTakeoverTests
     public void A_move_that_a_restore_has_brought_back_is_undone_and_keeps_later_groups() => Play(static machines =>
     {
         machines.Form();
-        machines.Type(1, "cli --cluster key-groups 10.1.0.1:6380 add later=later: --cluster-yes");
+        machines.Type(1, "key-groups add later=later: --yes");
         machines.Type(1, $"cli MSET {TagOf("key:")}moving:key:1 kept {TagOf("key:1")}moved kept {{{{}}key-groups-move |all=key:");
         machines.Type(1, "cli --cluster call 10.1.0.1:6380 CLUSTER KEY-GROUPS CLOSE |all=key:");
         Assert.Equal("kept", machines.Type(1, "cli GET key:1"));

@@ -31,8 +31,8 @@ public sealed class KeysApartTests
         Assert.Contains("have been refused", machines.Type(3, "status"));
 
         RepeatAll();
-        Match advised = Assert.Single(Regex.Matches(machines.Type(3, "status", exitCode: 1), "cli .*key-groups .*--cluster-move-keys"));
-        machines.Type(3, $"{advised.Value} --cluster-yes");
+        Match advised = Assert.Single(Regex.Matches(machines.Type(3, "status", exitCode: 1), "key-groups .*--move-keys"));
+        machines.Type(3, $"{advised.Value} --yes");
         Assert.Equal(["1", "1"], CallAll());
         Assert.Equal("200001", machines.Type(1, "cli STRLEN draft:1"));
         Assert.DoesNotContain("several slots", machines.Type(3, "status --wait"));

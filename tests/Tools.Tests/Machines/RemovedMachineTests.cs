@@ -108,7 +108,7 @@ public sealed class RemovedMachineTests
         machines.Reboot(2);
         machines.Reboot(3);
         Ambient.Sleep(15_000);
-        machines.Type(1, "cli --cluster recover --cluster-yes");
+        machines.Type(1, "recover --yes");
         machines.Join(4);
         machines.Join(5);
         Assert.Contains("Nothing here can prevent that", machines.Type(1, "drain 10.1.0.2 --lost"));

@@ -163,7 +163,7 @@ public sealed class RevokedSecretTests
         machines.Reboot(2);
         machines.Begin(3, "service run");
         Ambient.Sleep(15_000);
-        machines.Type(3, "cli --cluster recover --cluster-yes");
+        machines.Type(3, "recover --yes");
         Ambient.Sleep(3000);
         foreach (int number in (int[])[4, 5]) machines.Type(number, $"join {machines.Type(3, "token")}");
         foreach (int number in (int[])[1, 2]) machines.Type(3, $"drain 10.1.0.{number} --lost");

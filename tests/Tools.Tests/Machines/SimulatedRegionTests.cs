@@ -29,7 +29,7 @@ public sealed class SimulatedRegionTests
         AssertSameUsersSoon(machines);
 
         // Both changes come before the new standby has had a round.
-        machines.Type(East, "cli --cluster switch 10.1.0.1:6379 10.1.0.4:6379 --cluster-yes");
+        machines.Type(East, "switch west --yes");
         machines.Type(West, "cli acl deluser report");
         machines.Type(East, "cli acl deluser guest");
         machines.Type(East, "cli acl setuser local on >local");
@@ -81,15 +81,15 @@ public sealed class SimulatedRegionTests
         FormPair(machines, shape);
         Assert.Contains("standby of 10.1.0.1:", machines.Type(West, "status"));
         for (int number = 1; number <= 3; number++) machines.Reboot(number);
-        machines.Type(West, "cli --cluster promote 10.1.0.4:6379 --cluster-yes");
+        machines.Type(West, "promote --no-fence --yes");
         foreach (int number in (int[])[2, 3]) machines.Begin(number, "service start");
         Ambient.Sleep(3 * RoundMs);
         Assert.Equal("OK", machines.Type(2, "cli set key east"));
         Assert.Contains("east", Found(machines, West, FindingCode.TwoSidesWrite).Problem);
 
         PrintedCommand seal = Found(machines, 2, FindingCode.TwoSidesWrite).Commands.Single(static it => it.Verb == "promote");
-        Assert.Equal("10.1.0.4", seal.Machine);
-        machines.Type(West, $"{string.Join(' ', seal.Fill(static _ => null)!)} --cluster-yes");
+        Assert.Contains("Name the one that is to follow", machines.Type(West, "standby --replace --yes", exitCode: 1));
+        machines.Type(2, $"{string.Join(' ', seal.Fill(static _ => null)!)} --yes");
         machines.Type(West, "status --wait 30");
         Assert.Contains("sealed", machines.Type(2, "cli cluster standby status"));
         machines.Type(West, "cli acl setuser later on >later");
@@ -103,6 +103,7 @@ public sealed class SimulatedRegionTests
         FormPair(machines);
         var north = new North(machines);
         Assert.Matches("west .* following +follow +10.1.0.4, 10.1.0.5, 10.1.0.6", north.Type("regions"));
+        Assert.Contains("from east", north.Type("switch west --dry-run"));
         foreach (string refused in (string[])["--forget west", "--forget east", "--forget south", "--name west", "--name a:b", "--users x"])
             machines.Type(East, $"regions {refused}", exitCode: 1);
 
@@ -129,7 +130,7 @@ public sealed class SimulatedRegionTests
     {
         FormPair(machines);
         var north = new North(machines);
-        north.Type("cli --cluster promote 10.2.0.1:6379 --cluster-yes");
+        north.Type("promote --no-fence --yes");
         string refusal = north.Type("regions --forget east", exitCode: 1);
         string output = north.Type("regions --forget east --yes");
         Ambient.Sleep(2 * RoundMs);
@@ -193,7 +194,7 @@ public sealed class SimulatedRegionTests
         Assert.DoesNotContain("--users follow", status);
     });
 
-    private static void FormPair(SimulatedMachines machines, string shape = "--nodes 1")
+    internal static void FormPair(SimulatedMachines machines, string shape = "--nodes 1")
     {
         Form(East, $"init {shape}", "east");
         Form(West, $"init --standby-of {machines.Type(East, "token")}", "west");

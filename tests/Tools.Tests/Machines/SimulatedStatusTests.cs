@@ -79,7 +79,7 @@ public sealed class SimulatedStatusTests
         machines[3].PowerFailure();
         Ambient.Sleep(20_000);
         string output = machines.Type(1, "status", 1);
-        Assert.Matches("(?s)\n\nFault: The machine 10.1.0.2 does not respond.*--cluster recover", output);
+        Assert.Matches("(?s)\n\nFault: The machine 10.1.0.2 does not respond.*hexad recover", output);
         Assert.True(output.EndsWith("\n2 problems", StringComparison.Ordinal), output);
         Assert.Contains(PrintedFinding.AllIn(machines.Type(1, "status --json", 1)),
             static it => it is { Code: FindingCode.FewCopies, IsFolded: true });

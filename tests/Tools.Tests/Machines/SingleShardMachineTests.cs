@@ -159,7 +159,7 @@ public sealed class SingleShardMachineTests
         machines.Begin(3, "service start");
         Ambient.Sleep(20_000);
         Assert.Contains("has yet to compare its users", machines.Type(3, "cli -p 6380 get kept"));
-        machines.Type(3, "cli --cluster recover --cluster-yes");
+        machines.Type(3, "recover --yes");
         Assert.Equal("1", machines.Type(3, "cli -e --wait 30 get kept"));
     });
 
@@ -173,7 +173,7 @@ public sealed class SingleShardMachineTests
         machines.Reboot(1);
         machines.Reboot(2);
         Ambient.Sleep(20_000);
-        machines.Type(3, "cli --cluster recover --cluster-yes");
+        machines.Type(3, "recover --yes");
         Ambient.Sleep(45_000);
         bool IsInSync(int number) => machines.Type(number, "cli -p 6380 info durability").Contains("durability_state:in-sync");
         Assert.True(IsInSync(4), machines.Type(3, "status", exitCode: 1));

@@ -68,7 +68,7 @@ public sealed class StatusPromiseTests
         List<Problem> problems = Causes.Fold(findings);
         Assert.Equal(["The machine m2 does not respond.", "The machine m3 does not respond."], problems.Select(it => it.Cause.Problem));
         Assert.Equal(findings.Select(it => it.Code).Order(), problems.SelectMany(it => it.Findings).Select(it => it.Code).Order());
-        Assert.Matches("(?s)^Fault.*has stopped.*--cluster recover", string.Join('\n', problems[0].Lines()));
+        Assert.Matches("(?s)^Fault.*has stopped.*hexad recover", string.Join('\n', problems[0].Lines()));
     }
 
     [Fact]

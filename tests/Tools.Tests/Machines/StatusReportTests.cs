@@ -74,7 +74,7 @@ public sealed class StatusReportTests
     [Fact]
     public void A_set_up_that_fails_shows_its_error_and_advises_no_wait()
     {
-        Finding found = StatusCommand.SetupFinding(new MembershipState(MembershipPhase.Failing, "No space left"), "m1", CommandText.Plain);
+        Finding found = StatusCommand.SetupFinding(new MembershipState(MembershipPhase.Failing, "No space left"), "m1", CommandText.Verbs);
         Assert.Equal((FindingCode.SetupFailing, "No space left"), (found.Code, found.Reason));
         Assert.Empty(found.Remedy.Commands);
     }
@@ -133,8 +133,7 @@ public sealed class StatusReportTests
     public void A_restore_advises_the_command_that_has_the_login_of_the_bucket()
     {
         var line = new CommandLine(RestoreVerb.Command, ["--dir", "a"], ClusterLog.Quiet().Console);
-        Assert.EndsWith(" restore s3://b/p --replace --dir a",
-            RestoreVerb.CommandsAfterRestore(line).Restore("m1:6380", "s3://b/p --replace"));
+        Assert.EndsWith(" restore s3://b/p --replace --dir a", line.Commands.Restore("m1:6380", "s3://b/p --replace"));
     }
 
     [Fact]
@@ -153,7 +152,7 @@ public sealed class StatusReportTests
     {
         StatusReport report = Report($"123456 facts_manager_phase:{phase}");
         var cluster = new ObservedCluster(report.State.Cluster.Nodes.Select(static node => node with { WriteError = "TRYAGAIN Wait" }));
-        Assert.Equal(isFault, new WriteFindings(report.State with { Cluster = cluster }, report.Findings, CommandText.Plain).All().Any());
+        Assert.Equal(isFault, new WriteFindings(report.State with { Cluster = cluster }, report.Findings, CommandText.Verbs).All().Any());
     }
 
     [Theory]
@@ -183,8 +182,8 @@ public sealed class StatusReportTests
         goal = goal with { KeepsSpares = false };
         var state = new ManagedState(goal, cluster.Manager!, cluster);
         var healthy = new ServiceHealth(null, []) { Report = new MachineReport(4L << 30, new DiskSpace(50L << 30, 100L << 30), [], []) };
-        return new StatusReport(state, new Diagnosis(cluster, CommandText.Plain with { IsOnMachine = true }).Findings(),
+        return new StatusReport(state, new Diagnosis(cluster, CommandText.Verbs).Findings(),
             goal.Machines.ToDictionary(static it => it.Name, it => state.NodesOf(it).Any() ? healthy : new ServiceHealth("refused", [])),
-            new BackupAssignment(2, "m2", "s3://backups/shop"), CommandText.Plain);
+            new BackupAssignment(2, "m2", "s3://backups/shop"), CommandText.Verbs);
     }
 }

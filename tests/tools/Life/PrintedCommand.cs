@@ -46,7 +46,7 @@ internal sealed partial record PrintedCommand(CommandProgram Program, string Ver
         string[] words = Advice.Split(Text);
         ClusterLife.Require(words.AsSpan().IndexOf([Verb, .. Arguments]) > 0, Rule.NoDeadEnd, $"{Text} differs from its values");
         words = Program == CommandProgram.Machine ? [.. words.SkipWhile(word => word != Verb)]
-            : ["cli", .. words.SkipWhile(static word => !word.StartsWith('-'))];
+            : ["cli", .. words.SkipWhile(word => !word.StartsWith('-') && word != Verb)];
         foreach (Placeholder placeholder in Placeholders)
         {
             if (valueOf(placeholder) is not { } value) return null;

@@ -80,7 +80,7 @@ public static class GroupedCalls
     public static string Advice(KeyGroup? group, NodeState node) =>
         group is not null
             ? $". The key group {group} would keep all such keys in one slot, and so on one shard: "
-                + $"hexad cli --cluster key-groups {node.AddressForTool()} add {group} --cluster-move-keys"
+                + node.Options.Advice.AddKeyGroup(node.AddressForTool(), $"{group}")
             : "";
 
     // A quoted byte may be a brace, which no prefix can have. Then the prefix ends before the quoting.

@@ -42,8 +42,8 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
                     ("DEFAULT-FAILOVER-TIMEOUT", ShardView.FailoverTimeoutMs)]);
                 break;
             default:
-                reply.Error("ERR The nodes of this shard watch each other by themselves: change it with hexad cli --cluster, and "u8
-                    + "their options with CONFIG SET on the client port"u8);
+                reply.Error("ERR The nodes of this shard watch each other by themselves: change it with "
+                    + $"{node.Options.Advice.ChangeShard}, and their options with CONFIG SET on the client port");
                 break;
         }
     }

@@ -43,7 +43,7 @@ internal sealed class LogGroups(NodeState node, StorageModule storage)
                 keys.Clear();
                 cursor = database.Scan(cursor, keys);
                 for (int i = 0; i < keys.Count; i++)
-                    if (RdbLoad.WhyMisplaced(keys[i], Present, node.KeySlots) is { } fault) return fault;
+                    if (RdbLoad.WhyMisplaced(keys[i], Present, node) is { } fault) return fault;
             }
             while (cursor != 0);
         }

@@ -216,7 +216,7 @@ public sealed class RdbLoad
                 break;
             }
 
-            if (!AdmitGroups() && (fault = WhyMisplaced(record.Key, Decoder.Facts.KeyGroups, _node.KeySlots)) is not null) break;
+            if (!AdmitGroups() && (fault = WhyMisplaced(record.Key, Decoder.Facts.KeyGroups, _node)) is not null) break;
             if (!OnlyChecks) fault = record.Type == ObjectType.Json ? StoreJson(record) : Store(record);
             if (fault is not null) break;
         }
@@ -226,10 +226,10 @@ public sealed class RdbLoad
     }
 
     /// <summary>Why a key of a file cannot be loaded, or null. Its slot here may be another shard's, where no client finds it.</summary>
-    internal static string? WhyMisplaced(ReadOnlySpan<byte> key, KeyGroups ofFile, KeySlots own) =>
-        ofFile.SlotOf(key) == own.Of(key) ? null
-            : $"The file was written with the key groups '{ofFile}'. This node has '{own.Groups}', which give the key "
-                + $"'{RdbDecoder.Printable(key)}' another hash slot. hexad cli --cluster restore copies a file to the right shards";
+    internal static string? WhyMisplaced(ReadOnlySpan<byte> key, KeyGroups ofFile, NodeState node) =>
+        ofFile.SlotOf(key) == node.KeySlots.Of(key) ? null
+            : $"The file was written with the key groups '{ofFile}'. This node has '{node.KeySlots.Groups}', which give the key "
+                + $"'{RdbDecoder.Printable(key)}' another hash slot. {node.Options.Advice.Restore} copies a file to the right shards";
 
     // The file names its groups before its first key.
     private bool AdmitGroups() =>

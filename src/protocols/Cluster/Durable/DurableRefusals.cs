@@ -6,7 +6,7 @@ namespace Hexad.Cluster;
 /// <summary>The commands that would bypass the record of a durable shard. Each refusal names the way that works.</summary>
 internal sealed class DurableRefusals(ClusterState state)
 {
-    private const string Migrate = "Move slots with CLUSTER MIGRATION IMPORT or hexad cli --cluster reshard";
+    private string Migrate => $"Move slots with CLUSTER MIGRATION IMPORT or {state.Options.Advice.MoveSlots}";
 
     /// <summary>For CLUSTER BUMPEPOCH.</summary>
     public string? WhyNoEpoch => state.Role.IsBound
@@ -24,21 +24,22 @@ internal sealed class DurableRefusals(ClusterState state)
     /// <summary>For CLUSTER ADDSLOTS and DELSLOTS.</summary>
     public string? WhyNotThisSlot(int slot, bool isAdded) => !state.DurableSlots.Has(slot) ? null
         : isAdded ? Coded($"Slot {slot} belongs to a durable shard, which may still have its keys. Bring a member back, or accept the " +
-            "loss with hexad cli --cluster fix, which adds TAKEOVER to this command")
+            $"loss with {state.Options.Advice.AcceptLostSlots}, which adds TAKEOVER to this command")
         : Coded($"Slot {slot} belongs to a durable shard. {Migrate}");
 
     /// <summary>For CLUSTER FAILOVER on a replica that is no member.</summary>
     public string? WhyNoElection(ClusterNode primary) =>
         state.DurableSlots.HasAny(primary.Slots.Bits) || (primary.Is(HexadFlags.Member) && !state.Role.HasLeft)
-        ? "This replica has not joined its durable shard yet. Send CLUSTER FAILOVER to a member. If none is left, hexad cli --cluster " +
-            "fix accepts the loss"
+        ? "This replica has not joined its durable shard yet. Send CLUSTER FAILOVER to a member. If none is left, " +
+            $"{state.Options.Advice.AcceptLostSlots} accepts the loss"
         : null;
 
     /// <summary>Why gossip cannot hand this primary over to a record now.</summary>
     public string? WhyNotDurable(SlotClaims claims, Lease lease)
     {
         if (!state.Myself.IsPrimary) return "This node is not a primary";
-        if (state.Slots.IsMoving) return "Slots are being moved key by key. Finish that first, for example with hexad cli --cluster fix";
+        if (state.Slots.IsMoving)
+            return $"Slots are being moved key by key. Finish that first, for example with {NodeAdvice.EndOpenMove}";
         if (state.Transfer.IsRunning || state.Transfer.IsInDoubt || claims.HasDeparted) return "Slots are changing their owner. Try again";
         if (state.ManualFailover.IsRunning || state.Comeback.IsOpen) return "A replica may be taking over. Try again";
         return lease.Holds ? null : "No majority of the primaries answers, so this node may have been replaced";

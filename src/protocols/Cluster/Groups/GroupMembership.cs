@@ -47,7 +47,7 @@ public sealed class GroupMembership
 
     /// <summary>Why keys must not come to this node from another shard now, or null.</summary>
     public string? WhyFrozen => Move is not null
-        ? "Keys are being moved for a change of the key groups. To finish: hexad cli --cluster key-groups HOST:PORT --cluster-move-keys"
+        ? "Keys are being moved for a change of the key groups. To finish: " + _state.Options.Advice.FinishKeyMove("HOST:PORT")
         : WhyChanging;
 
     private string? WhyChanging => Stored.Stage == GroupStage.Open && Active.Stage == GroupStage.Open ? null

@@ -14,7 +14,7 @@ internal sealed class MachineRemedies(ObservedCluster cluster, CommandText comma
         FindingCode.OneCopy or FindingCode.NoReplica or FindingCode.EmptyPrimary => Wait,
         FindingCode.UnevenPrimaries => "Wait. The manager evens that out when the nodes have been healthy for long enough.",
         FindingCode.ManagerWaits when cluster.Manager!.Reason == WaitReason.Returned => "Wait. By default, that takes ten minutes.",
-        FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => Wait,
+        FindingCode.OutageRisk when cluster.Manager?.Phase != ManagerPhase.Idle => Wait,
         FindingCode.OutageRisk or FindingCode.FewVoters when found.Remedy.Advises("add-node") => Join,
         FindingCode.MemoryFull when cluster.IsSingleShard =>
             "Delete keys. Or give each machine more memory, one at a time, and then: " + RaiseLimit,
@@ -23,6 +23,16 @@ internal sealed class MachineRemedies(ObservedCluster cluster, CommandText comma
         FindingCode.MemoryFull => Join + ". Or delete keys. Or, if the machines have this much for each of their nodes: " + RaiseLimit,
         FindingCode.NoBackup => commands.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen),
         FindingCode.ManagerAbsent => "Run this on each machine: " + commands.ForMachine("service", "start").If(Precondition.Persists),
+        _ => commands.UsesVerbs ? WithoutClusterTool(found) : null,
+    };
+
+    private Remedy? WithoutClusterTool(Finding found) => found.Code switch
+    {
+        // The verb pauses the manager itself.
+        FindingCode.UnevenKeys or FindingCode.UnevenMemory => found.Remedy,
+        FindingCode.UserDiffers when found.Remedy.Advises("copy-config") =>
+            "Look again, since a change may be under way. If shared settings have been switched off: "
+            + commands.ForMachine(MachineVerbs.Manager, "on").If(Precondition.Chosen),
         _ => null,
     };
 

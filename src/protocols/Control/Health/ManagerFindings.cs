@@ -7,8 +7,9 @@ namespace Hexad.Control;
 internal sealed class ManagerFindings(ObservedCluster cluster, CommandText commands)
 {
     /// <summary>Adds the state of the manager to the findings, and replaces the remedies that it would refuse or undo.</summary>
-    public IEnumerable<Finding> Amend(IEnumerable<Finding> findings) => cluster.Manager is not { } status ? findings
-        : findings.Concat(Of(status)).Select(found => found with { Remedy = OnMachine(found) ?? RemedyOf(found) });
+    public IEnumerable<Finding> Amend(IEnumerable<Finding> findings) => cluster.Manager is null && !commands.UsesVerbs ? findings
+        : findings.Concat(cluster.Manager is { } status ? Of(status) : [])
+            .Select(found => found with { Remedy = OnMachine(found) ?? RemedyOf(found) });
 
     private Remedy? OnMachine(Finding found) => commands.IsOnMachine ? new MachineRemedies(cluster, commands).Of(found) : null;
 

@@ -28,7 +28,8 @@ public static class NodeFindings
             $"Node {node.Host}:{node.Port} runs, but {(commands.HasPassword ? "refuses the" : "asks for a")} password.",
             "It cannot be examined, and other nodes may not be able to log in either. "
             + "If it has replied LOADING, it only waits for the shared settings: follow that error instead.",
-            $"Give it the login of {model}. Add the one that it has now (--user, --pass), if any, to the first of these commands:\n"
+            commands.UsesVerbs ? (Remedy)$"If it stays so, run 'hexad status' on {node.Host}, which checks the secrets of that machine."
+            : $"Give it the login of {model}. Add the one that it has now (--user, --pass), if any, to the first of these commands:\n"
             + change + "\n" + commands.ForCluster("copy-config", model));
     }
 

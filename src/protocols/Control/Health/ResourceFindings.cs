@@ -120,7 +120,9 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
         if (Where(static node => node.Info.Number("txn_oldest_record_ms") >= OpenRecord.OldMs) is [_, ..] locked)
         {
             yield return Finding.Fault(FindingCode.OpenTransaction, locked, $"A transaction stays open on {locked}.",
-                "Calls wait for the slots that it has locked.", "See what it waits for: " + commands.ForCluster("check", cluster.Any));
+                "Calls wait for the slots that it has locked.", "See what it waits for: "
+                + (commands.UsesVerbs ? commands.ForMachine(MachineVerbs.Recover, "--dry-run")
+                    : commands.ForCluster("check", cluster.Any)));
         }
 
         foreach (ObservedNode node in cluster.Reported.Where(static node => node.IsDamaged))

@@ -11,7 +11,7 @@ public static class SourceFindings
     {
         long idleMs = changes.Number("changes_standby_idle_ms") ?? 0, lagMs = changes.Number("changes_standby_lag_ms") ?? 0;
         Remedy remedy = (idleMs < SilenceMs ? "ask the standby for the cause: " : "start the standby. If it runs, ask it: ")
-            + commands.ForCluster("lag", Placeholder.StandbyNode);
+            + commands.ForCluster("lag", Placeholder.StandbyNode) + (commands.UsesVerbs ? ", on one of its machines" : "");
         if (idleMs < SilenceMs && UnreadSlots(changes) is > 0 and var unread)
         {
             return Finding.Risk(FindingCode.StandbyBehind, "", $"The standby reads no changes of {unread} slots, as during its first copy.",

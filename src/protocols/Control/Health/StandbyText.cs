@@ -42,6 +42,12 @@ public static class StandbyText
     /// <summary>Why a cluster neither accepts writes nor keeps up with a source; null if it does one of these.</summary>
     public static Finding? Trouble(string address, StandbyStatus status, CommandText commands)
     {
+        if (status.State == StandbyState.Importing && commands.UsesVerbs)
+        {
+            return Finding.Risk(FindingCode.Importing, "", commands.Role(address, status), "It opens with the cut-over.",
+                "To see how far it is: " + commands.ForMachine("status"));
+        }
+
         if (status.State == StandbyState.Importing)
         {
             return Finding.Risk(FindingCode.Importing, "", commands.Role(address, status),
@@ -97,7 +103,7 @@ public static class StandbyText
                 "mend the network or the login. If the source has another address, name that: "
                 + commands.ForCluster("standby", address, Placeholder.SourceAddress).If(Precondition.AddressChanged, status.Source)
                 + ifLost),
-            "source-stalled" => ("a shard of the source has stopped, or has an open transaction", "run doctor on the source"),
+            "source-stalled" => ("a shard of the source has stopped, or has an open transaction", $"run {commands.Doctor} on the source"),
             "other-shard" => ("one of its shards does not advance", "bring the nodes of that shard back"),
             "paused" => ("it moves slots", "wait"),
             "stopped" => ("a promotion was begun, and not finished", "run promote again, or let it follow again: " + follow),

@@ -42,7 +42,7 @@ internal sealed class NodeIncidents(ObservedCluster cluster, CommandText command
         string[] names = [.. cluster.Absent.Select(cluster.Name).Except(named).Order(StringComparer.Ordinal)];
         if (names.Length == 0) yield break;
         string removal = cluster.Manager is null ? $"del-node {cluster.Any} OLD-NODE" : $"manage {cluster.Any} drain MACHINE lost";
-        WayOut[] ifGone = commands.IsOnMachine && cluster.Manager is not null ?
+        WayOut[] ifGone = commands.UsesVerbs || (commands.IsOnMachine && cluster.Manager is not null) ?
         [
             new WayOut($"If a machine is gone for good, {commands.ReplaceMachine(cluster.Any)}",
                 "The cluster loses no key that it has now."),

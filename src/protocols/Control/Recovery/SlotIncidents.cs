@@ -105,6 +105,12 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         List<ObservedNode> heirs = Heirs();
         if (absent.Length == 0 && !cluster.Nodes.Any(static node => node.IsMember))
         {
+            if (commands.UsesVerbs)
+            {
+                return new Incident(IncidentKind.LostShard, $"Slots {slots} have no owner.",
+                    [new WayOut($"Let the set-up finish: {commands.ForMachine("status", "--wait")}", "No key is deleted.")]);
+            }
+
             string command = lost.Count == Layout.SlotCount ? "create HOST:PORT HOST:PORT HOST:PORT" : $"fix {cluster.Any}";
             return new Incident(IncidentKind.LostShard, $"Slots {slots} have no owner.",
                 [new WayOut($"Assign them: {commands.Tool(command)}", "No key is deleted.")]);
@@ -144,7 +150,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         + $"Before you discard them, run on such a machine:\n{Restore(commands, cluster.Any, "DIRECTORY", slots)}",
     ];
 
-    private string[] Removals(string[] absent) => absent.Length == 0 ? [] : cluster.Manager is not null ?
+    private string[] Removals(string[] absent) => absent.Length == 0 ? [] : cluster.Manager is not null || commands.UsesVerbs ?
     [
         "The manager makes a new shard when it has enough spares. If a machine is gone for good, " + commands.ReplaceMachine(cluster.Any),
     ] :

@@ -12,7 +12,7 @@ public enum CommandProgram
     /// <summary><c>hexad cli --cluster VERB</c></summary>
     Cluster,
 
-    /// <summary><c>hexad cli -h HOST -p PORT VERB</c></summary>
+    /// <summary><c>hexad cli -h HOST -p PORT VERB</c>, or on a machine <c>hexad cli VERB</c></summary>
     Node,
 }
 

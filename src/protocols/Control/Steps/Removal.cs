@@ -65,6 +65,7 @@ public sealed class Removal(ObservedCluster cluster, CommandText commands)
     {
         if (leaving.Self.Slots.Count > 0)
         {
+            if (commands.UsesVerbs) return $"Node {leaving.Address} still has slots.";
             return leaving.IsSingleShard
                 ? $"Node {leaving.Address} is the master of this single shard. Run CLUSTER FAILOVER on a replica, and try again."
                 : $"Node {leaving.Address} is not empty! Reshard data away and try again.\n"
@@ -80,7 +81,7 @@ public sealed class Removal(ObservedCluster cluster, CommandText commands)
             if (!voters.Contains(leaving.Id) || (cluster.Nodes.Count > FewestVoters && !IsNeededIn(voters, leaving))) continue;
             return $"{leaving.Address} is a voter of the durable shard of {member.Address}, which could not replace it. "
                 + (IsNeededIn(voters, leaving) ? "Bring its other voters back first" : "Add another node first")
-                + $", or switch durability off: {commands.Tool($"durability {member.Address} off")}";
+                + (commands.UsesVerbs ? "" : $", or switch durability off: {commands.Tool($"durability {member.Address} off")}");
         }
 
         return null;

@@ -20,6 +20,9 @@ public interface IShardHost
     /// <summary>Whether the node keeps its data in files.</summary>
     bool HasPersistence { get; }
 
+    /// <summary>The commands that its operator has.</summary>
+    NodeAdvice Advice { get; }
+
     /// <summary>Whether a script is running: neither role nor data may change.</summary>
     bool IsInScript { get; }
 

@@ -133,10 +133,11 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         && !known.Report.Has(MessageTraits.Stopping | MessageTraits.Unfit) && member.Node != Unfit
         && (!known.Report.Has(MessageTraits.CannotStore) || local.Health.CannotStore);
 
+    private string Remedy => $"{host.Advice.Recover} shows the ways out, such as a TAKEOVER, and what each one loses";
+
     /// <summary>Why no election can succeed now, and the nodes that could change that; null if one can.</summary>
     public (string Reason, NodeId[] WaitsFor)? WhyStopped()
     {
-        const string Remedy = "hexad cli --cluster recover HOST:PORT shows the ways out, such as a TAKEOVER, and what each one loses";
         Member[] possible = [.. Record.InSync.Where(MayHaveData)];
         if (possible.Length == 0 && Record.Mode >= ShardMode.On)
             return ("Every in-sync member has restarted without data that it had confirmed, or has left the shard. " + Remedy, []);

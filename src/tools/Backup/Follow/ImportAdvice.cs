@@ -21,7 +21,9 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
         Verb(" URL --scan") is { } scan ? $"To move without following, cancel this import, stop the writers and run: {scan}" : DirectCopy;
 
     /// <summary>The way into a cluster that has keys.</summary>
-    public string DirectCopy => $"To move without following, stop the writers and run: {WithSource("copy")}";
+    public string DirectCopy => log.Commands.UsesVerbs
+        ? $"To add the source's keys to them, stop its writers, and restore its dump: {log.Commands.ForMachine("restore", "FILE.rdb")}"
+        : $"To move without following, stop the writers and run: {WithSource("copy")}";
 
     private string? Verb(string flags) => request.Import.ChoosesWay ? log.Commands.MachineFrame.Around($"import{flags}") : null;
 
@@ -55,7 +57,8 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
         string problem = $"{view.Problem}".TrimEnd('.');
         return problem.Split(' ') is [_, "NOAUTH" or "WRONGPASS", ..]
             ? $"The source refuses the login at {problem}. Name it as redis://USER:PASSWORD@HOST:PORT"
-                + (log.Commands is { IsOnMachine: true, Form: CommandLineForm.RedisTrib } ? ", or add --user and --password-file." : ".")
+                + (log.Commands is { IsOnMachine: true, Form: not CommandLineForm.RedisCli }
+                    ? ", or add --user and --password-file." : ".")
             : $"The source does not answer at {problem}. Its address begins with rediss:// for TLS, and redis:// without.";
     }
 }

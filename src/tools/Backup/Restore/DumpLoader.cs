@@ -26,7 +26,8 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     private readonly Dictionary<BackupDump, (DumpParts Parts, Contents Contents)> _prepared = [];
     private int _clusterDatabases;
 
-    private string Advice => $"Run this on a machine that has more free memory, and can read the backup:\n{commandElsewhere}";
+    private string Advice => $"Run this on a machine {(log.Commands.UsesVerbs ? "of the cluster " : "")}"
+        + $"that has more free memory, and can read the backup:\n{commandElsewhere}";
 
     /// <summary>Divides and tries a dump, before the cluster is changed; false after an error, which is printed.</summary>
     public bool Prepare(BackupDump dump)

@@ -124,7 +124,7 @@ internal sealed class SnapshotDuty(
     {
         if (index.Spans.LastOrDefault(static span => span.Ending == SpanEnding.OtherCluster) is not { } earlier) return;
         Log.Note($"Until {TimeText.Of(earlier.Last + 1)}, this directory has the backup of another cluster. That stays until backup-prune "
-            + $"removes it. To see both: {Log.Output.Commands.Tool($"backup-check {Invocation.Word(history.Folder.Root)}")} "
-            + Log.Output.Option("list"));
+            + "removes it. To see both: "
+            + Log.Output.Commands.Tool($"backup-check {Invocation.Word(history.Folder.Root)} {Log.Output.Option("list")}"));
     }
 }

@@ -199,7 +199,8 @@ public static class ClusterCommands
         return exitCode;
     }
 
-    private static int Run(ClusterRequest request, ClusterLog log)
+    /// <summary>The same with the log of a verb.</summary>
+    public static int Run(ClusterRequest request, ClusterLog log)
     {
         Row? row = Rows.FirstOrDefault(r => r.Name == request.Command);
         int count = request.Arguments.Count;

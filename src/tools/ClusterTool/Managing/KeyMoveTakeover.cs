@@ -12,7 +12,7 @@ using Hexad.Control;
 namespace Hexad.ClusterTool;
 
 /// <summary>Its attempts run on a thread of their own, so that repairs go on.</summary>
-internal sealed class KeyMoveTakeover(Func<Credentials> credentials, Action<string> print)
+internal sealed class KeyMoveTakeover(Func<Credentials> credentials, CommandText commands, Action<string> print)
 {
     private const int LookEveryMs = 1000, PatienceMs = 120_000;
 
@@ -28,7 +28,7 @@ internal sealed class KeyMoveTakeover(Func<Credentials> credentials, Action<stri
     {
         Endpoint[] members = [.. before.Nodes.OrderBy(static node => node.IsLost).Select(static node => node.Endpoint)];
         if (ManagerGuard.ManagedMember(members.Select(static member => $"{member}"), credentials) is not { } managed) return null;
-        var quiet = ClusterLog.Quiet();
+        var quiet = ClusterLog.Quiet(log.Commands);
         if (new ManagedCluster(managed, credentials, quiet).Peek(out _, readsCopy: true) is { Status.Phase: ManagerPhase.Paused })
             return null;
         log.Step(">>> Waiting for the manager, which finishes the move or calls it off");
@@ -80,7 +80,7 @@ internal sealed class KeyMoveTakeover(Func<Credentials> credentials, Action<stri
     // Null if there is nothing to take over yet.
     private ClusterReport? Attempt(Endpoint leader)
     {
-        var quiet = ClusterLog.Quiet();
+        var quiet = ClusterLog.Quiet(commands);
         var request = new ClusterRequest { Command = "key-groups", Credentials = credentials(), MoveKeys = true, TimeoutMs = _timeoutMs };
         using ClusterMap? map = ClusterMap.LoadLiving(leader, quiet, request.Credentials);
         if (map is null) return quiet.Report;

@@ -104,6 +104,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
             DelayMs = delayMs ?? goal.DelayMs,
             KeepsSpares = request.KeepsSpares ?? goal.KeepsSpares,
         });
+        if (log.Commands.UsesVerbs) return End(isOn, "The manager is on.");
         return End(isOn, "The cluster is managed. Keep this running on each machine, with the addresses of its nodes: "
             + log.Commands.Tool("manage HOST:PORT run HOST:PORT ..."));
     }

@@ -27,7 +27,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
     /// <summary>Whether one of the local nodes takes itself for the primary of slot 0.</summary>
     public bool IsActive { get; private set; }
 
-    private KeyMoveTakeover KeyMoves => field ??= new KeyMoveTakeover(credentials, Print);
+    private KeyMoveTakeover KeyMoves => field ??= new KeyMoveTakeover(credentials, log.Commands, Print);
 
     /// <summary>Returns when the token is canceled.</summary>
     public void Run(CancellationToken token)

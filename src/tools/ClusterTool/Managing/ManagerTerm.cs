@@ -100,7 +100,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
 
     private (Order, string)? Take(Step step, Func<bool> isRepairDue, CancellationToken token)
     {
-        var quiet = ClusterLog.Quiet();
+        var quiet = ClusterLog.Quiet(commands);
         foreach (ClusterNode node in _watch.Nodes) node.ReportTo(quiet);
         var request = new ClusterRequest { Command = "manage", Credentials = credentials() };
         var runner = new StepRunner(request, quiet, _watch.Nodes, order => Import(order, quiet, isRepairDue, token));

@@ -27,7 +27,7 @@ internal static class RevocationFindings
                 $"These users have passwords or rights on the standby {id} that they lack here: {names}.",
                 "A standby serves reads.", "unless that is on purpose, revoke them there"),
             _ => Finding.Note(FindingCode.StandbyOwnUsers, id, $"The standby {id} has not reported its users.",
-                "It is new, runs 0.6.0 or older, or has over a thousand.", "to compare them, run doctor on the standby"),
+                "It is new, runs 0.6.0 or older, or has over a thousand.", $"to compare them, run {commands.Doctor} on the standby"),
         };
 
         Remedy Following() =>

@@ -85,7 +85,8 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         if (side.Status() is not { } now) return 1;
         log.Report.Results.Add(now.Facts);
         log.Good($"[OK] {log.Commands.Role($"{side}", now)} {StandbyText.Lag(now)}");
-        log.Line($"Users and options are not copied. To compare them: {log.Commands.Tool($"doctor {side}")}");
+        log.Line((log.Commands.UsesVerbs ? "Options are not copied. To compare them and the users: "
+            : "Users and options are not copied. To compare them: ") + log.Commands.Tool($"doctor {side}"));
         return 0;
     }
 

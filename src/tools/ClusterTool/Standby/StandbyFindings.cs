@@ -30,7 +30,7 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
     {
         if (!node.TryRequest(out Reply info, out _, "INFO", "changes") || !LagCommand.HasStandby(info.Text)) return [];
         log.Step($">>> This cluster has a standby. {StandbyText.Lag(SourceFindings.StatusOf(new InfoFields(info.Text)))}. "
-            + "On the standby, doctor compares the two sides.");
+            + $"On the standby, {log.Commands.Doctor} compares the two sides.");
         return SourceFindings.Trouble(new InfoFields(info.Text), log.Commands) is { } trouble ? [trouble] : [];
     }
 

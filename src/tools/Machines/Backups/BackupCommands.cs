@@ -20,6 +20,7 @@ internal static class BackupCommands
     private static readonly Flag Now = new("--now", "", "Adds a snapshot to the running backup, and waits until it can be restored");
     private static readonly Flag List = new("--list", "", "Shows the times that can be restored, with gaps and flushes");
     private static readonly Flag Check = new("--check", "", "Rehearses a restore of the latest time, and changes nothing");
+    private static readonly Flag All = new("--all", "", "With --check: reads all history, and replays it from each snapshot to the next");
 
     public static readonly MachineCommand Backup = new("backup", "[DIRECTORY|s3://BUCKET/PREFIX|off]", """
         Lets the cluster keep a continuous backup, and waits until it can be restored. It has one, so a new target ends the old backup.
@@ -27,19 +28,20 @@ internal static class BackupCommands
         For a bucket, all machines get AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL and AWS_CA_BUNDLE
         from this command, so that another can take over. To change the login or the key, run it again.
         """,
-        [Now, List, Check, MaxAge, PruneNow, .. BucketSetup.Flags, Consent.Yes, VerbRun.Json],
+        [Now, List, Check, All, MaxAge, PruneNow, .. BucketSetup.Flags, Consent.Yes, VerbRun.Json],
         Run)
     { Example = "s3://backups/shop\n--list" };
 
     private static int Run(CommandLine line)
     {
+        if (!line.Has(Check.Name)) ToolCall.Forbid(line, $"backup {Check.Name}", All);
         if (Array.Find([Now, List, Check], flag => line.Has(flag.Name)) is not { } action) return Assign(line);
-        Flag[] fitting = [action, Consent.Yes, VerbRun.Json, .. action == Now ? [] : BucketSetup.Flags];
+        Flag[] fitting = [action, All, Consent.Yes, VerbRun.Json, .. action == Now ? [] : BucketSetup.Flags];
         if (Backup.Flags.Except(fitting).FirstOrDefault(flag => line.Has(flag.Name)) is { } other)
             throw MachineException.Usage($"{action.Name} cannot be combined with {other.Name}.");
         line.ShowProgress(action == Now ? "Taking a snapshot" : "Reading the backup");
         if (action == List) return BackupListing.Run(line);
-        if (action == Check) return BackupActions.Check(line);
+        if (action == Check) return line.Has(All.Name) ? BackupListing.CheckAll(line) : BackupActions.Check(line);
         return line.Argument is null ? BackupActions.TakeSnapshot(line)
             : throw MachineException.Usage($"{Now.Name} takes no name or target. It adds a snapshot to the running backup.");
     }

@@ -92,7 +92,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
     {
         if (!own.IsOn || own.IsBucket) return own;
         var folder = new HistoryFolder(own.Target);
-        string? id = own.RequiredId(readers) ?? folder.EnsureId(new ClusterLog(console, CommandText.Plain).Warn);
+        string? id = own.RequiredId(readers) ?? folder.EnsureId(new ClusterLog(console, CommandText.Verbs).Warn);
         if (folder.LackOf(id) is not { } lack) return own with { HistoryId = id };
         StopWriter();
         throw new MachineException($"{lack} Nothing is written there. Mount its disk, and the backup goes on. "
@@ -119,7 +119,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         ContinuousBackup backup = BackupFor(own, readers);
         // A login that has changed meanwhile may lead to another server than the one that Prepare examines.
         if (secrets != BackupTarget.SecretsOf(machine)) return;
-        if (own.IsBucket) SpoolFolder.Of(machine, own).Prepare(own, login, new ClusterLog(console, CommandText.Plain));
+        if (own.IsBucket) SpoolFolder.Of(machine, own).Prepare(own, login, new ClusterLog(console, CommandText.Verbs));
         var stop = new CancellationTokenSource();
         _writer = new Writer(own, secrets, login, backup, stop, Ambient.Start(() =>
         {
@@ -159,7 +159,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
 
         HistoryFolder folder = own.IsBucket ? NodeReserve.SpoolAt(machine, SpoolFolder.Of(machine, own).Root)
             : new(own.Target) { RequiredId = own.HistoryId };
-        return new ContinuousBackup(request, new ClusterLog(console, CommandText.Plain), machine.SoundNode, folder)
+        return new ContinuousBackup(request, new ClusterLog(console, CommandText.Verbs), machine.SoundNode, folder)
         {
             Name = own.ReaderName,
             TheftEndUnixMs = () => TheftRecord.Of(machine)?.EndUnixMs,

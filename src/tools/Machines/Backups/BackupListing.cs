@@ -6,7 +6,7 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad backup --list</c>. With a directory or a bucket, it needs no machine that is set up.</summary>
+/// <summary><c>hexad backup --list</c> and <c>--check --all</c>. With a directory or a bucket, they need no cluster.</summary>
 internal static class BackupListing
 {
     public static int Run(CommandLine line)
@@ -17,8 +17,15 @@ internal static class BackupListing
         if (line.Argument is not null) restore.Add(Invocation.Word(place));
         if (line.Value("--key-file") is { } keyFile) restore.AddRange("--key-file", Invocation.Word(keyFile));
         if (line.Has(BucketSetup.InstanceRole.Name)) restore.Add(BucketSetup.InstanceRole.Name);
-        ClusterLog log = line.Log(RestoreVerb.CommandsAfterRestore(line));
+        ClusterLog log = line.Log(line.Commands);
         return new RestorableTimes(request, log, options => line.Typed($"{string.Join(' ', restore)} {options}")).Run(place);
+    }
+
+    public static int CheckAll(CommandLine line)
+    {
+        string place = line.Argument ?? OwnTarget(line);
+        var request = new ClusterRequest { Command = "backup-check", Bucket = RestoreVerb.AccessTo(place, line), Rehearses = true };
+        return new TransferCommands(request, line.Log(line.Commands)).CheckBackup(place);
     }
 
     private static string OwnTarget(CommandLine line)

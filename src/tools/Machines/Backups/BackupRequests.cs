@@ -92,7 +92,7 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
         try
         {
             BackupAssignment own = BackupActions.OwnBackup(node);
-            var log = new ClusterLog(console, CommandText.Plain);
+            var log = new ClusterLog(console, CommandText.Verbs);
             RestoreRehearsal rehearsal = BackupActions.RehearsalOf(own, node, log);
             string[] result = rehearsal.Run(own.Target, new()) == 0
                 ? ["0", $"{rehearsal.Restored.KeyCount}", $"{rehearsal.Restored.UnixMs}"] : ["1", log.Report.ErrorLine];

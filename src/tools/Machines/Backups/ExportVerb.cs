@@ -1,7 +1,6 @@
 using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
-using Hexad.Control;
 
 namespace Hexad.Machines;
 
@@ -51,6 +50,6 @@ internal static class ExportVerb
             DryRun = line.Has("--dry-run"),
         };
         line.ShowProgress(request.DryRun ? "Examining" : "Exporting");
-        return new ExportCommand(request, line.Log(line.Commands with { Form = CommandLineForm.RedisTrib })).Run(node.Node, place);
+        return new ExportCommand(request, line.Log(line.Commands)).Run(node.Node, place);
     }
 }

@@ -56,7 +56,7 @@ internal sealed class FormerSpools(MachineDirectory machine)
         {
             spool.Delete(Release.Uncommitted);
         }
-        else if (spool.TryUpload(new ClusterLog(context.Console, CommandText.Plain)) is not { } failure)
+        else if (spool.TryUpload(new ClusterLog(context.Console, CommandText.Verbs)) is not { } failure)
         {
             context.Log($"The rest of {spool.Root} is uploaded.");
             spool.Delete(Release.StoredElsewhere);

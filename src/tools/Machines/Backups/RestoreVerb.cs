@@ -26,6 +26,8 @@ internal static class RestoreVerb
         new("--delete-keys", "", "With a pattern, also deletes the matching keys that the backup lacks"),
         new("--only-missing", "", "Copies only the keys that the cluster lacks"),
         new("--only-slots", "SLOTS", "Copies only the keys of these slots, such as 0-5460,7000"),
+        new("--only-regrouped", "", "Copies only the keys that a change of the key groups has given another slot"),
+        new("--regrouped-by", "GROUPS", "Copies only the keys to which these key groups would give another slot"),
         new("--only-definitions", "", "Copies no keys, only search indexes and function libraries"),
         new("--replace", "", "Overwrites existing keys"),
         new("--with-settings", "", "Also replaces the users and options with those of the backup"),
@@ -41,9 +43,6 @@ internal static class RestoreVerb
         ],
         RunRestore)
     { Example = "--before-flush --only-missing\ns3://backups/shop --key-file backup.key" };
-
-    public static CommandText CommandsAfterRestore(CommandLine line) =>
-        line.Commands with { Form = CommandLineForm.RedisTrib, MachineRestore = arguments => line.Typed($"restore {arguments}") };
 
     /// <summary>The cluster's backup, if this machine can read it.</summary>
     public static BackupAssignment OwnBackup(CommandLine line, NodeSession node)
@@ -98,7 +97,7 @@ internal static class RestoreVerb
         foreach (string flag in ToolFlags.Select(static flag => flag.Name).Where(line.Has))
             request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], line.Value(flag)!)!;
         if (line.Has("--database")) request = request with { Databases = string.Join(',', line.Values("--database")) };
-        ClusterLog log = line.Log(CommandsAfterRestore(line));
+        ClusterLog log = line.Log(line.Commands);
         string[] sizes = [.. node.Call("CONFIG", "GET", "maxmemory", "repl-backlog-size").Elements.Select(static word => word.Text)];
         int exitCode = new SpoolFolder(machine, place) is { Destination: var (bucket, _) } spool
             ? spool.Restore(request with { Bucket = AccessTo(bucket, line) }, log, node.Node)

@@ -65,13 +65,15 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
     {
         MachineSettings wanted = Machine.Settings;
         string bytes = $"{wanted.NodeMemoryBytes}", policy = wanted.IsCache ? "allkeys-lru" : "noeviction";
-        AdvisedCommand Manage(string option, params Argument[] value) =>
-            commands.ForCluster("manage", [$"{Machine.SoundNode}", "on", commands.Option(option), .. value]).If(Precondition.Chosen);
+        AdvisedCommand Manage(string option, string value) =>
+            commands.ForMachine(MachineVerbs.Manager, "on", option, value).If(Precondition.Chosen);
         return name switch
         {
-            "replicas" => (_running.Goal?.Replicas == wanted.ReplicaCount, Manage("replicas", $"{wanted.ReplicaCount}")),
-            "spares" => (_running.Goal?.KeepsSpares == wanted.HasSpares, Manage(wanted.HasSpares ? "spares" : "no-spares")),
-            "lost-after" => (_running.Goal?.DelayMs == wanted.LostAfterMs, Manage("delay", $"{wanted.LostAfterMs / 1000}s")),
+            "replicas" => (_running.Goal?.Replicas == wanted.ReplicaCount,
+                commands.ForMachine("scale", ScaleVerb.Replicas, $"{wanted.ReplicaCount}").If(Precondition.Chosen)),
+            "spares" => (_running.Goal?.KeepsSpares == wanted.HasSpares, Manage(MachineVerbs.Spares, wanted.HasSpares ? "yes" : "no")),
+            "lost-after" => (_running.Goal?.DelayMs == wanted.LostAfterMs,
+                Manage(MachineVerbs.LostAfter, $"{wanted.LostAfterMs / 1000}s")),
             "node-memory" => (_running.ValueOf(0, "maxmemory") == bytes, ConfigSet("maxmemory", bytes)),
             "cache" when !wanted.IsCache => (_running.ValueOf(0, "maxmemory-policy") == policy, ConfigSet("maxmemory-policy", policy)),
             _ => null,
@@ -126,7 +128,7 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
         .Select(file => Ignored(file, "an edit", "Each start writes this file anew.", "Put your options into common.conf or node.conf."));
 
     private AdvisedCommand ConfigSet(string option, string value) =>
-        commands.ForCluster("call", $"{Machine.SoundNode}", "CONFIG", "SET", option, commands.Quoted(value)).If(Precondition.Chosen);
+        commands.ForClientPort("CONFIG", "SET", option, commands.Quoted(value)).If(Precondition.Chosen);
 
     private Finding Overridden(string place, string name, NodeConfiguration node, ConfigLine winner) => node.Edits.Contains(winner)
         ? Ignored(place, name, $"{NodeConfiguration.PlaceOf(winner)} overrides it.", "Delete that line, and restart the service.")

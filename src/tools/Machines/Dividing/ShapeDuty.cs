@@ -43,7 +43,7 @@ internal sealed class ShapeDuty(MachineDirectory machine, Membership membership,
         machine.StoreShape(isSharded);
         if (!IsDue(known)) return;
         using IDisposable? intent = StopIntent.Declare(machine);
-        var check = StopCheck.Of(machine, CommandText.Plain);
+        var check = StopCheck.Of(machine, CommandText.Verbs);
         if (check.Obstacles is [var obstacle, ..]) throw new MachineException($"The node cannot restart for the division. {obstacle}");
 
         // The manager names the machine that is missing.

@@ -34,7 +34,7 @@ internal static class DrainCommand
         bool isLost = line.Has("--lost");
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
-        ClusterLog log = line.Log(line.Commands with { IsOnMachine = true });
+        ClusterLog log = line.Log(line.Commands);
         ManagedCluster cluster = node.Manage(log);
         if (line.Has("--cancel"))
         {

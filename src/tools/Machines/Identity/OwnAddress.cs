@@ -44,7 +44,7 @@ internal static class OwnAddress
     /// <summary>Waits until the machine has its address; false if a signal stops the service first.</summary>
     public static bool Await(MachineDirectory machine, INodeLauncher launcher, Action<string> log)
     {
-        if (Absence(machine, CommandText.Plain) is not { } absence) return true;
+        if (Absence(machine, CommandText.Verbs) is not { } absence) return true;
         log($"{absence.Problem} {absence.Reason} {absence.Remedy}");
         // Otherwise the boot and "systemctl start" would wait too, and with them whatever brings the address.
         launcher.Notify($"READY=1\nSTATUS=Waiting for the address {machine.Settings.Address}");

@@ -45,7 +45,7 @@ internal sealed class ImportJob
             _lines.Enqueue(Shortened(line));
             if (_lines.Count > MaxLines) _lines.Dequeue();
         });
-        var log = new ClusterLog(new ToolConsole(Stream.Null, stream, stream), ImportVerb.AdviceBy(CommandText.Plain));
+        var log = new ClusterLog(new ToolConsole(Stream.Null, stream, stream), CommandText.Verbs);
         try
         {
             Reached = work(log);

@@ -48,9 +48,6 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
 
     private string Address => line.Machine.Settings.Address;
 
-    /// <summary>Makes the messages of the transfer name the options of this verb.</summary>
-    public static CommandText AdviceBy(CommandText commands) => commands with { Form = CommandLineForm.RedisTrib, IsOnMachine = true };
-
     /// <summary>Stores an order, unless the goal has changed since it was examined.</summary>
     public static ImportGoal Order(NodeSession node, ImportSight sight, ImportGoal next) => sight.TryStore(node, next) ? next
         : throw new MachineException("The import has changed meanwhile. Run this command again.");
@@ -59,7 +56,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
     {
         CheckFlags(line);
         line.ShowProgress(line.Has("--dry-run") ? "Examining" : "Importing");
-        ClusterLog log = line.Log(AdviceBy(line.Commands));
+        ClusterLog log = line.Log(line.Commands);
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         return line.Argument is null ? new ImportVerb(line, node, log).Continue() : new ImportStart(line, node, log).Run();

@@ -49,7 +49,7 @@ internal sealed class RebuildSource
             Until = line.Value(Until),
             BeforeFlush = line.Has(BeforeFlush),
         };
-        var log = new ClusterLog(line.Console, RestoreVerb.CommandsAfterRestore(line));
+        var log = new ClusterLog(line.Console, line.Commands);
         _survey = new WholeRestore(request, log).Survey(place) ?? throw new MachineException("Settle that, and run it again.");
         if (S3Store.IsAddress(place)) (_blueprint, _doubt) = ReadBlueprint(_survey.Point.Place, bucket);
     }

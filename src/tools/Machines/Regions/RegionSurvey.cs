@@ -49,6 +49,8 @@ internal sealed class RegionSurvey
             (int)(view?.Info.Number("cluster_size") ?? 0), view?.Info.Number("maxmemory") ?? 0);
     });
 
+    public IEnumerable<RegionView> ViewsOf(KnownRegion region) => _views[region.Id];
+
     public bool Answers(KnownRegion region) => _views.Contains(region.Id);
 
     /// <summary>A node that is behind may not know of a seal yet, and one that joins knows nothing.</summary>
@@ -114,9 +116,6 @@ internal sealed class RegionSurvey
         RegionView? promoted = _views[Own.Id].Concat(_views[other.Id]).Where(static view => view.Role == "promoted")
             .MaxBy(static view => StandbyStatus.EraOf(view.Info["facts_stream"]) ?? 0);
         if (promoted is null) return "";
-        string? elsewhere = promoted.Region.Id == Own.Id ? null : promoted.Node.Host;
-        AdvisedCommand fence = (elsewhere is null ? commands : CommandText.Plain)
-            .ForCluster("promote", $"{promoted.Node}", "--cluster-fence").If(Precondition.Chosen);
-        return "To seal it, run '" + (fence with { Machine = elsewhere }) + (elsewhere is null ? "'. " : $"' on {elsewhere}. ");
+        return "To seal it, run '" + commands.ForMachine(MachineVerbs.Promote, promoted.Node.Host).If(Precondition.Chosen) + "'. ";
     }
 }

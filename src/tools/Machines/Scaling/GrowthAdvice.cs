@@ -14,7 +14,7 @@ internal sealed class GrowthAdvice(ScaleSurvey survey)
     private readonly ClusterSize _size = survey.Size;
 
     public static Remedy LargerMachines => "Give each machine more memory, one at a time, or run '"
-        + CommandText.Plain.ForMachine("join", Placeholder.Token, Succession.Flag.Name, Placeholder.Ip).If(Precondition.Chosen)
+        + CommandText.Verbs.ForMachine("join", Placeholder.Token, Succession.Flag.Name, Placeholder.Ip).If(Precondition.Chosen)
         + "' on a larger one for each";
 
     public Remedy Join(int machineCount) =>

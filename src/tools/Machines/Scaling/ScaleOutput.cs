@@ -24,7 +24,7 @@ internal sealed record ScaleProposal(IReadOnlyList<string> Lines, IReadOnlyList<
 /// <summary>Prints a <see cref="ScaleProposal"/> as text, and adds it to the document of <c>--json</c>.</summary>
 internal static class ScaleOutput
 {
-    public static ClusterLog LogOf(CommandLine line) => line.Log(line.Commands with { IsOnMachine = true });
+    public static ClusterLog LogOf(CommandLine line) => line.Log(line.Commands);
 
     /// <summary>The whole output of a command that changes nothing; returns its exit code.</summary>
     public static int Show(CommandLine line, ScaleProposal proposal)

@@ -83,7 +83,7 @@ internal sealed record ScaleSurvey(
     /// <summary>Observes the cluster of a node that has just answered.</summary>
     public static ManagedState StateAt(NodeSession node, MachineDirectory machine, CommandText commands)
     {
-        var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), commands with { IsOnMachine = true });
+        var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), commands);
         return new ManagedCluster(node.Node, machine.Login, log).Read() ?? throw new MachineException(log.Report.ErrorLine);
     }
 
@@ -119,7 +119,7 @@ internal sealed record ScaleSurvey(
     /// <summary>The command that gives another region nodes of this size.</summary>
     public static Remedy ScaleOf(RegionSize region, long nodeBytes)
     {
-        AdvisedCommand scale = CommandText.Plain.ForMachine("scale", ScaleVerb.NodeMemory, Megabytes(nodeBytes)).If(Precondition.Chosen);
+        AdvisedCommand scale = CommandText.Verbs.ForMachine("scale", ScaleVerb.NodeMemory, Megabytes(nodeBytes)).If(Precondition.Chosen);
         return "'" + (scale with { Machine = region.Machine }) + $"' on {region.Machine}";
     }
 

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 
 namespace Hexad.Machines;
@@ -55,7 +56,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
         _regions.Dispose();
     }
 
-    private static ClusterLog LogTo(ToolConsole console) => new(console, ClusterLog.CommandsFor());
+    private static ClusterLog LogTo(ToolConsole console) => new(console, ClusterLog.CommandsFor(CommandLineForm.Verbs));
 
     private Duty[] Duties()
     {

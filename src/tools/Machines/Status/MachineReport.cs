@@ -23,7 +23,7 @@ internal sealed record MachineReport(long MemoryBytes, DiskSpace Disk, IReadOnly
         IMachineSystem system = MachineSystem.Current;
         DiskSpace disk = Enumerable.Range(0, machine.Settings.NodeCount).Select(machine.DataFolder).Where(Files.FolderExists)
             .DefaultIfEmpty(machine.Root).Select(system.SpaceOf).MinBy(static space => space.FreeBytes);
-        return new MachineReport(system.MemoryLimitBytes, disk, failures, OwnFindings.Of(machine, CommandText.Plain));
+        return new MachineReport(system.MemoryLimitBytes, disk, failures, OwnFindings.Of(machine, CommandText.Verbs));
     }
 
     /// <param name="reply">What <see cref="Encode"/> has returned.</param>

@@ -24,8 +24,8 @@ internal sealed record ServiceHealth(string? Silence, IReadOnlyList<string> Fail
         {
             if (AskForReport(machine, service) is not { } reply) return new ServiceHealth(null, Peers.Call(machine, service, "FAILURES"));
             MachineReport report = address == machine.Settings.Address
-                ? MachineReport.Decode(reply, commands ?? CommandText.Plain, otherMachine: null)
-                : MachineReport.Decode(reply, CommandText.Plain, address);
+                ? MachineReport.Decode(reply, commands ?? CommandText.Verbs, otherMachine: null)
+                : MachineReport.Decode(reply, CommandText.Verbs, address);
             return new ServiceHealth(null, report.Failures) { Report = report };
         }
         catch (MachineException e)

@@ -104,7 +104,7 @@ internal static class StatusCommand
             const string Problem = "The cluster cannot be examined.";
             Remedy startThis = "To start this machine: " + commands.ForMachine("service", "start");
             Remedy startAll = $"Start all machines, and see {machine.PathOf("node-*/node.log")}. If some are lost: "
-                + commands.ForCluster("recover").If(Precondition.GoneForGood);
+                + commands.ForMachine(MachineVerbs.Recover).If(Precondition.GoneForGood);
             return runs ? Finding.Fault(code, "", Problem, reason, startAll)
                 : Finding.Fault(FindingCode.ServiceStopped, address, Problem, reason, startThis);
         }
@@ -124,7 +124,7 @@ internal static class StatusCommand
     {
         var services = goal.Machines.ToDictionary(static it => it.Name,
             it => Ambient.Start(() => ServiceHealth.Of(machine, it.Name, line.Commands)));
-        var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), line.Commands with { IsOnMachine = true });
+        var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), line.Commands);
         var request = new ClusterRequest { Command = "doctor", Credentials = machine.Login };
         using ClusterMap? map = ClusterMap.Load(node.Node, log, request.Credentials);
         if (map is null || new Doctor(request, log).Diagnose(map) is not var (cluster, findings))

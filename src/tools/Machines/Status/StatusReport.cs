@@ -214,7 +214,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             bool needsOther = State.Goal.Machines.Count(other => other.Stays && other != machine) < ClusterGoal.FewestMachines;
             // A join and a drain wait for a shard that has stopped.
             string before = (HasStoppedShard ? ", recover the stopped shards" : "") + (needsOther ? ", let another machine join" : "");
-            AdvisedCommand start = CommandText.Plain.ForMachine("service", "start") with { Machine = machine.Name };
+            AdvisedCommand start = CommandText.Verbs.ForMachine("service", "start") with { Machine = machine.Name };
             yield return Finding.Risk(FindingCode.MachineAbsent, machine.Name, $"The machine {machine.Name} does not respond.", "",
                 "Run '" + start + $"' there. If it is gone for good{(before.Length > 0 ? $"{before}, and then" : "")}: "
                 + Commands.ForMachine("drain", machine.Name, "--lost").If(Precondition.GoneForGood, machine.Name));

@@ -70,7 +70,8 @@ internal static class NodeTroubleFindings
     }
 
     private static Remedy WaysForRecords(CommandText commands) =>
-        "stop the clients, and let the cluster go on without its keys, with " + commands.ForCluster("recover").If(Precondition.Chosen)
+        "stop the clients, and let the cluster go on without its keys, with "
+        + commands.ForMachine(MachineVerbs.Recover).If(Precondition.Chosen)
         + ". The service then sets its files aside. To load its data regardless, name their directory in "
         + Restore(commands, Placeholder.Folder, "--only-slots", Placeholder.Slots)
         + ". Or restore a backup, if there is one, which loses the writes that it lacks: " + RestoreOfBackup(commands);

@@ -46,7 +46,7 @@ internal sealed class Expulsion(MachineDirectory machine, ConfirmedRegion region
     /// <summary>Gives the shards time to drop the outsiders as primaries and from their in-sync sets.</summary>
     public void AwaitElections()
     {
-        ManagedCluster quiet = Connect(ClusterLog.Quiet());
+        ManagedCluster quiet = Connect(ClusterLog.Quiet(CommandText.Verbs));
         _ = Polling.Until(() => quiet.Read() is { } state && ServesWithoutThem(state.Cluster), ElectionMs, LookEveryMs);
     }
 

@@ -54,7 +54,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
 
     public void Run()
     {
-        ClusterLog log = line.Log(line.Commands with { IsOnMachine = true });
+        ClusterLog log = line.Log(line.Commands);
         Expulsion[] expulsions = Array.ConvertAll(_regions, region => new Expulsion(_machine, region, log));
         Persist(() => Publish(TheftMark.For(stolen), TheftRecord.With(_machine, shown, confirmed)));
         line.Print("1/4 Moving the shards to the confirmed machines.");

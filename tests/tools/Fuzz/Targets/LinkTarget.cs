@@ -28,7 +28,8 @@ internal sealed class LinkTarget : FuzzTarget
         ReadReply(bytes);
         if (SourceDescription.Decode(bytes) is { } source)
             Must(SourceDescription.Decode(source.Encode()) == source, "a description changes when it is written and read");
-        Must(!SourceProblem.OfError(new Endpoint("a", 1), Encoding.Latin1.GetString(bytes)).Text.Any(char.IsControl), "a raw error");
+        Must(!SourceProblem.OfError(new Endpoint("a", 1), Encoding.Latin1.GetString(bytes), NodeAdvice.ByHand).Text.Any(char.IsControl),
+            "a raw error");
         if (PasswordFile.Parse(bytes, out _) is { } password) Must(!password.AsSpan().ContainsAny("\r\n\0"u8), "a password of two lines");
         ReadPage(bytes);
         ReadPage(PageOf(bytes));

@@ -33,7 +33,7 @@ internal static class GrowingCalls
         foreach (string name in groups.Select(static group => group.Split('=')[0]))
         {
             life.Operator.Achieve(() => region.Any,
-                () => $"cli --cluster key-groups {region.Any.Nodes[0]} remove {name} --cluster-move-keys",
+                () => $"key-groups remove {name} --move-keys",
                 isDone: () => IsRemoved(life, name));
         }
 

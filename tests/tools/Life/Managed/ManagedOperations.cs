@@ -113,7 +113,7 @@ internal static class ManagedOperations
     private static void SetLogLimits(ManagedLife life)
     {
         (Region region, int days) = (life.Source, 2 + life.Dice.Below(30));
-        life.Operator.Achieve(() => region.Any, () => $"cli --cluster changes {region.Any.Nodes[0]} on --cluster-max-age {days}d");
+        life.Operator.Achieve(() => region.Any, () => $"changes on --max-age {days}d");
         life.ComeToRest();
         DataChecks.Eventually(life, () => InfoText.Number(life.Insist(region.Balancer, "INFO", "changes").Text, "changes_max_age_ms")
             == days * 86_400_000L ? null : "the log has its old limits");
@@ -127,7 +127,7 @@ internal static class ManagedOperations
         foreach (string prefixes in (string[])["text:,doc:,events:,scripted:", "unused:"])
         {
             life.Operator.Achieve(() => region.Any,
-                () => $"cli --cluster key-groups {region.Any.Nodes[0]} add used={prefixes} --cluster-move-keys");
+                () => $"key-groups add used={prefixes} --move-keys");
         }
     }
 
@@ -136,7 +136,7 @@ internal static class ManagedOperations
         (Region from, Region to) = (life.Source, life.Standby!);
         using var allowance = life.Outages.Allow(Impact.Outage);
         life.Writers.Targets = [from, to];
-        life.Operator.Achieve(() => from.Any, () => $"cli --cluster switch {from.Any.ClientPort} {to.Any.ClientPort} --cluster-yes");
+        life.Operator.Achieve(() => from.Any, () => $"switch {to.Any} --yes");
         life.ExchangeRoles();
         DataChecks.RefusesWrites(life, from);
     }

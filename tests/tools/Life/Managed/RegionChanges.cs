@@ -33,22 +33,20 @@ internal static class RegionChanges
         (Region source, Region standby) = (life.Source, life.Standby!);
         using var allowance = life.Outages.Allow(Impact.Outage);
         string Field(Region region, string name) => life.Insist(region.Balancer, "CLUSTER", "STANDBY", "STATUS").Find(name)!.Text;
-        string Promote(Region region) => $"cli --cluster promote {region.Any.ClientPort} --cluster-yes";
 
-        life.Operator.Achieve(standby, Promote(standby));
+        life.Operator.Achieve(standby, "promote --no-fence --yes");
         source.IsDisturbed = true;
         using ((source.Find(Field(standby, "source").Split(':')[0]) ?? source.Any).CutPower())
         {
             foreach (Region region in life.Regions)
                 ManagedLife.AwaitRepair(() => ReportsTwoSides(life, region) ? null : $"{region} does not report that both take writes");
-            life.Operator.Achieve(standby, $"{Promote(standby)} --cluster-fence");
+            life.Operator.Achieve(standby, "promote --yes");
             ManagedLife.AwaitRepair(() => Field(source, "state") == "sealed" ? null : "the fence does not reach the former source");
             ManagedLife.AwaitRepair(() => ReportsTwoSides(life, standby) ? "the fence stays pending" : null);
         }
 
         life.Insist(source.Balancer, "CLUSTER", "STANDBY", "UNSEAL");
-        life.Operator.Achieve(() => standby.Any,
-            () => $"cli --cluster standby {standby.Any.Nodes[0]} {source.Any.ClientPort} --cluster-replace --cluster-yes");
+        life.Operator.Achieve(() => standby.Any, () => $"standby {standby.Any} --replace --yes");
         life.ComeToRest();
     }
 

@@ -17,6 +17,7 @@ internal sealed class VirtualWorld : IWorld
 
     private readonly List<VirtualTool> _tools = [];
     private int _lastPort = 20_000, _lastProcessId;
+    private string? _toolAdvice;
 
     public VirtualWorld(ulong seed, TextWriter? log)
     {
@@ -86,6 +87,7 @@ internal sealed class VirtualWorld : IWorld
         while (_tools.Find(static tool => tool.ExitCode is null) is { } left) left.Kill();
         if (Scheduler.Crash is { } crash) throw crash as ViolationException ?? new(Rule.NoCrash, $"{crash}");
         if (!hasEnded) throw new ViolationException(Rule.NoDeadEnd, "the life does not end");
+        if (_toolAdvice is not null) throw new ViolationException(Rule.NoDeadEnd, _toolAdvice);
     }
 
     public Machine AddMachine(string host, string balancer) => new VirtualMachine(AddHardware(host));
@@ -136,8 +138,9 @@ internal sealed class VirtualWorld : IWorld
         foreach (Process process in World.Machines.SelectMany(static machine => machine.Processes).ToArray()) process.Discard();
     }
 
-    private static int RunHexad(string program, string[] arguments, Stream input, Stream output)
+    private int RunHexad(string program, string[] arguments, Stream input, Stream output)
     {
+        if (program != "cli") output = new VerbOutput(output, line => _toolAdvice ??= $"hexad {program} advises the cluster tool\n{line}");
         var console = new ToolConsole(input, output, output);
         if (program != "cli") return new MachinePrograms(static _ => new VirtualNodeLauncher()).Run(program, arguments, console);
         byte[][] raw = Array.ConvertAll(arguments, Encoding.UTF8.GetBytes);

@@ -111,7 +111,7 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
             case (ConnectionStage.LoggingIn, LinkReplyKind.Status): Greet(); break;
             case (ConnectionStage.LoggingIn, LinkReplyKind.Error): Fail(SourceProblem.OfLogin(Address, reply!.Text)); break;
             case (ConnectionStage.Fencing, LinkReplyKind.Error): TakeRefusedFence(reply!.Text); break;
-            case (_, LinkReplyKind.Error): Fail(SourceProblem.OfError(Address, reply!.Text)); break;
+            case (_, LinkReplyKind.Error): Fail(SourceProblem.OfError(Address, reply!.Text, node.Options.Advice)); break;
             case (_, LinkReplyKind.Status) when reply!.Text == LinkProtocol.Wait: SendRequest([LinkProtocol.Wait], _maxReplyBytes); break;
             case (ConnectionStage.Greeting, LinkReplyKind.Bulk): TakeGreeting(reply!.Body.Span); break;
             case (ConnectionStage.Asking, LinkReplyKind.Bulk) or (ConnectionStage.Fencing, LinkReplyKind.Status):

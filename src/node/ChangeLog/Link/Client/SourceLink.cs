@@ -139,7 +139,7 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
         {
             (_connection = new SourceConnection(node, serving, this)).Begin();
         }
-        else if (_request!.Pin is { } pin && SourceProblem.OfPin(address, source.Pin, pin) is { } problem)
+        else if (_request!.Pin is { } pin && SourceProblem.OfPin(address, source.Pin, pin, node.Options.Advice) is { } problem)
         {
             Fail(problem);
         }

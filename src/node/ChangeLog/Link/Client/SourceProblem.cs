@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.Core;
 using Hexad.Serving.Seam;
 
 namespace Hexad.ChangeLog;
@@ -60,33 +61,32 @@ public sealed record SourceProblem(SourceFault Fault, string Text)
             : $"{source}: {fault.Text()}. Check the source, the network to it, and that standby-tls fits its port");
 
     /// <summary>Null if it is the source that a standby follows.</summary>
-    internal static SourceProblem? OfPin(Endpoint source, SourcePin found, SourcePin pin) =>
+    internal static SourceProblem? OfPin(Endpoint source, SourcePin found, SourcePin pin, NodeAdvice advice) =>
         found.Era != 0 && found.Identity != pin.Identity
             ? new SourceProblem(SourceFault.OtherIdentity, $"{source} is another cluster than this standby's source, or its log of " +
                 $"changes was switched off and on. Check the address. If that is right: {NeedsCopy}")
-            : found.Era != pin.Era ? OfEra(source, found.Era) : null;
+            : found.Era != pin.Era ? OfEra(source, found.Era, advice) : null;
 
     /// <summary>A server that does not know AUTH repeats its arguments, so nothing of this reply is quoted.</summary>
     internal static SourceProblem OfLogin(Endpoint source, string error) => error.StartsWith("ERR max number", StringComparison.Ordinal)
         ? new SourceProblem(SourceFault.Unavailable, $"{source} has too many clients. Raise maxclients there")
-        : error.StartsWith(NeedsTls, StringComparison.Ordinal) ? OfError(source, error)
+        : error.StartsWith(NeedsTls, StringComparison.Ordinal) ? RequiresTls(source)
         : new SourceProblem(SourceFault.Login, $"{source} refuses the login. Check standby-user and standby-password-file, and that " +
             "all nodes of the source have that user");
 
-    internal static SourceProblem OfError(Endpoint source, string error) => error.Split(' ') switch
+    internal static SourceProblem OfError(Endpoint source, string error, NodeAdvice advice) => error.Split(' ') switch
     {
         ["NOAUTH" or "DENIED", ..] =>
             new SourceProblem(SourceFault.Login, $"{source} needs a login. Set standby-user and standby-password-file"),
         ["NOPERM", ..] =>
             new SourceProblem(SourceFault.Login, $"The user may not read the changes of {source}. Give it %R~* +xchanges on all nodes"),
         [LinkProtocol.OtherVersion, ..] or ["ERR", "unknown", "command", ..] => OtherVersion(source),
-        [LinkProtocol.OtherEra, var text] when long.TryParse(text, out long era) => OfEra(source, era),
-        [LinkProtocol.NoLog, ..] => OfEra(source, 0),
+        [LinkProtocol.OtherEra, var text] when long.TryParse(text, out long era) => OfEra(source, era, advice),
+        [LinkProtocol.NoLog, ..] => OfEra(source, 0, advice),
         ["CHANGESLOST", ..] => new SourceProblem(SourceFault.ChangesLost,
             $"{source} no longer has the next changes for this standby. Let it keep more history. {NeedsCopy}"),
-        _ when error.StartsWith(NeedsTls, StringComparison.Ordinal) =>
-            new SourceProblem(SourceFault.Unreachable, $"{source} requires TLS. Set standby-tls yes"),
-        _ when error.StartsWith(ChangeCommands.NoStream, StringComparison.Ordinal) => OfEra(source, 0),
+        _ when error.StartsWith(NeedsTls, StringComparison.Ordinal) => RequiresTls(source),
+        _ when error.StartsWith(ChangeCommands.NoStream, StringComparison.Ordinal) => OfEra(source, 0, advice),
         _ => new SourceProblem(SourceFault.Unavailable, $"{source} cannot serve the standby now. Check the source: {Quoted(error)}"),
     };
 
@@ -94,8 +94,11 @@ public sealed record SourceProblem(SourceFault Fault, string Text)
         ? new SourceProblem(SourceFault.Login, $"The user may not seal {source}. Give it +cluster|fence on all nodes")
         : new SourceProblem(SourceFault.Unavailable, $"{source} refuses CLUSTER FENCE, which Hexad has from 0.6.0 on: {Quoted(error)}");
 
-    private static SourceProblem OfEra(Endpoint source, long era) => era == 0
-        ? new SourceProblem(SourceFault.NoLog, $"{source} has no log of changes. Switch it on with hexad cli --cluster changes")
+    private static SourceProblem RequiresTls(Endpoint source) =>
+        new(SourceFault.Unreachable, $"{source} requires TLS. Set standby-tls yes");
+
+    private static SourceProblem OfEra(Endpoint source, long era, NodeAdvice advice) => era == 0
+        ? new SourceProblem(SourceFault.NoLog, $"{source} has no log of changes. Switch it on with {advice.LogChanges}")
         : new SourceProblem(SourceFault.OtherEra, $"The stream of {source} is {StreamCall.NameOf(era)} now, after a takeover, a restore " +
             $"or a promotion, and may lack changes that this standby has. {NeedsCopy}");
 

@@ -1,0 +1,112 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// Finds the regions that a verb means, and a machine of each that serves. It only chooses: the cluster tool asks both sides again, and
+/// refuses a pair that does not fit.
+/// </summary>
+internal sealed class RegionRoles
+{
+    private const int TimeoutMs = 3000;
+
+    private readonly CommandLine _line;
+    private readonly RegionSurvey _survey;
+
+    // Of the nodes that reach all shards of their region.
+    private readonly Dictionary<Endpoint, Reply[]> _states;
+
+    public RegionRoles(CommandLine line)
+    {
+        using var node = new NodeSession(line.Machine, [ToolCall.AnyMember(line)]);
+        node.RequireCluster();
+        (_line, _survey) = (line, new RegionSurvey(line.Machine, node));
+        _states = QuickCalls.Ask(line.Machine, _survey.All.SelectMany(_survey.ViewsOf).Select(static view => view.Node), TimeoutMs,
+            ["CLUSTER", "STANDBY", "STATUS"]);
+    }
+
+    /// <summary>The region that the verb acts on.</summary>
+    public KnownRegion Subject => _line.Argument is { } name ? Named(name) : _survey.Own;
+
+    /// <summary>All but that one.</summary>
+    public KnownRegion[] Others => [.. _survey.All.Except([Subject])];
+
+    /// <summary>Advice that calls the regions by their names.</summary>
+    public CommandText Commands => _line.Commands with
+    {
+        RegionAt = address => Matching(MachineVerbs.HostOf(address)) is [var region] ? (LabelOf(region), region == _survey.Own) : null,
+    };
+
+    public KnownRegion Named(string name) => Matching(name) switch
+    {
+        [var region] => region,
+        [] => throw MachineException.Usage($"No region has the name or the machine {name}. See '{_line.Typed("regions")}'."),
+        _ => throw MachineException.Usage($"{name} fits several regions. Give an id from '{_line.Typed("regions")}'."),
+    };
+
+    /// <summary>By name, id or machine, or by a host name that another region has stored for it, such as a load balancer's.</summary>
+    public KnownRegion[] Matching(string name)
+    {
+        KnownRegion[] named = [.. _survey.All.Where(it => it.Name == name || it.Id == name || it.Services.Exists(at => at.Host == name))];
+        return named.Length > 0 ? named : [.. _survey.All.Select(region => KnownTo(region, name)).OfType<KnownRegion>().Distinct()];
+    }
+
+    public string LabelOf(KnownRegion region) => Matching(region.Name).Length == 1 ? region.Name : region.Id;
+
+    public string Describe(KnownRegion region) => $"{region.Name} ({(region == _survey.Own ? "this region" : region.Addresses)})";
+
+    public bool Answers(KnownRegion region) => _survey.Answers(region);
+
+    public bool TakesWrites(KnownRegion region) =>
+        StatusOf(region) is { } status ? status.State is StandbyState.None or StandbyState.Promoted : _survey.TakesWrites(region);
+
+    /// <summary>Null if it lacks a shard, or does not answer.</summary>
+    public StandbyStatus? StatusOf(KnownRegion region) => ViewOf(region) is { } view && _states.TryGetValue(view.Node, out Reply[]? replies)
+        ? StandbyStatus.Of(name => replies[0].Find(name)?.Text) : null;
+
+    /// <summary>The region that one follows, or has followed until its promotion; null if that is unknown.</summary>
+    public KnownRegion? SourceOf(KnownRegion standby)
+    {
+        KnownRegion[] others = [.. _survey.All.Except([standby])];
+        if (others is [var only]) return only;
+        if (StatusOf(standby) is not { } status) return null;
+        return Array.Find(others, region => ViewOf(region)?.Info["facts_stream"] == status.SourceStream)
+            ?? Array.Find(others, region => region.Services.Exists(at => at.Host == MachineVerbs.HostOf(status.Source)))
+            ?? Array.Find(others, region => ViewOf(region)?.IsSourceOf(status) == true);
+    }
+
+    /// <summary>The ordinary port of one of its nodes.</summary>
+    public Endpoint NodeOf(KnownRegion region) =>
+        ViewOf(region)?.Node ?? throw new MachineException($"The region {region.Name} does not answer at {region.Addresses}.");
+
+    /// <summary>The port for clients on the same machine.</summary>
+    public Endpoint ClientPortOf(KnownRegion region)
+    {
+        using var node = new NodeSession(_line.Machine, [NodeOf(region)]);
+        return node.Node with { Port = CNumber.Int32(node.Call("CONFIG", "GET", "primary-port").Elements[^1].Text) };
+    }
+
+    /// <summary>Where other regions follow it. A certificate of the operator is for a host name, which its service knows.</summary>
+    public string AddressForStandbys(KnownRegion region)
+    {
+        MachineDirectory machine = _line.Machine;
+        if (!machine.Certificates.AreOwn) return $"{ClientPortOf(region)}";
+        if (region == _survey.Own) return $"{machine.ClientPort with { Host = ClientAccess.HostOf(machine) }}";
+        IEnumerable<Endpoint> services = region.Services.OrderBy(at => at.Host != NodeOf(region).Host);
+        return Peers.CallAny(machine, services, "REGION", _survey.Own.Id, string.Join(' ', _survey.Own.Services)).Reply
+            is [_, _, var clientPort, ..] ? clientPort : throw new MachineException("The other region has sent an unknown reply.");
+    }
+
+    private RegionView? ViewOf(KnownRegion region) =>
+        _survey.ViewsOf(region).MaxBy(view => (_states.ContainsKey(view.Node), view.Info["cluster_state"] == "ok"));
+
+    private KnownRegion? KnownTo(KnownRegion region, string host) => host.Length == 0 || StatusOf(region) is not { } status ? null
+        : MachineVerbs.HostOf(status.Successor) == host ? _survey.All.FirstOrDefault(it => ViewOf(it)?.IsSuccessorOf(status) == true)
+        : MachineVerbs.HostOf(status.Source) == host && SourceOf(region) is { } source && ViewOf(source)?.IsSourceOf(status) == true
+            ? source : null;
+}

@@ -1,0 +1,22 @@
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad recover</c></summary>
+internal static class RecoverVerb
+{
+    public static readonly Flag From = new("--from", "HOST:PORT", "The node whose data to go on with (default: the one with the most)");
+
+    public static readonly MachineCommand Command = new(MachineVerbs.Recover, "", """
+        Lets shards serve again after the loss of several machines.
+        It explains why each has stopped and what each way out loses, and asks before it takes the best one.
+        """, [From, ToolCall.Patience, .. ToolCall.Flags], Run)
+    { Example = "--dry-run\n--from 10.0.0.3:6381" };
+
+    private static int Run(CommandLine line)
+    {
+        var tool = ToolCall.Of(line, [From]);
+        line.ShowProgress("Recovering");
+        return tool.Run("recover", ToolCall.AnyMember(line));
+    }
+}

@@ -1,0 +1,127 @@
+using System.Linq;
+using System.Text;
+using System.Text.RegularExpressions;
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The verbs that run the cluster tool. The machines 1 to 3 are the region "east", and 4 to 6 its standby "west".</summary>
+[Trait("length", "long")]
+public sealed class OperatingVerbTests
+{
+    [Fact]
+    public void A_switch_is_finished_from_either_side_and_never_goes_back() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        Assert.Matches("(?s)east .this region. takes the writes already.*hexad switch west", machines.Type(1, "switch --yes"));
+        VerbDocument.Of(machines, 1, "switch south", "usage");
+        Assert.Matches("from east .* to west .this region", VerbDocument.Of(machines, 5, "switch --dry-run").Text);
+        Assert.Contains("add --yes", machines.Type(1, "switch west", exitCode: 1));
+        int count = 0;
+        Assert.Equal($"{++count}", machines.Type(2, "cli incr count"));
+
+        foreach ((string name, int to, int from, string step) in ((string, int, int, string)[])[("west", 5, 2, "PROMOTE"),
+            ("east", 2, 5, "FOLLOW")])
+        {
+            VirtualTool first = machines.Begin(from, $"switch {name} --yes");
+            first.BeforeSend = (_, bytes) =>
+            {
+                if (Encoding.Latin1.GetString(bytes).Contains($"\n{step}\r")) first.Abort();
+                first.ThrowIfEnded();
+            };
+            AssertExit(137, first);
+            Assert.Contains("finishes it", Follow(machines, from, FindingCode.SwitchUnfinished, "switch", on: to));
+            foreach (int number in (int[])[from, to]) Assert.Contains("already", machines.Type(number, $"switch {name} --yes"));
+            machines.Type(to, "promote --yes");
+            Assert.Equal($"{++count}", machines.Type(to, "cli incr count"));
+            machines.Type(to, "status --wait 30");
+        }
+
+        foreach (int number in (int[])[1, 4]) machines.Reboot(number);
+        Ambient.Sleep(30_000);
+        machines.Type(4, "switch --yes");
+        Assert.Equal($"{++count}", machines.Type(5, "cli incr count"));
+    });
+
+    [Fact]
+    public void After_a_disaster_the_advised_verbs_promote_list_the_lost_writes_and_make_a_new_standby() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines);
+        machines.Type(1, "cli set kept 1");
+        Assert.Contains("loses nothing: hexad switch west", machines.Type(4, "promote --dry-run"));
+        Ambient.Sleep(1000);
+        foreach (int number in (int[])[4, 5, 6]) machines.Reboot(number);
+        machines.Type(1, "cli set missed 1");
+        foreach (int number in (int[])[1, 2, 3]) machines.Reboot(number);
+        foreach (int number in (int[])[4, 5, 6]) machines.Begin(number, "service start");
+        Ambient.Sleep(20_000);
+        Assert.Contains("hexad promote west", machines.Type(5, "switch --yes", exitCode: 1));
+        Assert.Contains("hexad standby east --list-lost", Follow(machines, 5, FindingCode.StandbyBehind, "promote", on: 6));
+
+        foreach (int number in (int[])[1, 2, 3]) machines.Begin(number, "service start");
+        Ambient.Sleep(30_000);
+        Assert.StartsWith("READONLY", machines.Type(2, "cli set late 1"));
+        Assert.Contains("No other region", machines.Type(4, "standby --replace --yes", exitCode: 1));
+        Assert.Contains("add --replace", machines.Type(2, "standby --yes", exitCode: 1));
+        Assert.Contains("missed", Follow(machines, 2, FindingCode.SwitchUnfinished, "standby", on: 2));
+        machines.Type(4, $"{Regex.Match(machines.Type(4, "standby east --list-lost"), "standby east .*--replace").Value} --yes");
+        foreach (int number in (int[])[1, 4]) machines.Type(number, "status --wait 700");
+        Assert.Equal("kept", machines.Type(1, "cli keys *"));
+    });
+
+    [Fact]
+    public void The_manager_the_log_and_the_load_are_handled_by_verbs() => Play(static machines =>
+    {
+        machines.Form();
+        string[] wrong = ["manager off", "manager resume --spares no", "manager on --replicas 2", "changes --max-age 1d", "key-groups x"];
+        foreach (string command in wrong) VerbDocument.Of(machines, 1, command, "usage");
+        machines.Type(1, "manager pause 1h");
+        Assert.Contains("Paused", machines.Type(2, "manager", exitCode: 1));
+        machines.Type(3, "manager resume");
+
+        foreach (string part in (string[])["manage", "shared-settings"]) machines.Type(1, $"cli --cluster {part} off --cluster-yes");
+        Assert.Contains("hexad manager on", machines.Type(1, "status", exitCode: 1));
+        machines.Type(2, "manager on --lost-after 30m --yes");
+        machines.Type(1, "status --wait 60");
+        Assert.Contains("Delay: 1800 s", machines.Type(1, "manager"));
+        Assert.Contains("facts_shared_settings:1", machines.Type(1, "cli -p 6380 info facts"));
+
+        string[] keys = [.. Enumerable.Range(0, 300).Select(static number => $"k{number}")
+            .Where(static key => Core.KeyGroups.None.SlotOf(Encoding.ASCII.GetBytes(key)).Value < 5000)];
+        machines.Type(1, $"cli -e mset {string.Join(' ', keys.Select(static key => $"{key} 1"))}");
+        Assert.NotEmpty(VerbDocument.Of(machines, 2, "rebalance --dry-run").Root["plan"]!.AsArray());
+        machines.Type(2, "rebalance");
+        Assert.DoesNotContain("Paused", machines.Type(1, "status --wait 60"));
+        Assert.DoesNotContain("-> 0 keys | 5", machines.Type(1, "cli --cluster info"));
+        Assert.Equal($"{keys.Length}", machines.Type(1, "cli dbsize"));
+        Assert.Contains("hexad rebalance", machines.Type(1, "cli -p 6380 cluster delslots 0"));
+
+        machines.Type(1, "changes off --yes");
+        Assert.Contains("hexad changes on", machines.Type(1, "backup /backup", exitCode: 1));
+        machines.Type(1, "changes on --max-age 2h");
+        Assert.Contains("changes_max_age_ms:7200000", machines.Type(1, "cli info changes"));
+        machines.Type(1, "backup /backup");
+        machines.Type(1, "backup --now");
+        Assert.Contains("is whole", machines.Type(1, "backup --check --all"));
+
+        // The verbs find the nodes of other machines.
+        machines.Reboot(1);
+        Ambient.Sleep(10_000);
+        machines.Type(1, $"changes forget {VerbDocument.Of(machines, 1, "changes").One("reader")["id"]}");
+        Assert.Contains("No backup or standby", machines.Type(1, "changes"));
+        Assert.Contains("bull", machines.Type(1, "key-groups"));
+        Assert.Contains("hexad drain", machines.Type(1, "recover --dry-run", exitCode: 1));
+    });
+
+    // Types on one machine what the status of another advises.
+    private static string Follow(SimulatedMachines machines, int number, FindingCode code, string verb, int on)
+    {
+        PrintedCommand command = PrintedFinding.AllIn(machines.Type(number, "status --json", exitCode: 1))
+            .Single(found => found.Code == code).Commands.First(it => it.Verb == verb);
+        return machines.Type(on, $"{string.Join(' ', command.Fill(static _ => null)!)} --yes");
+    }
+}
