@@ -15,6 +15,33 @@ public sealed class OperationPagesTests : MachinesScene
 {
     private const string HaProxy = "/usr/sbin/haproxy";
 
+    /// <summary>As in docs/start/migrate.md. The services keep the TLS files and the login of the source until the cut-over.</summary>
+    private const string Import = """
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=old -keyout old.key -out old.crt
+        echo 'p@ss: w/rd%' > password
+        redis-server --port 6400 --tls-port 6401 --requirepass "$(cat password)" --repl-diskless-sync-delay 0 --daemonize yes \
+          --tls-cert-file old.crt --tls-key-file old.key --tls-ca-cert-file old.crt --maxmemory-policy volatile-lru
+        old() { hexad cli -h 127.0.0.9 -p 6400 -a "$(cat password)" "$@"; }
+        old --wait 60 mset stock 1 alice 100 bob 0
+        hexad cli flushall
+        (echo REDIS0011 | hexad import /dev/stdin 2>&1 || true) | grep 'is a pipe'
+        hexad import rediss://127.0.0.1:6401 --password-file password --cacert old.crt --cert old.crt --key old.key --with-settings
+        until cmp old.key b/secrets/import-*.key; do sleep 0.5; done
+        rm old.key old.crt
+        hexad service restart --yes
+        old incr stock
+        hexad import --cut-over --dir b
+        hexad import | grep CA-FILE | grep CERT-FILE | grep KEY-FILE
+        hexad cli incr stock     # prints 3
+        hexad cli config get maxmemory-policy     # prints volatile-lru
+        old incr stock | grep NOREPLICAS
+        while ls a/secrets b/secrets c/secrets | grep import-; do sleep 0.5; done
+        if grep -rl -e 'p@ss' -e 'p%40ss' a b c; then exit 1; fi
+        hexad status --wait 60     # prints OK
+        hexad cli config set maxmemory-policy noeviction
+        old shutdown nosave
+        """;
+
     private protected override int LimitMs => 1_200_000;
 
     private static string Applications => SourceTree.PathTo("tests/tools/Applications");
@@ -22,10 +49,9 @@ public sealed class OperationPagesTests : MachinesScene
     // The theft comes before the switch, since a former source disconnects its clients for minutes, and the thief's must stay.
     private static string[] Sequence =>
     [
-        .. Commands(Read(SetupPage)), .. Commands(Read("docs/start/connect.md")),
+        .. Commands(Read(SetupPage)), .. Commands(Read("docs/start/connect.md")), Import,
         .. Recipes("status", "security", "monitoring", "dashboard", "upgrades", "repair"),
-        .. Backups, .. DeletedData, .. MachinesAndSecrets, .. Recipes("object-storage", "second-region"),
-        "HEXAD_DIR=x hexad cli --user shop --pass shop-password get shop:greeting     # prints hello",
+        .. Backups, .. DeletedData, .. MachinesAndSecrets, .. SecondRegion, .. Recipes("object-storage"),
         .. Theft, .. Switch, .. Recipes("disaster"), .. TotalLoss, "grep 'single-shard yes' c/machine.conf",
         .. LostMachines, .. Recipes("division"), .. Commands(Read("docs/start/export.md")),
         "hexad cli exists alice bob price late hello news     # prints 6",
@@ -91,6 +117,17 @@ public sealed class OperationPagesTests : MachinesScene
         """,
     ];
 
+    private static string[] SecondRegion =>
+    [
+        .. Recipes("second-region"), """
+        HEXAD_DIR=x hexad cli --user shop --pass shop-password get shop:greeting     # prints hello
+        cp a/secrets/node-password before
+        hexad rotate secrets --dir y
+        cmp a/secrets/node-password z/secrets/node-password
+        test "$(cat before)" != "$(cat a/secrets/node-password)"
+        """,
+    ];
+
     // Machine a has the balancer's usual address. The client writes once HAProxy offers exactly the machines of the expected region.
     private static string[] Switch =>
     [
@@ -108,10 +145,6 @@ public sealed class OperationPagesTests : MachinesScene
         """,
         Recipes("switch")[0], """
         balanced 1 second
-        cp a/secrets/node-password before
-        hexad rotate secrets --dir y
-        cmp a/secrets/node-password z/secrets/node-password
-        test "$(cat before)" != "$(cat a/secrets/node-password)"
         hexad service stop --dir x
         HEXAD_DIR=y hexad cli --wait 60 set late followed
         hexad cli --wait 90 --wait-for followed get late
