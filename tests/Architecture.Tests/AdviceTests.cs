@@ -99,6 +99,7 @@ public sealed partial class AdviceTests
         // The second is played by No_command_relies_on_a_new_password.
         ["tools/Machines/RotateCommand.cs"] = (2, "Machines_and_secrets_are_replaced"),
         ["tools/Machines/Regions/RegionsCommand.cs"] = (1, "A_forgotten_region_stays_forgotten"),
+        ["tools/Machines/Regions/RoleVerbs.cs"] = (1, "A_third_region_is_not_promoted_beside_another"),
         ["tools/Machines/Theft/TheftRecord.cs"] = (1, "Nothing_that_was_struck_or_stolen_returns"),
         ["tools/Machines/Theft/JointRestart.cs"] = (1, "Nodes_that_would_start_without_data"),
         ["tools/Machines/Certificates/CertificateCommand.cs"] = (1, "Nodes_call_each_other_with_the_certificate_of_the_cluster"),

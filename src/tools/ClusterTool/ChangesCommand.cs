@@ -80,7 +80,8 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
                 InfoText.Field(it.State, "changes_max_bytes")!))) return false;
             log.Note($"*** The stream of changes is __changes__:{era} now. Its readers get an error, and have to start anew.");
             if (logging.Any(static it => LagCommand.HasStandby(it.State)))
-                log.Warn($"*** The standby stops, and needs a new copy. This says how: {log.Commands.Tool("lag STANDBY-NODE")}");
+                log.Warn($"*** The standby stops, and needs a new copy. This says how{(log.Commands.UsesVerbs ? ", on the standby" : "")}: "
+                + log.Commands.Tool("lag STANDBY-NODE"));
             return true;
         }
     }

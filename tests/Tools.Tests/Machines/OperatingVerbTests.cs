@@ -25,7 +25,7 @@ public sealed class OperatingVerbTests
         Assert.Equal($"{++count}", machines.Type(2, "cli incr count"));
 
         foreach ((string name, int to, int from, string step) in ((string, int, int, string)[])[("west", 5, 2, "PROMOTE"),
-            ("east", 2, 5, "FOLLOW")])
+            ("east", 2, 5, "AFTER")])
         {
             VirtualTool first = machines.Begin(from, $"switch {name} --yes");
             first.BeforeSend = (_, bytes) =>
@@ -41,10 +41,22 @@ public sealed class OperatingVerbTests
             machines.Type(to, "status --wait 30");
         }
 
+        Assert.Contains("standby west --of 10.1.0.3:6379", machines.Type(4, "switch east --via 10.1.0.3:6379"));
+        Assert.Contains("standby of 10.1.0.3:6379", machines.Type(4, "standby west --of 10.1.0.3:6379"));
+        Assert.Contains("hexad scale", machines.Type(1, "rebalance", exitCode: 1));
+
+        // Neither the first machines nor a manager are needed.
         foreach (int number in (int[])[1, 4]) machines.Reboot(number);
-        Ambient.Sleep(30_000);
+        Ambient.Sleep(10_000);
+        Assert.Contains("standby of 10.1.0.2:6379", machines.Type(4, "standby --of 10.1.0.1:6379"));
+        machines.Type(5, "cli --cluster manage off");
         machines.Type(4, "switch --yes");
         Assert.Equal($"{++count}", machines.Type(5, "cli incr count"));
+
+        machines.Reboot(5);
+        Ambient.Sleep(10_000);
+        Assert.Matches("'hexad recover' on 10.1.0.6.*hexad promote east", machines.Type(2, "switch --yes --patience 1", exitCode: 1));
+        machines.Type(2, "promote --yes");
     });
 
     [Fact]
@@ -52,7 +64,7 @@ public sealed class OperatingVerbTests
     {
         SimulatedRegionTests.FormPair(machines);
         machines.Type(1, "cli set kept 1");
-        Assert.Contains("loses nothing: hexad switch west", machines.Type(4, "promote --dry-run"));
+        Assert.Contains("without loss: hexad switch west", machines.Type(4, "promote --dry-run"));
         Ambient.Sleep(1000);
         foreach (int number in (int[])[4, 5, 6]) machines.Reboot(number);
         machines.Type(1, "cli set missed 1");
@@ -60,17 +72,20 @@ public sealed class OperatingVerbTests
         foreach (int number in (int[])[4, 5, 6]) machines.Begin(number, "service start");
         Ambient.Sleep(20_000);
         Assert.Contains("hexad promote west", machines.Type(5, "switch --yes", exitCode: 1));
-        Assert.Contains("hexad standby east --list-lost", Follow(machines, 5, FindingCode.StandbyBehind, "promote", on: 6));
+        Assert.Contains("standby east --of west --list-lost", Follow(machines, 5, FindingCode.StandbyBehind, "promote", on: 6));
 
         foreach (int number in (int[])[1, 2, 3]) machines.Begin(number, "service start");
         Ambient.Sleep(30_000);
-        Assert.StartsWith("READONLY", machines.Type(2, "cli set late 1"));
+        Assert.Contains("sealed", machines.Type(2, "cli cluster standby status"));
+        Assert.Contains("cannot seal it", machines.Type(2, "promote --yes", exitCode: 1));
         Assert.Contains("No other region", machines.Type(4, "standby --replace --yes", exitCode: 1));
         Assert.Contains("add --replace", machines.Type(2, "standby --yes", exitCode: 1));
         Assert.Contains("missed", Follow(machines, 2, FindingCode.SwitchUnfinished, "standby", on: 2));
         machines.Type(4, $"{Regex.Match(machines.Type(4, "standby east --list-lost"), "standby east .*--replace").Value} --yes");
-        foreach (int number in (int[])[1, 4]) machines.Type(number, "status --wait 700");
         Assert.Equal("kept", machines.Type(1, "cli keys *"));
+
+        machines.Type(4, "changes off --yes");
+        Assert.Contains("on one of its machines: hexad changes on", machines.Type(1, "standby --replace --yes", exitCode: 1));
     });
 
     [Fact]
@@ -81,6 +96,7 @@ public sealed class OperatingVerbTests
         foreach (string command in wrong) VerbDocument.Of(machines, 1, command, "usage");
         machines.Type(1, "manager pause 1h");
         Assert.Contains("Paused", machines.Type(2, "manager", exitCode: 1));
+        Assert.Contains("hexad manager resume", machines.Type(2, "manager on"));
         machines.Type(3, "manager resume");
 
         foreach (string part in (string[])["manage", "shared-settings"]) machines.Type(1, $"cli --cluster {part} off --cluster-yes");
@@ -94,7 +110,14 @@ public sealed class OperatingVerbTests
             .Where(static key => Core.KeyGroups.None.SlotOf(Encoding.ASCII.GetBytes(key)).Value < 5000)];
         machines.Type(1, $"cli -e mset {string.Join(' ', keys.Select(static key => $"{key} 1"))}");
         Assert.NotEmpty(VerbDocument.Of(machines, 2, "rebalance --dry-run").Root["plan"]!.AsArray());
-        machines.Type(2, "rebalance");
+        VirtualTool rebalance = machines.Begin(2, "rebalance");
+        string? rival = null;
+        rebalance.BeforeSend = (_, bytes) =>
+        {
+            if (Encoding.Latin1.GetString(bytes).Contains("\nIMPORT\r")) rival ??= machines.Type(3, "rebalance", exitCode: 1);
+        };
+        AssertExit(0, rebalance);
+        Assert.Contains("holds the slots in place", rival);
         Assert.DoesNotContain("Paused", machines.Type(1, "status --wait 60"));
         Assert.DoesNotContain("-> 0 keys | 5", machines.Type(1, "cli --cluster info"));
         Assert.Equal($"{keys.Length}", machines.Type(1, "cli dbsize"));
@@ -114,7 +137,7 @@ public sealed class OperatingVerbTests
         machines.Type(1, $"changes forget {VerbDocument.Of(machines, 1, "changes").One("reader")["id"]}");
         Assert.Contains("No backup or standby", machines.Type(1, "changes"));
         Assert.Contains("bull", machines.Type(1, "key-groups"));
-        Assert.Contains("hexad drain", machines.Type(1, "recover --dry-run", exitCode: 1));
+        Assert.Contains("hexad drain", machines.Type(1, "recover --dry-run"));
     });
 
     // Types on one machine what the status of another advises.

@@ -131,8 +131,10 @@ public sealed class SimulatedRegionTests
         FormPair(machines);
         var north = new North(machines);
         north.Type("promote --no-fence --yes");
+        Assert.Contains("standby north --of east --replace", machines.Type(East, "promote --yes", exitCode: 1));
         string refusal = north.Type("regions --forget east", exitCode: 1);
         string output = north.Type("regions --forget east --yes");
+        Assert.DoesNotContain("refuse writes", north.Type("promote --yes"));
         Ambient.Sleep(2 * RoundMs);
         Assert.Contains("east", machines.Type(West, "regions"));
         Assert.Contains("west would be forgotten too", refusal);
@@ -145,6 +147,20 @@ public sealed class SimulatedRegionTests
         AssertSameUsersSoon(machines);
         foreach (int number in (int[])[East, West]) machines.Type(number, "status --wait 30");
         north.Type("status --wait 30");
+    });
+
+    [Fact]
+    public void A_third_region_is_not_promoted_beside_another_and_gets_a_new_copy_after_a_switch() => Play(static machines =>
+    {
+        const string NewCopy = "standby north --of west --replace";
+        FormPair(machines, "--single-shard");
+        var north = new North(machines);
+        foreach (int number in (int[])[East, West]) Assert.Contains(NewCopy, machines.Type(number, "switch west --yes"));
+        machines.Type(West, "cli -e set key west");
+        Assert.Contains(NewCopy, north.Type("promote --yes", exitCode: 1));
+        Assert.Contains(NewCopy, north.Type("standby --of 10.1.0.1:6379 --replace --yes", exitCode: 1));
+        machines.Type(East, $"{NewCopy} --yes");
+        Assert.Equal("west", north.Type("cli get key"));
     });
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class VerbAdviceTests
     [InlineData("durability a:1 on", "manager on")]
     [InlineData("switch a:1 '[::2]:1'", "switch ::2")]
     [InlineData("promote a:1 --fence --accept-loss", "promote a --accept-loss")]
-    [InlineData("lost a:1 b:1", "standby b --list-lost")]
+    [InlineData("lost a:1 b:1", "standby b --of a --list-lost")]
     [InlineData("standby a:1 b:1 --replace", "standby a --of b:1 --replace")]
     [InlineData("backup a:1 FOLDER --continuous", "backup FOLDER")]
     [InlineData("backup-check /b", "backup /b --check")]
@@ -44,6 +44,13 @@ public sealed class VerbAdviceTests
         CommandText commands = CommandText.Verbs with { RegionAt = static address => address == "a:1" ? ("east", true) : ("west", false) };
         Assert.Equal("hexad standby west --of east", commands.Tool("standby b:1 a:1"));
         Assert.Equal("'hexad status' on b", commands.Tool("lag b:1"));
+    }
+
+    [Fact]
+    public void The_advice_to_accept_a_loss_keeps_the_options_of_a_rehearsal()
+    {
+        var copying = new StandbyStatus(StandbyState.Copying, IsWritable: false) { Id = 1, Behind = [("0-16383", 0)] };
+        Assert.EndsWith("add --accept-loss.", StandbySteps.Open("a:1", copying, acceptsLoss: false, CommandText.Verbs).Text);
     }
 
     [Fact]

@@ -28,7 +28,7 @@ internal sealed class MachineRemedies(ObservedCluster cluster, CommandText comma
 
     private Remedy? WithoutClusterTool(Finding found) => found.Code switch
     {
-        // The verb pauses the manager itself.
+        // The verb needs no pause of the manager.
         FindingCode.UnevenKeys or FindingCode.UnevenMemory => found.Remedy,
         FindingCode.UserDiffers when found.Remedy.Advises("copy-config") =>
             "Look again, since a change may be under way. If shared settings have been switched off: "

@@ -170,6 +170,9 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     public ClusterGoal WithoutExpiredHolds(long unixMs) =>
         this with { SlotHolds = [.. SlotHolds.Where(hold => hold.UntilUnixMs > unixMs)] };
 
+    /// <summary>Whether the manager may have slots to move.</summary>
+    public bool IsMoveDue => FormerShards > 0 || IsResizing || IsDividing || Machines.Any(static it => it.State != MachineState.Active);
+
     public bool Has(MachineState state) => Machines.Any(machine => machine.State == state);
 
     public bool IsSuccessor(ManagedMachine? machine) => machine is { Stays: true } && Machines.Any(old => old.Successor == machine.Name);

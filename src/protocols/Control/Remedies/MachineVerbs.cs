@@ -41,7 +41,7 @@ public static class MachineVerbs
             ("durability" or "shared-settings", ["on"]) => [Manager, "on"],
             ("switch", [_]) => [Switch, Region(rest[0])],
             ("promote", _) => [Promote, Region(arguments[0]), .. Without(rest, "--fence")],
-            ("lost", [_]) => [Standby, Region(rest[0]), ListLost],
+            ("lost", [_]) => [Standby, Region(rest[0]), Of, Region(arguments[0]), ListLost],
             ("standby", [var source, ..]) => [Standby, Region(arguments[0]), Of, Named(source) ?? rest[0], .. rest[1..]],
             ("backup", [.., "--continuous"]) => ["backup", .. rest[..^1]],
             ("backup-check", [.., "--list"]) => ["backup", .. arguments],

@@ -52,8 +52,10 @@ public static class StandbySteps
             return new Refused($"{commands.Loss(status)} To promote it all the same, upgrade it to Hexad 0.6.0.");
         if (!acceptsLoss && status.Behind.Any(static slots => slots.Stamp == 0))
         {
-            return new Refused($"{commands.Loss(status)} {string.Join(' ', Gaps(status, commands))} To open it all the same: "
-                + $"{commands.Tool($"promote {side} {commands.Option("accept-loss")}")}.");
+            // The verb fences unless its options say otherwise, so those have to stay.
+            string option = commands.Option("accept-loss");
+            return new Refused($"{commands.Loss(status)} {string.Join(' ', Gaps(status, commands))} To open it all the same"
+                + (commands.UsesVerbs ? $", add {option}." : $": {commands.Tool($"promote {side} {option}")}."));
         }
 
         bool isForced = status.Behind.Count > 0 || status is { Cause: "diverged", Id: not null };

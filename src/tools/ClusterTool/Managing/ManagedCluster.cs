@@ -181,7 +181,7 @@ public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, Clu
     });
 
     /// <summary>The same for a goal that exists.</summary>
-    public bool Amend(Func<ClusterGoal, long, ClusterGoal?> change) => Change((goal, unixMs) =>
+    internal bool Amend(Func<ClusterGoal, long, ClusterGoal?> change) => Change((goal, unixMs) =>
     {
         if (goal is null) log.Fail(NotManaged);
         return goal is null ? null : change(goal, unixMs);

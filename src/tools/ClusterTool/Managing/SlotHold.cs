@@ -64,9 +64,6 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         return false;
     }
 
-    private static bool IsMoveDue(ClusterGoal goal) => goal.FormerShards > 0 || goal.IsResizing || goal.IsDividing
-        || goal.Machines.Any(static machine => machine.State != MachineState.Active);
-
     // The manager looks at a new goal when its step is over.
     private static bool AwaitManager(ManagedCluster cluster) =>
         Polling.Until(() => cluster.Peek(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, LookEveryMs);
@@ -82,11 +79,11 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
             return;
         }
 
-        bool isMoveDue = IsMoveDue(copy);
+        bool isMoveDue = copy.IsMoveDue;
         // While no move is due, none can be under way, and the manager sees the hold before it begins one.
         bool isHeld = !isMoveDue && cluster.AmendHolds((goal, unixMs) =>
         {
-            isMoveDue = IsMoveDue(goal);
+            isMoveDue = goal.IsMoveDue;
             return isMoveDue ? goal.SlotHolds : Request(goal, unixMs).SlotHolds;
         });
         if (isMoveDue) TakeBetweenMoves();

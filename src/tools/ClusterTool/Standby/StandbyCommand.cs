@@ -151,7 +151,11 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         if (source.Find("standby")?.Integer == 1)
             return "The source is a standby itself. Name the standby first, and then the cluster that accepts writes.";
         if (source.Find("era")?.Integer is null or 0)
-            return $"The source needs its log of changes: {log.Commands.Tool("changes SOURCE-NODE on")}";
+        {
+            return $"The source needs its log of changes{(log.Commands.UsesVerbs ? ". Run this on one of its machines" : "")}: "
+                + log.Commands.Tool("changes SOURCE-NODE on");
+        }
+
         if (changes is null) return "The standby does not respond.";
         if (source.Find("stream")?.Text == InfoText.Field(changes, "changes_stream")) return "Both addresses lead to the same cluster.";
         if (source.Find("sharded")?.Integer == 1 ? node.IsSingleShard : map.Masters.Count(static it => it.Slots.Count > 0) > 1)

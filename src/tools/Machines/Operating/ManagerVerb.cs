@@ -52,6 +52,8 @@ internal static class ManagerVerb
         else if (line.Value(Replicas) is { } wanted)
             throw MachineException.Usage($"The manager is on. Run: {line.Typed($"scale {Replicas} {wanted}")}");
 
+        if (member.KnownGoal()?.IsPaused(Ambient.UnixMs) == true)
+            line.Warn($"The manager stays paused. To end that: {line.Typed("manager resume")}");
         var tool = ToolCall.Of(line, []);
         ClusterRequest request = tool.Request with { Delay = delayMs is { } ms ? $"{ms / 1000}s" : null, KeepsSpares = keepsSpares };
         if (line.Number(Replicas, 1, ClusterGoal.MaxNodes) is { } count) request = ClusterOptions.Valued(request, "replicas", $"{count}")!;

@@ -1,3 +1,4 @@
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 
@@ -6,12 +7,10 @@ namespace Hexad.Machines;
 /// <summary><c>hexad rebalance</c></summary>
 internal static class RebalanceVerb
 {
-    private const int PauseMs = 3_600_000;
-
     private static readonly Flag By = new("--by", "keys|memory|slots", "What to distribute evenly (default: keys)");
 
     public static readonly MachineCommand Command = new(MachineVerbs.Rebalance, "",
-        "Moves slots until all shards have about the same load. Clients work meanwhile, and the manager pauses.",
+        "Moves slots until all shards have about the same load. Clients and repairs go on meanwhile.",
         [By, ToolCall.DryRun, VerbRun.Json], Run)
     { Example = "--by memory --dry-run" };
 
@@ -19,20 +18,27 @@ internal static class RebalanceVerb
     {
         if ((line.Value(By.Name) ?? "keys") is not (("keys" or "memory" or "slots") and var measure))
             throw MachineException.Usage($"{By.Name} needs keys, memory or slots.");
-        var tool = ToolCall.Of(line, []);
-        tool = tool with { Request = tool.Request with { By = measure } };
+        if (line.Machine.IsSingleShard)
+            throw new MachineException($"A single shard has all slots. To see how it can grow: {line.Typed("scale")}");
+        (ClusterRequest request, ClusterLog log) = ToolCall.Of(line, []);
         using var member = new NodeSession(line.Machine, [ToolCall.AnyMember(line)]);
-        member.RequireCluster();
-        if (member.KnownGoal() is { IsDividing: true } or { Resize: { IsUnderWay: true, ChangesShards: true } })
-            throw new MachineException($"The cluster is changing its shards. To wait for that: {line.Typed("status --wait")}");
-        if (tool.Request.DryRun) return tool.Run("rebalance", member.Node);
+        request = request with { Command = "rebalance", Arguments = [$"{member.Node}"], By = measure };
+        RequireSlotsAtRest(line, member, ownHolds: 0);
+        // The hold keeps the manager from moving slots too, and expires if this command is killed.
+        return ManagerGuard.HoldSlots(member.Node, request, log, () =>
+        {
+            RequireSlotsAtRest(line, member, ownHolds: 1);
+            return new ReshardCommands(request, log).Rebalance(member.Node);
+        });
+    }
 
-        // A pause that the operator has asked for is another field, and stays.
-        ManagedCluster cluster = member.Manage(tool.Log);
-        long untilUnixMs = 0;
-        if (!cluster.Amend((goal, unixMs) => goal with { ToolPauseUntilUnixMs = untilUnixMs = unixMs + PauseMs })) return 1;
-        tool.Log.Step($">>> The manager pauses for up to an hour. To end that after an interruption: {line.Typed("manager resume")}");
-        int exitCode = tool.Run("rebalance", member.Node);
-        return cluster.Amend(goal => goal.WithoutToolPause(untilUnixMs)) ? exitCode : 1;
+    private static void RequireSlotsAtRest(CommandLine line, NodeSession member, int ownHolds)
+    {
+        if (ClusterGoal.Parse(member.Facts.Get(ClusterGoal.Entry)) is not { } goal) return;
+        if (goal.IsMoveDue || goal.ToolPauseUntilUnixMs > Ambient.UnixMs)
+            throw new MachineException($"The cluster is changing its machines or shards. To wait for that: {line.Typed("status --wait")}");
+        if (goal.WithoutExpiredHolds(Ambient.UnixMs).SlotHolds.Count <= ownHolds) return;
+        throw new MachineException("Another command, such as a restore, holds the slots in place. Try again when it has ended, or three "
+            + "minutes after it was killed.");
     }
 }

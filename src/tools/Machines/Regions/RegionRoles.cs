@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Net;
 
 using Hexad.Client;
 using Hexad.Control;
@@ -24,7 +25,6 @@ internal sealed class RegionRoles
     public RegionRoles(CommandLine line)
     {
         using var node = new NodeSession(line.Machine, [ToolCall.AnyMember(line)]);
-        node.RequireCluster();
         (_line, _survey) = (line, new RegionSurvey(line.Machine, node));
         _states = QuickCalls.Ask(line.Machine, _survey.All.SelectMany(_survey.ViewsOf).Select(static view => view.Node), TimeoutMs,
             ["CLUSTER", "STANDBY", "STATUS"]);
@@ -39,13 +39,14 @@ internal sealed class RegionRoles
     /// <summary>Advice that calls the regions by their names.</summary>
     public CommandText Commands => _line.Commands with
     {
-        RegionAt = address => Matching(MachineVerbs.HostOf(address)) is [var region] ? (LabelOf(region), region == _survey.Own) : null,
+        RegionAt = address => Matching(address) is [var region] ? (LabelOf(region), region == _survey.Own) : null,
     };
 
     public KnownRegion Named(string name) => Matching(name) switch
     {
         [var region] => region,
-        [] => throw MachineException.Usage($"No region has the name or the machine {name}. See '{_line.Typed("regions")}'."),
+        [] => throw MachineException.Usage($"No region has the name or the machine {name}. See '{_line.Typed("regions")}'. "
+            + "For one that this region has forgotten, run the command on its own machines."),
         _ => throw MachineException.Usage($"{name} fits several regions. Give an id from '{_line.Typed("regions")}'."),
     };
 
@@ -53,7 +54,22 @@ internal sealed class RegionRoles
     public KnownRegion[] Matching(string name)
     {
         KnownRegion[] named = [.. _survey.All.Where(it => it.Name == name || it.Id == name || it.Services.Exists(at => at.Host == name))];
-        return named.Length > 0 ? named : [.. _survey.All.Select(region => KnownTo(region, name)).OfType<KnownRegion>().Distinct()];
+        if (named.Length > 0) return named;
+        if (!Endpoint.TryParse(name, out Endpoint address))
+            return [.. _survey.All.Select(region => KnownTo(region, name)).OfType<KnownRegion>().Distinct()];
+        return OwnerOf(address) is { } owner ? [owner] : Matching(address.Host);
+    }
+
+    /// <summary>The region with this port for clients.</summary>
+    public KnownRegion? OwnerOf(Endpoint address) =>
+        _survey.All.FirstOrDefault(region => region.Services.Exists(service => RegionView.HasPort(service, address)));
+
+    /// <summary>Whether the fence of a region's promotion seals another. That must be its source, without a later promotion.</summary>
+    public bool CanSeal(KnownRegion region, KnownRegion other)
+    {
+        long EraOf(KnownRegion of) => StandbyStatus.EraOf(ViewOf(of)?.Info["facts_stream"]) ?? 0;
+        return SourceOf(region) == other && StatusOf(region) is not { IsSealed: true }
+            && !(TakesWrites(region) && ViewOf(other)?.Role == "promoted" && EraOf(other) > EraOf(region));
     }
 
     public string LabelOf(KnownRegion region) => Matching(region.Name).Length == 1 ? region.Name : region.Id;
@@ -61,6 +77,8 @@ internal sealed class RegionRoles
     public string Describe(KnownRegion region) => $"{region.Name} ({(region == _survey.Own ? "this region" : region.Addresses)})";
 
     public bool Answers(KnownRegion region) => _survey.Answers(region);
+
+    public bool Answers(KnownRegion region, string host) => _survey.ViewsOf(region).Any(view => view.Node.Host == host);
 
     public bool TakesWrites(KnownRegion region) =>
         StatusOf(region) is { } status ? status.State is StandbyState.None or StandbyState.Promoted : _survey.TakesWrites(region);
@@ -73,11 +91,13 @@ internal sealed class RegionRoles
     public KnownRegion? SourceOf(KnownRegion standby)
     {
         KnownRegion[] others = [.. _survey.All.Except([standby])];
-        if (others is [var only]) return only;
-        if (StatusOf(standby) is not { } status) return null;
+        if (StatusOf(standby) is not { } status) return others is [var only] ? only : null;
+        if (!Endpoint.TryParse(status.Source, out Endpoint address)) return null;
         return Array.Find(others, region => ViewOf(region)?.Info["facts_stream"] == status.SourceStream)
-            ?? Array.Find(others, region => region.Services.Exists(at => at.Host == MachineVerbs.HostOf(status.Source)))
-            ?? Array.Find(others, region => ViewOf(region)?.IsSourceOf(status) == true);
+            ?? Array.Find(others, region => region == OwnerOf(address))
+            ?? Array.Find(others, region => ViewOf(region)?.IsSourceOf(status) == true)
+            // A host name does not show whose it is.
+            ?? (!IPAddress.TryParse(address.Host, out _) && Array.FindAll(others, it => !Answers(it)) is [var silent] ? silent : null);
     }
 
     /// <summary>The ordinary port of one of its nodes.</summary>
@@ -106,7 +126,11 @@ internal sealed class RegionRoles
         _survey.ViewsOf(region).MaxBy(view => (_states.ContainsKey(view.Node), view.Info["cluster_state"] == "ok"));
 
     private KnownRegion? KnownTo(KnownRegion region, string host) => host.Length == 0 || StatusOf(region) is not { } status ? null
-        : MachineVerbs.HostOf(status.Successor) == host ? _survey.All.FirstOrDefault(it => ViewOf(it)?.IsSuccessorOf(status) == true)
-        : MachineVerbs.HostOf(status.Source) == host && SourceOf(region) is { } source && ViewOf(source)?.IsSourceOf(status) == true
-            ? source : null;
+        : MachineVerbs.HostOf(status.Successor) == host ? SuccessorOf(region, status)
+        : MachineVerbs.HostOf(status.Source) == host ? SourceOf(region) : null;
+
+    // A region of 0.6.0 has not published its registration.
+    private KnownRegion? SuccessorOf(KnownRegion region, StandbyStatus status) =>
+        _survey.All.Except([region]).ToArray() is [var only] ? only
+        : _survey.All.FirstOrDefault(it => (ViewOf(it)?.Profile.Reader ?? it.Reader) == RegionProfile.ReaderOf(status.SuccessorId));
 }

@@ -15,9 +15,10 @@ internal sealed class RegionSurvey
     public RegionSurvey(MachineDirectory machine, NodeSession node)
     {
         string id = machine.Settings.Cluster;
-        Dictionary<string, string> entries = node.Facts.ReadCopy(KnownRegion.AllEntries);
+        Dictionary<string, string> entries = node.Facts.ReadCopy(KnownRegion.AllEntries), goal = node.Facts.ReadCopy(ClusterGoal.Entry);
         Own = new KnownRegion(id, RegionProfile.Parse(entries.GetValueOrDefault(RegionProfile.Entry), id).Name,
-            Membership.ServicesIn(machine, node.Facts.ReadCopy(ClusterGoal.Entry)));
+            goal.ContainsKey(ClusterGoal.Entry) ? Membership.ServicesIn(machine, goal)
+                : [.. NodeSession.AllNodesOf(machine).Select(at => machine.Settings.ServiceAt(at.Host)).Distinct()]);
         Others = KnownRegion.AllIn(entries);
         Dictionary<Endpoint, Reply[]> replies = QuickCalls.Ask(machine, All.SelectMany(static region => region.FirstNodes()), TimeoutMs,
             ["CLUSTER", "FACTS", "COPY", KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"]);

@@ -32,6 +32,6 @@ internal sealed record RegionView(KnownRegion Region, Endpoint Node, Dictionary<
     public bool IsSuccessorOf(StandbyStatus other) =>
         other is { IsSealed: true, SuccessorId: > 0 } && Profile.Reader == RegionProfile.ReaderOf(other.SuccessorId);
 
-    private static bool HasPort(Endpoint service, Endpoint clientPort) =>
+    public static bool HasPort(Endpoint service, Endpoint clientPort) =>
         service.Host == clientPort.Host && service.Port - MachineSettings.BusOffset - clientPort.Port is 0 or 1;
 }

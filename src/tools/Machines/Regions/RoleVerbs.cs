@@ -48,16 +48,24 @@ internal static class RoleVerbs
         KnownRegion next = roles.Subject;
         if (roles.Others is []) throw new MachineException("There is no other region. 'hexad init --standby-of' sets one up.");
         var tool = ToolCall.Of(line, [AcceptGap], roles.Commands);
+        if (!roles.Answers(next) && Array.Find(roles.Others, it => roles.StatusOf(it) is { IsSealed: true }) is { } closed)
+        {
+            throw new MachineException($"The region {roles.Describe(next)} does not answer. If it is lost, and no client can write there, "
+                + $"open the former source: {line.Typed($"promote {roles.LabelOf(closed)}")}");
+        }
+
         Endpoint entrance = roles.ClientPortOf(next);
         if (HasAllWrites(roles))
         {
             line.Report.Results.Add([("writes", $"{entrance}")]);
             tool.Log.Good($"[OK] The region {roles.Describe(next)} takes the writes already. Nothing was changed.");
             if (line.Argument is null) line.Print($"To move them away: {line.Typed($"switch {roles.LabelOf(roles.Others[0])}")}");
-            return 0;
+            if (line.Value(Via.Name) is { } via && roles.SourceOf(next) is { } standby && roles.StatusOf(standby)?.Source != via)
+                line.Warn($"{standby.Name} keeps its address. To change it: {line.Typed($"standby {roles.LabelOf(standby)} --of {via}")}");
+            return Conclude(line, roles, 0);
         }
 
-        KnownRegion former = roles.SourceOf(next)
+        KnownRegion former = roles.SourceOf(next) ?? (roles.Others is [var only] ? only : null)
             ?? throw new MachineException($"The source of {next.Name} is not known. See '{line.Typed("status")}' in that region.");
         if (!roles.Answers(former))
         {
@@ -69,8 +77,29 @@ internal static class RoleVerbs
         tool.Log.Step($">>> The writes are to move from {roles.Describe(former)} to {roles.Describe(next)}.");
         line.ShowProgress("Switching");
         tool = tool with { Request = tool.Request with { Via = line.Value(Via.Name) ?? roles.AddressForStandbys(next) } };
-        return tool.Run("switch", roles.ClientPortOf(former), $"{entrance}");
+        int exitCode = tool.Run("switch", roles.ClientPortOf(former), $"{entrance}");
+        if (exitCode != 0 && roles.StatusOf(former) is null)
+            line.Print($"{LackOfShard(roles, former)} Or give that region up: {line.Typed($"promote {roles.LabelOf(next)}")}");
+        return Conclude(line, roles, exitCode);
     }
+
+    private static string LackOfShard(RegionRoles roles, KnownRegion region) => $"A shard of {region.Name} has not responded. "
+        + $"Start its machines. If they are lost, run 'hexad recover' on {roles.NodeOf(region).Host}.";
+
+    // Names what is left to do after a region was to get the writes.
+    private static int Conclude(CommandLine line, RegionRoles roles, int exitCode)
+    {
+        KnownRegion region = roles.Subject;
+        if (exitCode != 0 && roles.StatusOf(region) is null) line.Print(LackOfShard(roles, region));
+        if (exitCode != 0 || line.Has(NoFence.Name)) return exitCode;
+        foreach (KnownRegion other in roles.Others.Where(it => roles.StatusOf(it) is { IsStandby: true } && roles.SourceOf(it) != region))
+            line.Warn($"The standby {other.Name} does not follow {region.Name}. {NewCopy(line, roles, other, region)}");
+        return 0;
+    }
+
+    private static string NewCopy(CommandLine line, RegionRoles roles, KnownRegion standby, KnownRegion source) =>
+        $"To let {standby.Name} follow, delete its keys for a new copy: "
+        + line.Typed($"standby {roles.LabelOf(standby)} {Of.Name} {roles.LabelOf(source)} {Replace.Name}");
 
     // Whether nothing is left of a switch to the region.
     private static bool HasAllWrites(RegionRoles roles) => roles.TakesWrites(roles.Subject) && roles.StatusOf(roles.Subject) is not null
@@ -81,8 +110,9 @@ internal static class RoleVerbs
         var roles = new RegionRoles(line);
         KnownRegion region = roles.Subject;
         var tool = ToolCall.Of(line, [AcceptLoss], roles.Commands);
-        // A source that is opened amid a switch has no former source, and one whose standbys follow it has nothing to seal.
-        bool isSettled = roles.Others is not [] && HasAllWrites(roles);
+        if (!line.Has(NoFence.Name)) RequireNoRival(line, roles);
+        // A region that is open already seals only a former source that is not forgotten, and does not follow it.
+        bool isSettled = roles.TakesWrites(region) && (roles.SourceOf(region) is not { } old || roles.StatusOf(old) is { IsStandby: true });
         if (!line.Has(NoFence.Name) && roles.StatusOf(region) is not { IsSealed: true } && !isSettled)
         {
             string via = line.Value(Via.Name) ?? roles.AddressForStandbys(region);
@@ -90,14 +120,20 @@ internal static class RoleVerbs
         }
 
         tool.Log.Step($">>> The region {roles.Describe(region)} is to take the writes.");
-        if (roles.StatusOf(region) is { IsStandby: true } && roles.SourceOf(region) is { } source
-            && roles.StatusOf(source) is { IsWritable: true })
-        {
-            tool.Log.Warn($"[WARNING] {source.Name} still serves. This loses nothing: {line.Typed($"switch {roles.LabelOf(region)}")}");
-        }
-
         line.ShowProgress("Promoting");
-        return tool.Run("promote", roles.ClientPortOf(region));
+        return Conclude(line, roles, tool.Run("promote", roles.ClientPortOf(region)));
+    }
+
+    private static void RequireNoRival(CommandLine line, RegionRoles roles)
+    {
+        KnownRegion region = roles.Subject;
+        if (Array.Find(roles.Others, other => roles.TakesWrites(other) && !roles.CanSeal(region, other)) is not { } rival) return;
+        if (roles.StatusOf(region) is not { } status) throw new MachineException(LackOfShard(roles, region));
+        string wayOn = status.IsSealed ? $"To finish the change of roles: {line.Typed($"switch {roles.LabelOf(rival)}")}"
+            : "Each may have writes that the other lacks, so make a backup first. "
+                + (status.IsWritable ? NewCopy(line, roles, rival, region) : NewCopy(line, roles, region, rival));
+        throw new MachineException($"The region {roles.Describe(rival)} takes writes, and {region.Name} cannot seal it. "
+            + $"If both are to take writes, add {NoFence.Name}.\n{wayOn}");
     }
 
     private static int RunStandby(CommandLine line)
@@ -117,11 +153,21 @@ internal static class RoleVerbs
 
     private static (string Name, string Address) SourceToFollow(CommandLine line, RegionRoles roles)
     {
-        if (line.Value(Of.Name) is { } given && roles.Matching(given) is [] && Endpoint.TryParse(given, out Endpoint address))
+        if (line.Value(Of.Name) is { } given)
         {
+            if (roles.Matching(given) is [var named] && roles.StatusOf(named) is { IsStandby: true } or { IsSuperseded: true }
+                && Array.FindAll(roles.Others, roles.TakesWrites) is [var present] && present != named)
+            {
+                throw new MachineException($"{present.Name} takes the writes in place of {named.Name}. "
+                    + NewCopy(line, roles, roles.Subject, present));
+            }
+
             // Advice has the address that the nodes have stored, and that machine may be down.
-            KnownRegion? owner = Array.Find(roles.Others, other => other.Services.Exists(at => at.Host == address.Host));
-            return owner is not null && roles.Answers(owner) ? (roles.Describe(owner), roles.AddressForStandbys(owner)) : (given, given);
+            if (Endpoint.TryParse(given, out Endpoint address) && !roles.Others.Any(it => it.Services.Exists(at => at.Host == given)))
+            {
+                return roles.OwnerOf(address) is { } owner && roles.Answers(owner) && !roles.Answers(owner, address.Host)
+                    ? (roles.Describe(owner), roles.AddressForStandbys(owner)) : (given, given);
+            }
         }
 
         KnownRegion source = NextSource(line, roles);
@@ -136,12 +182,12 @@ internal static class RoleVerbs
 
     private static KnownRegion NextSource(CommandLine line, RegionRoles roles)
     {
-        if (line.Value(Of.Name) is { } name) return roles.Named(roles.Matching(name) is [] ? MachineVerbs.HostOf(name) : name);
+        if (line.Value(Of.Name) is { } name) return roles.Named(name);
         return Array.FindAll(roles.Others, roles.TakesWrites) switch
         {
             [var source] => source,
             [] => throw new MachineException($"No other region than {roles.Describe(roles.Subject)} answers and takes writes. "
-                + $"Name the one that is to follow, from '{line.Typed("regions")}'."),
+                + $"REGION is the one that is to follow. See '{line.Typed("regions")}'."),
             _ => throw new MachineException($"Several regions take writes. Name the source with {Of.Name}."),
         };
     }

@@ -41,7 +41,7 @@ internal static class MendCommand
 
     /// <summary>The command that lets a shard go on with a mended node.</summary>
     public static AdvisedCommand RecoveryFrom(string node, CommandText commands) =>
-        commands.ForCluster("recover", commands.Option("from"), node).If(Precondition.Chosen);
+        commands.ForMachine(MachineVerbs.Recover, RecoverVerb.From.Name, node).If(Precondition.Chosen);
 
     private static int MendSecrets(CommandLine line)
     {
