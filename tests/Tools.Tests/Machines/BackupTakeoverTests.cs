@@ -56,6 +56,23 @@ public sealed class BackupTakeoverTests
         Assert.Equal("1", machines.Type(2, "cli get count"));
     });
 
+    [Theory]
+    [InlineData("off")]
+    [InlineData("/var/lib/hexad/other")]
+    public void A_backup_gets_no_write_after_the_command_that_ends_it(string target) => Play(machines =>
+    {
+        TheftTests.FormSingleShard(machines);
+        machines.Type(1, "backup /var/lib/hexad/old");
+        Assert.DoesNotContain("may get writes", machines.Type(2, $"backup {target}"));
+        machines.Type(2, "cli -e flushall");
+        Ambient.Sleep(6000);
+        Assert.Contains("[OK] 3 keys", machines.Type(1, "backup --check /var/lib/hexad/old"));
+
+        machines.Type(3, "backup /var/lib/hexad/last");
+        machines.Type(3, "service stop");
+        Assert.Contains("may get writes until 10.1.0.3", machines.Type(2, $"backup {target}"));
+    });
+
     [Fact]
     public void A_successor_reports_a_gap_if_the_nodes_no_longer_have_the_changes() => Play(static machines =>
     {

@@ -76,10 +76,39 @@ internal static class BackupCommands
         if (keepsBucket && present!.Machine != assignment.Machine)
             line.Print($"This machine now writes the backup, in place of {present.Machine}.");
         if (assignment.IsOn && (setsOnlyAge || assignment.NextAge is not null)) PrintAge(line, assignment);
+        if (assignment.IsOn && node.IsStandby())
+        {
+            line.Print("This cluster is a standby. Its backup begins when it is promoted.");
+            return 0;
+        }
+
+        if (assignment.IsOn && !setsOnlyAge) AwaitSnapshot(line, node, assignment);
+        if (present is { IsOn: true } && (present.Place != assignment.Place || change.Break is not null)) AwaitEnd(line, node, present);
         if (!assignment.IsOn) line.Print("The backup is off. What it has written stays.");
-        else if (node.IsStandby()) line.Print("This cluster is a standby. Its backup begins when it is promoted.");
-        else if (!setsOnlyAge) AwaitSnapshot(line, node, assignment);
         return 0;
+    }
+
+    private static void AwaitEnd(CommandLine line, NodeSession node, BackupAssignment ended)
+    {
+        line.ShowProgress("Waiting until the old backup has stopped");
+        // Until a machine has taken a bucket over, its predecessor writes too.
+        string[] others = ended.IsBucket && node.KnownGoal() is { } goal
+            ? [.. goal.Machines.Where(static it => it.State != MachineState.Lost).Select(static it => it.Name)] : [];
+        foreach (string address in others.Union([ended.Machine]))
+        {
+            Endpoint service = line.Machine.Settings.ServiceAt(address);
+            string warning = $"The backup to {ended.Place} may get writes until {address} has learned of this.";
+            bool HasStopped() =>
+                Peers.Call(line.Machine, service, BackupRequests.Followed) is [var digits] && InfoFields.NumberIn(digits) > ended.Number;
+            try
+            {
+                if (!Polling.Until(HasStopped, FailureMs, LookEveryMs)) line.Warn(warning);
+            }
+            catch (MachineException e)
+            {
+                line.Warn($"{warning} {e.Message}");
+            }
+        }
     }
 
     private static MachineException MissingTarget(CommandLine line)

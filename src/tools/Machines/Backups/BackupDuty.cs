@@ -34,11 +34,15 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
 
     private readonly NodeSession _node = new(machine, machine.Nodes);
     private volatile Writer? _writer;
+    private volatile BackupAssignment? _followed;
 
     public Duty Duty => new("backup", 3000, Run) { Resources = this };
 
     /// <summary>Null unless this machine writes. Any thread may ask.</summary>
     public ContinuousBackup? Running => _writer?.Backup;
+
+    /// <summary>This machine has stopped writing for all assignments with a lower number. Any thread may ask.</summary>
+    public long FollowedNumber => _followed?.Number ?? 0;
 
     public void Dispose()
     {
@@ -74,6 +78,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         BackupAssignment assignment = isOwn ? WithDueAge(WithId(known, readers), reachedMs) : known;
         BackupAssignment? written = TakeoverWatch.ToWrite(machine.Settings.Address, assignment, _writer?.Assignment, readers);
         if (!IsRunning(written)) StopWriter();
+        _followed = written ?? assignment;
         string? used = written is null ? null : SpoolFolder.Of(machine, written).Root;
         former.Assign(
             [.. SpoolFolder.AllOf(machine).Where(spool => spool.Precedes(assignment) && spool.Root != used)], reachedMs - known.MaxAgeMs);

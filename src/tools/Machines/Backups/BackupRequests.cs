@@ -32,11 +32,16 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
     /// </summary>
     public const string Backlog = "BACKUP-BACKLOG";
 
+    /// <summary>The reply is <see cref="BackupDuty.FollowedNumber"/>.</summary>
+    public const string Followed = "BACKUP-FOLLOWED";
+
     private const int AbandonedAfterMs = 10_000;
 
     private readonly ToolLock _lock = new();
     private (string Name, Task<string[]> Result)? _check;
     private long _checkAskedAtMs;
+
+    public Func<long> FollowedNumber { get; init; } = static () => 0;
 
     public string[] AnswerSnapshot(string name)
     {

@@ -134,7 +134,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private void AnswerMachines(DutyContext context, BackupDuty backup)
     {
-        var ofBackup = new BackupRequests(machine, () => backup.Running);
+        var ofBackup = new BackupRequests(machine, () => backup.Running) { FollowedNumber = () => backup.FollowedNumber };
         var requests = new ServiceRequests(machine, _membership, _failures) { Secrets = _secrets, Backup = ofBackup };
         Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
         using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };

@@ -84,6 +84,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         (BackupRequests.Snapshot, [var work]) => Backup.AnswerSnapshot(work),
         (BackupRequests.Check, [var work]) => Backup.AnswerCheck(work),
         (BackupRequests.Backlog, [var digits]) when uint.TryParse(digits, out uint agoMs) => Backup.AnswerBacklog(agoMs),
+        (BackupRequests.Followed, []) => [$"{Backup.FollowedNumber()}"],
         (StopIntent.Request, []) => AnswerStopIntent(),
         (Succession.Request, [var address]) when JoinToken.IsAddress(address) => Succession.Answer(machine, address),
         (PortCheck.Request, _) => PortCheck.Answer(machine, arguments),
