@@ -213,6 +213,20 @@ public sealed class TheftTests
         Assert.Contains("has joined", machines.Join(3));
     });
 
+    [Theory]
+    [Trait("length", "long")]
+    [InlineData("none")]
+    [InlineData("10.1.0.3")]
+    public void A_machine_that_lost_power_as_soon_as_it_had_joined_learns_that_it_is_shut_out(string stolen) => Play(machines =>
+    {
+        FormSingleShard(machines);
+        machines.Reboot(3);
+        AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", $"rotate --stolen {stolen}"));
+        string refusal = machines.Join(3, exitCode: 1);
+        Assert.DoesNotContain("has joined", refusal);
+        Assert.Contains(stolen == "none" ? "token --for 10.1.0.3" : "run 'hexad join TOKEN'", refusal);
+    });
+
     internal static void FormSingleShard(SimulatedMachines machines)
     {
         machines.Type(1, "init --single-shard");

@@ -87,8 +87,12 @@ internal static class Readmission
     {
         // A service of release 0.6.0 has no key.
         if (MachineKey.Find(machine) is not { } key) return null;
-        IEnumerable<string> others = RetirementDuty.LastMembers(machine).Except([machine.Settings.Address]);
-        return RefusalIn(new LedgerExchange(machine, key) { Patience = Patience.OfDuty }.Spread(others.Select(machine.Settings.ServiceAt)));
+        var exchange = new LedgerExchange(machine, key) { Patience = Patience.OfDuty };
+        // A machine that has stopped right after it joined has no such list yet, but it has pinned the others' keys.
+        IEnumerable<Endpoint> members = RetirementDuty.LastMembers(machine) is [_, ..] listed
+            ? listed.Select(machine.Settings.ServiceAt)
+            : exchange.Ledger.Pins.Where(pin => pin.Cluster == machine.Settings.Cluster).Select(static pin => pin.Service);
+        return RefusalIn(exchange.Spread(members.Where(member => member.Host != machine.Settings.Address)));
     }
 
     private static string? RefusalIn(List<Contact> contacts)

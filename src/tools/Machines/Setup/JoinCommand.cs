@@ -57,7 +57,7 @@ internal sealed class JoinCommand(CommandLine line)
             foreach (string silent in silentMachines)
                 line.Print($"Warning: The machine {silent} does not answer. If it runs, open {MachinePorts.Ranges(settings)} there.");
             if (silentMachines.Length > 1)
-                line.Print("If they are lost, this join may have to wait until you have run 'hexad cli --cluster recover' on a member.");
+                line.Print("If they are lost, this join may have to wait until you have run 'hexad recover' on a member.");
         }
 
         if (predecessor is not null) Succession.Check(invitation, predecessor);
@@ -74,6 +74,7 @@ internal sealed class JoinCommand(CommandLine line)
     {
         bool isMember = state.Phase == MembershipPhase.Member;
         if (isMember && _wasSetUp) Readmission.AwaitAdmission(Machine, line.Commands);
+        int machineCount = isMember && Machine.IsSingleShard ? Peers.Of(Machine).Count : 0;
         line.Print($"{Machine.Settings.Address} has joined. {state.Text}"
             + (isMember ? $" '{line.Typed("status")}' shows its machines and shards." : ""));
         if (isMember && Succession.NamedIn(line) is { } predecessor)
@@ -83,7 +84,6 @@ internal sealed class JoinCommand(CommandLine line)
             return;
         }
 
-        int machineCount = isMember && Machine.IsSingleShard ? Peers.Of(Machine).Count : 0;
         if (machineCount <= ClusterGoal.FewestMachines) return;
         line.Print("The cluster stays a single shard, and holds as much as before. A machine without a copy is a spare: it serves\n"
             + $"clients, and takes the copy of one that is lost or drained. To take a machine out: {line.Typed("drain ADDRESS")}");
