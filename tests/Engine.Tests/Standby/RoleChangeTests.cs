@@ -76,6 +76,18 @@ public sealed class RoleChangeTests
         Assert.False(writer.IsClosed);
     }
 
+    [Fact]
+    public void An_old_side_that_reports_itself_as_primary_keeps_its_clients()
+    {
+        TwoRegions scene = new TwoRegions(0, 0, change: static options => options.StandbyReportsPrimary = true).Follow();
+        Region old = scene.Source;
+        (NetClient writer, NetClient subscriber) = (old.Port(), old.Begin("SUBSCRIBE news"));
+        scene.Switch();
+        Assert.StartsWith("-READONLY", old.Call(writer, "SET", "a", "1"));
+        scene.Net.Run(2500);
+        Assert.Equal((false, false), (writer.IsClosed, subscriber.IsClosed));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
