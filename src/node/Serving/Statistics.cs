@@ -95,7 +95,10 @@ public sealed class Statistics(int commandCount)
     /// <summary>Their rate.</summary>
     public long ClientCommandsPerSecond => _clientCommands.PerSecond;
 
-    /// <summary>Requests for such commands by this node's clients. Each counts once, in however many shards or steps it runs.</summary>
+    /// <summary>
+    /// Requests for such commands that this node has accepted from its clients, in however many shards or steps they run. A woken call that
+    /// has to wait for a migration is a new request.
+    /// </summary>
     public long ApplicationCalls { get; internal set; }
 
     /// <summary>Their rate.</summary>

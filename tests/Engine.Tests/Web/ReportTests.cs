@@ -75,15 +75,17 @@ public sealed class ReportTests
     }
 
     [Fact]
-    public void A_replicated_write_counts_once()
+    public void A_redirected_and_replicated_write_counts_once()
     {
         WebScene page = WebScene.Three();
         NetHost replica = NetScene.AddReplica(page.Net, page.Host, 7004, WebScene.Monitored);
         NetClient client = page.Host.Connect();
         page.Net.Run(10_000);
+        NetClient astray = replica.Connect();
         long before = Sum(page.Host), replicaBefore = Sum(replica);
         for (int i = 0; i < 300; i++)
         {
+            Assert.StartsWith("-MOVED", astray.Run($"INCR {NetScene.KeyOf(page.Host)}"));
             client.Run($"INCR {NetScene.KeyOf(page.Host)}");
             client.Run("PING");
             page.Net.Run(10);

@@ -334,20 +334,21 @@ public sealed class Dispatcher
         IsRunningAgain = resumed != 0;
         if (row.Group == Group.Stream && (_serving.ChangeLog ?? _serving.LogOfOthers)?.RowFor(row, call) is { } own && own != row)
             (row, key, sharesTime) = (own, default, false);
+        long rejected = _node.Statistics.ByCommand[row.Id].Rejected;
         bool hasRun = CheckAndCall(session, row, call, reply, key, sharesTime);
         IsRunningAgain = false;
         if (!hasRun) session.Flags |= resumed;
         else if ((session.Flags & SessionFlags.Asking) != 0 && _gatekeeper.EndsAsking(session, row)) session.Flags &= ~SessionFlags.Asking;
         if ((session.Flags & SessionFlags.Unfinished) != 0) session.Flags |= once;
         else if (resumed != 0) session.EndProgress();
-        return hasRun && CountIfFinished(session, row);
+        return hasRun && CountIfFinished(session, row, isRefused: _node.Statistics.ByCommand[row.Id].Rejected > rejected);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool CountIfFinished(Session session, CommandRow row)
+    private bool CountIfFinished(Session session, CommandRow row, bool isRefused = false)
     {
         if ((session.Flags & SessionFlags.Unfinished) != 0) return false;
-        if (row.IsWorkload && session is { IsClient: true, Link.Carrier: null }) _node.Statistics.ApplicationCalls++;
+        if (!isRefused && row.IsWorkload && session is { IsClient: true, Link.Carrier: null }) _node.Statistics.ApplicationCalls++;
         return true;
     }
 
