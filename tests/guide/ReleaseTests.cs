@@ -87,6 +87,16 @@ public sealed partial class ReleaseTests : IDisposable
     public void Another_file_becomes_no_package(string file, string error) =>
         Assert.Contains(error, Run($"! $root/scripts/packages {file} packages 2>&1 && test ! -e packages"));
 
+    [Fact]
+    public void Without_the_sdk_its_notices_are_beside_the_program() => Assert.Matches("(?s)as dotnet-notices.txt.*the notices", Run("""
+        mkdir tools && touch program
+        for tool in cat dirname install ln mkdir readlink; do ln -s "$(command -v $tool)" tools; done
+        ! PATH=$PWD/tools $root/scripts/stage program refused 2>&1
+        echo the notices >dotnet-notices.txt
+        PATH=$PWD/tools $root/scripts/stage program files
+        cat files/usr/share/doc/hexad/dotnet-notices.txt
+        """));
+
     /// <summary>The links to files in all pages of a folder that lead nowhere.</summary>
     internal static string[] DeadLinks(string folder)
     {
