@@ -33,14 +33,17 @@ internal static class Program
             return 1;
         }
 
-        if (Compatibility.WhyInvalid() is { } fault)
-        {
-            Console.Error.WriteLine($"hexad: {fault}");
-            return 1;
-        }
-
         arguments = ProcessArguments.Recover(arguments);
         string name = Path.GetFileName(Invocation.Typed);
+        if (Compatibility.WhyInvalid() is { } fault)
+        {
+            // Only the tools that it is meant for stop: a mistake in a shared environment must not keep nodes down.
+            string? chosen = (Find(name) ?? Find(arguments.FirstOrDefault("")))?.Name;
+            bool stops = chosen is "up" or "trib" or "restore" or "export" || (chosen == "cli" && arguments.Contains("--cluster"));
+            Console.Error.WriteLine($"hexad: {(stops ? "" : "Warning: ")}{fault}");
+            if (stops) return 1;
+        }
+
         if (Find(name) is { } byName) return byName.Run(Invocation.Typed, arguments);
         if (name is "redis-sentinel" or "valkey-sentinel") return ServerProgram.Run(name, arguments);
         if (arguments.Length == 0) return Explain(1);
@@ -63,7 +66,8 @@ internal static class Program
             case "--help" or "-h":
                 return Explain(0);
             default:
-                return RefuseUnknown(arguments[0]);
+                NameUnknown(arguments[0]);
+                return 1;
         }
     }
 
@@ -125,8 +129,14 @@ internal static class Program
     private static ProgramHelp HelpOfHelp() =>
         new("help", "[COMMAND]", "Explains a command.", [], "init") { Choices = [.. Programs.Select(static program => program.Name)] };
 
-    private static int PrintHelp(string[] arguments) => arguments is [] or [['-', ..], ..] ? Explain(0)
-        : Find(arguments[0]) is { } program ? Print(program.Help().Text()) : RefuseUnknown(arguments[0]);
+    private static int PrintHelp(string[] arguments)
+    {
+        if (arguments is [] or [['-', ..] or "sentinel" or "names" or "instruction-set", ..]) return Explain(0);
+        if (Find(arguments[0]) is { } program) return Print(program.Help().Text());
+        int code = Explain(0);
+        NameUnknown(arguments[0]);
+        return code;
+    }
 
     private static int PrintManPage(string[] arguments) => Print(ManPage.Of(Groups));
 
@@ -144,7 +154,7 @@ internal static class Program
         return 0;
     }
 
-    private static int RefuseUnknown(string name)
+    private static void NameUnknown(string name)
     {
         string? meant = name switch
         {
@@ -155,7 +165,6 @@ internal static class Program
         };
         Console.Error.WriteLine($"hexad: unknown program{(ProgramHelp.MayRepeat(name) ? $" '{name}'" : "")}. "
             + (meant is null ? "" : $"Did you mean '{Invocation.Command} {meant}'? ") + $"See '{Invocation.Command} --help'.");
-        return 1;
     }
 
     private static int RunOnMachine(string name, string[] arguments)

@@ -6,10 +6,12 @@ namespace Hexad.Guide;
 public sealed class CompatibilityTests : PageScene
 {
     [Fact]
-    public void A_misspelled_value_is_refused() => Run("""
+    public void A_misspelled_value_stops_only_the_tools_that_it_is_meant_for() => Run("""
         HEXAD_COMPAT=accept-gap,backup-umsk hexad up --detach 2>error || echo $? # prints 1
         grep "unknown value 'backup-umsk'.*backup-umask" error
         test ! -e hexad-cluster
+        HEXAD_COMPAT=backup-umsk hexad server --version 2>error
+        grep "Warning: .*unknown value" error
         """);
 
     [Theory, Trait("length", "long")]

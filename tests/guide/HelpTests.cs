@@ -50,7 +50,6 @@ public sealed class HelpTests : IDisposable
 
     [Theory]
     [InlineData("stauts", "hexad status'?")]
-    [InlineData("help stauts", "hexad status'?")]
     [InlineData("restart", "hexad service restart'?")]
     [InlineData("down --dri a", "Did you mean '--dir'?")]
     [InlineData("redis://:password@host", "unknown program. See")]
@@ -60,6 +59,17 @@ public sealed class HelpTests : IDisposable
         Outcome outcome = Shell.Run(SourceTree.Hexad, line.Split(' '));
         Assert.Equal((1, ""), (outcome.Code, outcome.Output));
         Assert.Contains(advice, Assert.Single(outcome.Error.TrimEnd().Split('\n')));
+    }
+
+    [Theory]
+    [InlineData("stauts", "hexad status'")]
+    [InlineData("sentinel", "^$")]
+    public void Help_for_an_unlisted_word_is_the_usage(string word, string error)
+    {
+        Outcome outcome = Shell.Run(SourceTree.Hexad, ["help", word]);
+        Assert.Equal(0, outcome.Code);
+        Assert.Contains("Usage: hexad COMMAND", outcome.Output);
+        Assert.Matches(error, outcome.Error);
     }
 
     [Fact]
