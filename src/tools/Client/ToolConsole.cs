@@ -72,11 +72,14 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
         ErrorIsTerminal = ErrorIsTerminal,
         IsInteractive = IsInteractive,
         IsDumb = IsDumb,
-        Progress = Progress,
     };
 
-    /// <summary>Shows progress on standard error until the result is disposed; null if that is no terminal, or a dumb one.</summary>
-    public ProgressLine? OpenProgress() => Progress = ErrorIsTerminal && !IsDumb ? new ProgressLine(error) : null;
+    /// <summary>
+    /// Shows progress on standard error until the result is disposed. Null if that is no terminal or a dumb one, or if the output is a
+    /// pipe, whose reader may write to the same terminal.
+    /// </summary>
+    public ProgressLine? OpenProgress() =>
+        Progress = ErrorIsTerminal && !IsDumb && output is not PipeStream ? new ProgressLine(error) : null;
 
     /// <summary>Writes to the output.</summary>
     public void Write(string text)

@@ -89,7 +89,7 @@ internal static class RotateCommand
         else if (name == MachineSecrets.Password)
         {
             rotation.Switch(name);
-            line.Print($"{ClientAccess.Describe(machine)}\nGive all clients this new password. Then run '{finish}'.");
+            line.Print($"{ClientAccess.Report(line)}\nGive all clients this new password. Then run '{finish}'.");
         }
         else if (machine.Certificates.AreOwn)
         {

@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Runtime.InteropServices;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -22,8 +23,12 @@ internal static class VerbRun
         bool showsHelp = arguments.Any(static it => it is "--help" or "-h");
         // Invalid arguments get a document too. No value of an option begins with two hyphens.
         bool writesJson = !showsHelp && command.Flags.Contains(Json) && arguments.Contains(Json.Name);
-        using ProgressLine? progress = console.OpenProgress();
         ToolConsole text = writesJson ? console.BesideDocument() : console;
+        // The line would erase what is typed in place of a file.
+        bool readsTerminal = arguments.Select(static it => it.Split('=')[^1])
+            .Any(file => file == "/dev/tty" || (console.InputIsTerminal && file is "/dev/stdin" or "/dev/fd/0"));
+        using ProgressLine? progress = readsTerminal ? null : text.OpenProgress();
+        using IDisposable? interrupt = progress is null ? null : Ambient.BeforeSignal(PosixSignal.SIGINT, progress.Dispose);
         CommandLine? line = null;
         int exitCode = 0;
         try
@@ -54,6 +59,7 @@ internal static class VerbRun
         int End(int code, Exception? cause)
         {
             if (!writesJson) return code;
+            progress?.Dispose();
             ClusterReport report = line?.Report ?? new ClusterReport();
             if (cause is not null) report.Errors.Add(cause.Message);
             if (code != 0) report.Failure = (Codes.Of(line is null ? ErrorCode.Usage : CodeOf(cause, report)), MessageOf(report));
@@ -77,6 +83,9 @@ internal static class VerbRun
 
     /// <summary>Names the verb's work in its <see cref="ProgressLine"/>, until the next call or the end of the verb.</summary>
     public static void ShowProgress(this CommandLine line, string activity) => line.Console.Progress?.Show(activity);
+
+    /// <summary>A password as the verb's text shows it. With a document, that text often ends in a log.</summary>
+    public static string Shown(this CommandLine line, string password) => line.Has(Json.Name) ? "PASSWORD" : password;
 
     /// <summary>Prints a warning to standard error, and notes it for the document.</summary>
     public static void Warn(this CommandLine line, string warning)

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.IO.Pipes;
 using System.Linq;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -87,6 +88,36 @@ public sealed class VerbOutputTests
         Assert.Equal("Go on? done", output);
     });
 
+    [Theory]
+    [InlineData(true, "file", false)]
+    [InlineData(true, "--json", true)]
+    [InlineData(false, "/dev/stdin", false)]
+    public void Progress_leaves_the_terminal_to_a_pager_and_to_typed_input(bool isPiped, string argument, bool isShown) => Play(machines =>
+    {
+        using Stream output = isPiped ? new AnonymousPipeServerStream(PipeDirection.Out) : Stream.Null;
+        MachineCommand verb = VerbWith(static line =>
+        {
+            line.ShowProgress("Copying");
+            Ambient.Sleep(2000);
+        });
+        string text = AssertExit(0, new VirtualTool(machines.World, error =>
+            verb.Run([argument], new ToolConsole(Stream.Null, output, error) { InputIsTerminal = true, ErrorIsTerminal = true })));
+        Assert.Equal(isShown, text.Contains("Copying", StringComparison.Ordinal));
+    });
+
+    [Fact]
+    public void A_password_is_only_in_the_document() => Play(static machines =>
+    {
+        TheftTests.FormSingleShard(machines);
+        Assert.All(["connect --show-password", "connect redis-py --show-password", "rotate password", "rotate --stolen none"], command =>
+        {
+            VerbDocument document = VerbDocument.Of(machines, 1, command, answer: "yes\n");
+            string password = machines.FileOn(1, "secrets/password")!.Trim();
+            Assert.Equal(password, $"{document.One("login")["password"]}");
+            Assert.DoesNotContain(password, document.Text);
+        });
+    });
+
     [Fact, Trait("length", "long")]
     public void A_script_reads_a_cluster_from_its_set_up_to_its_stop() => Play(static machines =>
     {
@@ -166,7 +197,7 @@ public sealed class VerbOutputTests
 
     private static MachineCommand VerbWith(Action<CommandLine> body)
     {
-        return new MachineCommand("test", "", "", [VerbRun.Json], Run) { Example = "" };
+        return new MachineCommand("test", "[FILE]", "", [VerbRun.Json], Run) { Example = "" };
 
         int Run(CommandLine line)
         {

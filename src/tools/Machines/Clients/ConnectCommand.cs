@@ -60,7 +60,7 @@ internal sealed class ConnectCommand(CommandLine line)
         using NodeSession node = NodeSession.ToCluster(Machine);
         ClientTarget target = ReadTarget(node);
         if (target.User == "default" && kind is not { Route: Route.Balancer }) Remark(UserCommand.Advice(line));
-        if (kind is null) PrintOverview(target);
+        if (kind is null) PrintOverview(Shown(target));
         else PrintSettings(kind, target);
         line.Report.Results.Add(target.View.ToResult());
         line.Report.Add("login", ("user", target.User), ("ca_file", Machine.TrustFile),
@@ -132,9 +132,8 @@ internal sealed class ConnectCommand(CommandLine line)
         if (kind.Route != Route.Balancer && !target.Ports.PrefersTls && target.View.IsTlsOnly)
             throw new MachineException($"The port without TLS refuses new clients. Close it first: {line.Typed("clients --plain off")}");
 
-        string settings = kind.Write(target);
-        line.Print(settings);
-        line.Report.Add("settings", ("client", kind.Name), ("text", settings));
+        line.Print(kind.Write(Shown(target)));
+        line.Report.Add("settings", ("client", kind.Name), ("text", kind.Write(target)));
         if (kind.Route == Route.Balancer) return;
         if (target.Ports.PrefersTls) Remark($"Copy {Machine.TrustFile} to the client, as {target.AuthorityFile}.");
         if (target.Balancer is not null && CertificateCommand.NoticeForClients(Machine) is { } notice) Remark(notice);
@@ -152,6 +151,9 @@ internal sealed class ConnectCommand(CommandLine line)
         line.Warn("The settings name only this region, so their clients do not follow a switch of regions.\n"
             + $"For that, add {string.Join(", ", others)} as sentinels, or use a load balancer: {AllRegionsCommand}");
     }
+
+    private ClientTarget Shown(ClientTarget target) =>
+        target.Password is { } password ? target with { Password = line.Shown(password) } : target;
 
     private void Remark(string text) => line.Console.WriteError($"{text}\n");
 

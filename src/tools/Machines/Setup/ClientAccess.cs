@@ -8,14 +8,17 @@ internal static class ClientAccess
     /// <summary>The name under which clients verify this machine.</summary>
     public static string HostOf(MachineDirectory machine) => machine.Certificates.ClientHost;
 
-    public static string Describe(MachineDirectory machine)
+    /// <summary>Adds the login to the verb's document, and returns the text for it.</summary>
+    public static string Report(CommandLine line)
     {
+        MachineDirectory machine = line.Directory;
         MachineSettings settings = machine.Settings;
         ClientPorts ports = ClientPorts.Of(machine);
         string stored = machine.Secret(MachineSecrets.Password);
         // On a member, a node that is behind may not have the password that a rotation has just made.
         string password = Membership.IsPending(machine) && RevokedPasswords.Contains(machine, stored) ? "YOUR-PASSWORD" : stored;
-        string Url(string scheme, int port) => $"{scheme}://default:{password}@{new Endpoint(HostOf(machine), port)}";
+        line.Report.Add("login", ("user", "default"), ("ca_file", machine.TrustFile), ("password", password));
+        string Url(string scheme, int port) => $"{scheme}://default:{line.Shown(password)}@{new Endpoint(HostOf(machine), port)}";
         return "Clients connect to this or any other machine:\n"
             + (ports.HasPlain ? $"  without TLS     {Url("redis", ports.PlainPort)}\n" : "")
             + $"  URL             {Url("rediss", settings.TlsPort)}\n  CA certificate  {machine.TrustFile}"

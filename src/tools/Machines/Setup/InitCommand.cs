@@ -119,7 +119,7 @@ internal sealed class InitCommand(CommandLine line)
         Then run this on each other machine. It is valid for a day, and '{line.Typed("token")}' prints a new token.
           hexad join {AuditLog.Issued(Machine, JoinToken.Issue(Machine, Peers.Of(Machine), Ambient.UnixMs + JoinToken.DefaultLifetimeMs))}
 
-        {ClientAccess.Describe(Machine)}
+        {ClientAccess.Report(line)}
         """;
 
     // The output of a service is a log, which many can read.

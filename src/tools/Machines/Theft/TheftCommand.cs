@@ -52,7 +52,7 @@ internal sealed class TheftCommand(CommandLine line)
 
         AuditLog.Write(_machine, $"rotation after the theft of {StolenText} finished");
         AccessList.Delete(_machine);
-        line.Print($"\nAll secrets of the machines are new, and all earlier connections have ended.\n{ClientAccess.Describe(_machine)}");
+        line.Print($"\nAll secrets of the machines are new, and all earlier connections have ended.\n{ClientAccess.Report(line)}");
         line.Print("\nOnly you can do the rest:");
         string[] tasks = [.. new RemainingTasks(line, shown, confirmed).All()];
         foreach (string task in tasks) line.Print($"- {task}");
