@@ -29,7 +29,8 @@ internal sealed class Terminal : IDisposable
             cd '{_folder}' && mkdir bin home && mount --bind home {Home} && cd {Home} && ip link set lo up && hostname machine &&
             unset $(env | grep -oE '^(HEXAD|AWS|REDISCLI)_\w+') && umask 022 &&
             export PATH='{_folder}/bin':"$PATH" XDG_STATE_HOME='{_folder}' LC_ALL=C no_proxy='*' &&
-            weed='{SeaweedFs}' bucket_port={FreePorts.Take(4)} && . '{CallScript.Folder}/functions.sh'
+            bucket_starter='{SourceTree.PathTo("tests/tools/start-bucket")}' bucket_port={FreePorts.Take(4)} &&
+                . '{CallScript.Folder}/functions.sh'
             """);
         Install(program);
     }

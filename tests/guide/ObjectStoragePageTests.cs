@@ -16,13 +16,9 @@ public sealed class ObjectStoragePageTests : PageScene
         int port = FreePorts.Take(4);
         return $$"""
             export AWS_ACCESS_KEY_ID=made-up AWS_SECRET_ACCESS_KEY=made-up-secret AWS_ENDPOINT_URL=http://127.0.0.1:{{port}}
-            mkdir weed
             echo '{"identities": [{"name": "test", "actions": ["Admin"], "credentials": [
                 {"accessKey": "made-up", "secretKey": "made-up-secret"}, {"accessKey": "second", "secretKey": "second-secret"}]}]}' > logins
-            '{{weed}}' server -dir weed -ip 127.0.0.1 -s3 -master.peers none -master.volumeSizeLimitMB 64 -volume.max 50 -s3.config logins \
-                -s3.port {{port}} -filer.port {{port + 1}} -master.port {{port + 2}} -volume.port {{port + 3}} > weed.log 2>&1 &
-            until curl -sf -X POST http://127.0.0.1:{{port + 1}}/buckets/backups/; do sleep 0.2; done
-            until curl -so /dev/null $AWS_ENDPOINT_URL; do sleep 0.2; done
+            '{{SourceTree.PathTo("tests/tools/start-bucket")}}' {{port}} -s3.config logins
             """;
     }
 

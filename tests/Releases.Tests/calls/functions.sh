@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # Terminal.cs sets weed and bucket_port, and CallScript.cs sets recorded.
+# shellcheck shell=sh disable=SC2154 # Terminal.cs sets bucket_starter and bucket_port, and CallScript.cs sets recorded.
 # What the scripts in this directory share. The recordings of all releases call these functions, so their output must keep its form.
 
 # server DIRECTORY OPTION...: starts a server in the background.
@@ -67,10 +67,7 @@ modes() {
 start_bucket() {
     export AWS_ACCESS_KEY_ID=made-up AWS_SECRET_ACCESS_KEY=made-up-secret AWS_ENDPOINT_URL="http://127.0.0.1:$bucket_port"
     bucket=http://127.0.0.1:$((bucket_port + 1))/buckets/backups
-    mkdir weed
-    "$weed" server -dir weed -ip 127.0.0.1 -s3 -master.peers none -master.volumeSizeLimitMB 64 -volume.max 50 -s3.port "$bucket_port" \
-        -filer.port $((bucket_port + 1)) -master.port $((bucket_port + 2)) -volume.port $((bucket_port + 3)) >weed.log 2>&1 &
-    eventually curl -sf -X POST "$bucket/" && eventually curl -so /dev/null "$AWS_ENDPOINT_URL"
+    "$bucket_starter" "$bucket_port"
 }
 
 # fill_bucket: uploads the recorded objects.
