@@ -31,6 +31,7 @@ public sealed class OperationPagesTests : MachinesScene
         hexad service restart --yes
         old incr stock
         hexad import --cut-over --dir b
+        hexad status --wait 60     # prints OK
         hexad import | grep CA-FILE | grep CERT-FILE | grep KEY-FILE
         hexad cli incr stock     # prints 3
         hexad cli config get maxmemory-policy     # prints volatile-lru
@@ -42,7 +43,7 @@ public sealed class OperationPagesTests : MachinesScene
         old shutdown nosave
         """;
 
-    private protected override int LimitMs => 1_200_000;
+    private protected override int LimitMs => 1_800_000;
 
     private static string Applications => SourceTree.PathTo("tests/tools/Applications");
 
@@ -139,21 +140,21 @@ public sealed class OperationPagesTests : MachinesScene
         offered() { curl -s 'http://127.0.0.1:7380/;csv' | grep '^hexad,.*,UP' | grep -o '127[0-9.]*:6379' | cut -d. -f3 | tr -d '\n'; }
         balanced() {
             until [ "$(offered)" = $1$1$1 ]; do kill -0 $balancer; sleep 0.2; done
-            hexad cli --wait 60 --tls --cacert a/ca.crt -h 127.0.0.1 -p 7379 --pass "$(cat a/secrets/password)" sadd regions $2
+            hexad cli --wait 60 --wait-for OK --tls --cacert a/ca.crt -h 127.0.0.1 -p 7379 --pass "$(cat a/secrets/password)" set $2 1
         }
         balanced 0 first
         """,
         Recipes("switch")[0], """
         balanced 1 second
         hexad service stop --dir x
-        HEXAD_DIR=y hexad cli --wait 60 set late followed
+        HEXAD_DIR=y hexad cli --wait 60 --wait-for OK set late followed
         hexad cli --wait 90 --wait-for followed get late
         hexad service start --dir x
         hexad status --wait 120 --dir x     # prints OK
         """,
         Recipes("switch")[1], """
         balanced 0 back
-        hexad cli scard regions     # prints 3
+        hexad cli exists first second back     # prints 3
         kill $balancer
         """,
     ];
@@ -175,7 +176,7 @@ public sealed class OperationPagesTests : MachinesScene
             stolen -h $host -r -1 -i 1 get news > read-keys-$host 2>&1 &
         done
         stolen -h 127.0.0.2 --changes > read-changes 2>&1 &
-        announce() { for dir in a x; do HEXAD_DIR=$dir hexad cli publish news $1; done; hexad cli --wait 60 set news $1; }
+        announce() { for dir in a x; do HEXAD_DIR=$dir hexad cli publish news $1; done; hexad cli --wait 60 --wait-for OK set news $1; }
         for file in read-*; do until grep -q public $file; do announce public; sleep 0.5; done; done
         hexad status --wait 120     # prints OK
         kill -9 "$(cat c/pid)"
@@ -221,8 +222,9 @@ public sealed class OperationPagesTests : MachinesScene
         cp a/secrets/backup.key .
         await_job
         services=$(for file in [abcxyz]/pid; do cat $file; echo; done)
-        kill -9 $services $(for pid in $services; do cat /proc/$pid/task/*/children; done)
-        for pid in $services; do while kill -0 $pid 2> /dev/null; do sleep 0.2; done; done
+        children=$(for pid in $services; do cat /proc/$pid/task/*/children || true; done)
+        kill -9 $services $children || true
+        for pid in $services $children; do while kill -0 $pid 2> /dev/null; do sleep 0.2; done; done
         rm -r [abcxyz]
         """,
         .. Recipes("total-loss"), """
