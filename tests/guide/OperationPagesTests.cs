@@ -15,6 +15,10 @@ public sealed class OperationPagesTests : MachinesScene
 {
     private const string HaProxy = "/usr/sbin/haproxy";
 
+    private const string Await = """
+        await() { end=$(($(date +%s) + 240)); until "$@"; do test $(date +%s) -lt $end; sleep 0.5; done; }
+        """;
+
     /// <summary>As in docs/start/migrate.md. The services keep the TLS files and the login of the source until the cut-over.</summary>
     private const string Import = """
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=old -keyout old.key -out old.crt
@@ -26,7 +30,7 @@ public sealed class OperationPagesTests : MachinesScene
         hexad cli flushall
         (echo REDIS0011 | hexad import /dev/stdin 2>&1 || true) | grep 'is a pipe'
         hexad import rediss://127.0.0.1:6401 --password-file password --cacert old.crt --cert old.crt --key old.key --with-settings
-        until cmp old.key b/secrets/import-*.key; do sleep 0.5; done
+        await sh -c 'cmp old.key b/secrets/import-*.key'
         rm old.key old.crt
         hexad service restart --yes
         old incr stock
@@ -36,7 +40,7 @@ public sealed class OperationPagesTests : MachinesScene
         hexad cli incr stock     # prints 3
         hexad cli config get maxmemory-policy     # prints volatile-lru
         old incr stock | grep NOREPLICAS
-        while ls a/secrets b/secrets c/secrets | grep import-; do sleep 0.5; done
+        await sh -c '! ls a/secrets b/secrets c/secrets | grep import-'
         if grep -rl -e 'p@ss' -e 'p%40ss' a b c; then exit 1; fi
         hexad status --wait 60     # prints OK
         hexad cli config set maxmemory-policy noeviction
@@ -98,7 +102,7 @@ public sealed class OperationPagesTests : MachinesScene
     [
         .. Recipes("growing", "machines"), """
         has_no_secrets() { test -z "$(grep -rl -e 'PRIVATE KEY' -e "$(cat a/secrets/node-password)" -e "$(cat a/secrets/password)" $1)"; }
-        until has_no_secrets d; do sleep 0.2; done
+        await has_no_secrets d
         cp a/ca.crt old.crt
         hexad cli -p 6380 info server | grep run_id > run
         """,
@@ -135,11 +139,12 @@ public sealed class OperationPagesTests : MachinesScene
         Recipes("switch")[2], $$"""
         sed -i 's/bind 127.0.0.1:6379/bind 127.0.0.1:7379/' haproxy.cfg
         printf '\nlisten stats\n mode http\n bind 127.0.0.1:7380\n stats uri /\n stats show-legends\n' >> haproxy.cfg
-        {{HaProxy}} -db -f haproxy.cfg > haproxy.log 2>&1 &
+        {{HaProxy}} -db -f haproxy.cfg &
         balancer=$!
         offered() { curl -s 'http://127.0.0.1:7380/;csv' | grep '^hexad,.*,UP' | grep -o '127[0-9.]*:6379' | cut -d. -f3 | tr -d '\n'; }
+        offers_only() { test "$(offered)" = $1$1$1; }
         balanced() {
-            until [ "$(offered)" = $1$1$1 ]; do kill -0 $balancer; sleep 0.2; done
+            await offers_only $1
             hexad cli --wait 60 --wait-for OK --tls --cacert a/ca.crt -h 127.0.0.1 -p 7379 --pass "$(cat a/secrets/password)" set $2 1
         }
         balanced 0 first
@@ -194,7 +199,7 @@ public sealed class OperationPagesTests : MachinesScene
         refused 'hexad join' hexad join "$token" --dir c --address 127.0.0.3
         hexad join "$(hexad token)" --dir c --address 127.0.0.3
         for user in web shop prometheus viewer; do hexad add-user $user --new-password; done
-        until refused '^1 problem' hexad status; do sleep 1; done
+        await refused '^1 problem' hexad status
         grep "bucket's login from before the theft" said
         hexad cli flushall
         refused key hexad restore --before-flush --key-file copy/secrets/backup.key
@@ -216,7 +221,7 @@ public sealed class OperationPagesTests : MachinesScene
         cp a/ca.crt old-ca.crt
         node "$application" run "$url" old-ca.crt > application.log 2>&1 &
         running=$!
-        await_job() { rm -f rounds; until grep -qs '^20 letters' rounds; do kill -0 $running; sleep 0.5; done; }
+        await_job() { rm -f rounds; await grep -qs '^20 letters' rounds; }
         await_job
         hexad backup --now
         cp a/secrets/backup.key .
@@ -282,6 +287,6 @@ public sealed class OperationPagesTests : MachinesScene
     private void RunWithBucket(string[] commands)
     {
         Assert.SkipUnless(Directory.Exists($"{Applications}/node_modules/bullmq"), "There is no BullMQ here (run scripts/prepare test)");
-        Run([Refused, ObjectStoragePageTests.StartBucket(), .. commands]);
+        Run([Refused, Await, ObjectStoragePageTests.StartBucket(), .. commands]);
     }
 }
