@@ -81,7 +81,9 @@ public sealed class MixedMachineTests
         terminal.Install(release);
         foreach (char machine in "abc")
         {
-            terminal.Require($"eventually '{SourceTree.Hexad}' service check --dir {machine} && hexad service restart --dir {machine}");
+            terminal.Require($"eventually '{SourceTree.Hexad}' service check --dir {machine}");
+            // The release's "service restart" allows the nodes only 30 seconds, however busy the machine is.
+            terminal.Require($"hexad service stop --dir {machine} && hexad service start --dir {machine}");
             terminal.Require($"'{(machine == 'c' ? release : SourceTree.Hexad)}' status --dir c --wait 120");
         }
     }

@@ -25,6 +25,8 @@ public sealed partial class DocumentationTests : PageScene
         "\ninvalidate\n", Run(
         [
             .. PagesOfOneCluster.SelectMany(static page => Commands(Read($"docs/{page}.md"))),
+            "hexad cli -h 127.1.0.1 --eval transfer.lua account:1 account:2 , 1",
+            "hexad cli --cluster doctor 127.0.0.1:6379 | grep 'prefix account:'",
             .. Commands(Section("docs/by-hand/recovery.md", "A continuous backup")),
         ]), StringComparison.Ordinal);
 
