@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Machines;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -180,8 +181,9 @@ public sealed class SingleShardMachineTests
 
         machines.Type(1, "service start");
         machines.Type(2, "service start");
-        Ambient.Sleep(70_000);
-        Assert.Contains("spares: 1", machines.Type(3, "status --wait"));
+        // Their probation is a minute from when they are well, and not the delay of ten.
+        string status = "";
+        Assert.True(Polling.Until(() => (status = machines.Type(3, "status --wait")).Contains("spares: 1"), 180_000, 10_000), status);
         Assert.Equal("1", machines.Type(1, "cli get kept"));
 
         int absent = Enumerable.Range(1, 4).First(IsInSync);
