@@ -35,7 +35,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private MachineCommand Join => new("join", "TOKEN",
         "Sets up a further machine, and starts its service. 'hexad init' and 'hexad token' print a token.",
-        JoinCommand.Flags, line => SetUp(line, new JoinCommand(line).SetUp, new JoinCommand(line).Report))
+        JoinCommand.Flags, RunJoin)
     { Example = "TOKEN\n--token-file token --successor-of 10.0.0.1" };
 
     private static MachineCommand Token => new("token", "",
@@ -82,6 +82,12 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
         }
     }
 
+    private int RunJoin(CommandLine line)
+    {
+        var join = new JoinCommand(line);
+        return SetUp(line, join.SetUp, join.Report);
+    }
+
     private int SetUp(CommandLine line, Action write, Action<MembershipState> report)
     {
         var control = new ServiceControl(line.Directory);
@@ -99,8 +105,17 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             return new MachineService(line.Machine, openLauncher).Run(whenStarted: ReportAside);
         }
 
-        control.Start();
-        report(control.AwaitMembership(line.Print, line.Console.Progress));
+        try
+        {
+            control.Start();
+            report(control.AwaitMembership(line.Print, line.Console.Progress));
+        }
+        catch (Exception e) when (MachineException.IsExpected(e) && RetirementDuty.HasRetired(line.Directory))
+        {
+            // A former member learns of its removal once it runs, and its secrets vanish under this command.
+            throw new MachineException(RetirementDuty.Explanation(line.Directory));
+        }
+
         if (!control.UsesSystemd)
             line.Print($"\nThe service runs in the background. After a reboot, start it with '{line.Typed("service start")}'.");
         return 0;

@@ -20,6 +20,7 @@ public sealed class BackupMessageTests
         foreach ((string typed, string meant) in new[] { ("list", "--list"), ("check", "--check"), ("now", "--now"), ("s3:/x", "s3://x") })
             Assert.Matches($"(?s)Did you mean '[^']*backup {meant} .*is backed up to /", machines.Type(1, $"backup {typed} --dir /own"));
         Assert.DoesNotContain("Did you mean", machines.Type(1, "backup ./list --dir /own"));
+        Assert.StartsWith("hexad backup: All machines need the login", machines.Type(1, $"backup {Url} --dir /own", exitCode: 1));
     });
 
     [Fact]

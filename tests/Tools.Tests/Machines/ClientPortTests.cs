@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Life;
 using Hexad.Machines;
@@ -113,6 +114,7 @@ public sealed class ClientPortTests
         FormSingleShard(machines, " --cache");
         Assert.Contains("evict jobs", machines.Type(1, "connect rq"));
         Assert.DoesNotContain("Warning", machines.Type(1, "connect redis-py"));
+        Assert.Contains("only once it is divided", machines.Type(1, "key-groups"));
     });
 
     [Fact]
@@ -120,7 +122,7 @@ public sealed class ClientPortTests
     {
         FormSingleShard(machines, "");
         Assert.Contains("no other region", machines.Type(1, "connect haproxy --all-regions", exitCode: 1));
-        Assert.Contains("is for the load balancer", machines.Type(1, "connect rq --all-regions", exitCode: 1));
+        Assert.Contains("for the load balancer", machines.Type(1, "connect redis-cli --all-regions", exitCode: 1));
         machines.Type(4, $"init --port 7379 --standby-of {machines.Type(1, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait");
@@ -128,6 +130,13 @@ public sealed class ClientPortTests
         Assert.Matches("(?s)takes no writes.*add 10.1.0.1", machines.Type(4, "connect ioredis"));
         Assert.Matches(@"(?s)machine\?writable.*10.1.0.3:6379\n.*10.1.0.6:7379 port 10121$",
             machines.Type(1, "connect haproxy --all-regions"));
+        Assert.Matches("10.1.0.3:26379.*10.1.0.6:27379", machines.Type(1, "connect go-redis --all-regions"));
+
+        for (int number = 1; number <= 3; number++) machines.Reboot(number);
+        Ambient.Sleep(30_000);
+        Match advised = Assert.Single(Regex.Matches(machines.Type(4, "status", exitCode: 1), "'hexad promote'. Then: hexad (regions .*)"));
+        Assert.Contains("To take writes: hexad promote", machines.Type(4, advised.Groups[1].Value));
+        machines.Type(4, "promote --yes");
     });
 
     private static void FormSingleShard(SimulatedMachines machines, string flags)

@@ -37,6 +37,9 @@ public sealed class ExposureTests
         VirtualTool first = Run(machines, 1, "init --single-shard --foreground", until: "After the joins");
         foreach (int number in (int[])[2, 3, 4]) machines.Join(number);
         machines.Type(2, "status --wait");
+        machines.Type(2, "scale --replicas 3");
+        Assert.Contains("hexad scale --replicas 2", machines.Type(2, "drain 10.1.0.1", exitCode: 1));
+        machines.Type(2, "scale --replicas 2");
         machines.Type(2, "drain 10.1.0.1");
         Assert.True(first.WaitForExit(60_000), first.Output);
 

@@ -106,6 +106,13 @@ public sealed class OwnCertificateTests
         Assert.StartsWith(old + added, Read(machines, "ca.crt"));
     });
 
+    [Theory]
+    [InlineData("/tmp/a.crt", "/tmp/")]
+    [InlineData("/home/a/a.key", "/home/")]
+    [InlineData("/homes/a.key", null)]
+    public void The_service_cannot_follow_files_that_its_unit_hides(string file, string? folder) =>
+        Assert.Equal(folder, ServiceUser.HiddenFolderOf(file));
+
     [Fact]
     [Trait("length", "long")]
     public void A_running_cluster_follows_a_public_certificate_and_reports_what_is_wrong_with_it() => Play(static machines =>

@@ -108,9 +108,10 @@ public sealed class RemovedMachineTests
         machines.Reboot(2);
         machines.Reboot(3);
         Ambient.Sleep(15_000);
-        machines.Type(1, "recover --yes");
-        machines.Join(4);
-        machines.Join(5);
+        Assert.DoesNotContain("has all its copies", machines.Type(1, "status", exitCode: 1));
+        Assert.Contains("may still lack copies", machines.Type(1, "recover --yes"));
+        Assert.Contains("next: hexad drain 10.1.0.2 --lost", machines.Join(4));
+        Assert.Contains("next: hexad drain 10.1.0.3 --lost", machines.Join(5));
         Assert.Contains("Nothing here can prevent that", machines.Type(1, "drain 10.1.0.2 --lost"));
         machines.Type(1, "drain 10.1.0.3 --lost");
         machines.Type(1, "mend slots --accept-loss 0-16383");

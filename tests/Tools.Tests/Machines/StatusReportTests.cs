@@ -47,6 +47,14 @@ public sealed class StatusReportTests
     public void It_is_not_OK_with(string change, string expected) => Assert.Contains(expected, Risks(Report(change)));
 
     [Fact]
+    public void A_missing_copy_outdates_the_report_of_an_idle_manager() =>
+        Assert.Contains("Manager:  its last report is out of date", Report("1 durability_in_sync:@1").Overview());
+
+    [Fact]
+    public void Without_a_spare_a_missing_copy_needs_a_machine() => Assert.Contains("hexad token",
+        Risks(Report("123456 facts_manager_phase:waiting", "123456 facts_manager_code:no-spare", "1 durability_in_sync:@1")));
+
+    [Fact]
     public void The_JSON_says_where_and_when_to_run_each_command()
     {
         string json = new ClusterReport { Findings = Report("35 gone").Problems() }.Write("status", isDryRun: false, exitCode: 1);

@@ -39,7 +39,11 @@ public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, Observ
         if (others.Prepend(machine).FirstOrDefault(each => !IsWhole(each)) is { } silent)
             return $"Not all nodes of {silent.Name} respond. Bring them back, or drain {silent.Name} as lost.";
         if (others.Sum(static other => other.Addresses.Count) <= Goal.Replicas)
-            return $"Without {machine.Name}, too few nodes would be left for {Goal.Replicas} replicas. Let another machine join first.";
+        {
+            return $"Without {machine.Name}, too few nodes would be left for {Goal.Replicas} replicas. Let another machine join first."
+                + (commands.IsOnMachine ? $" Or keep fewer: {commands.ForMachine("scale", "--replicas", $"{Goal.Replicas - 1}")}" : "");
+        }
+
         return LackOfMemory(machine, others, commands, allowsEviction) ?? LackOfDisk(machine, others);
     }
 

@@ -22,8 +22,9 @@ internal static class BucketSetup
     public static long? FindAgeMs(CommandLine line, string target)
     {
         MachineDirectory machine = line.Machine;
-        if (machine.FindSecret(BackupTarget.KeySecret) is null) return null;
+        // This refuses a missing login before the command announces the end of the present backup.
         BucketOptions options = BackupTarget.GivenOrStored(machine, BackupTarget.LoginInEnvironment(line.Has(InstanceRole.Name)));
+        if (machine.FindSecret(BackupTarget.KeySecret) is null) return null;
         using IObjectStore store = S3Store.Open(target, options.Variables!, options.UsesInstanceRole);
         try
         {

@@ -60,8 +60,16 @@ internal sealed record GivenCertificate(string Pem, CertificateSource Source, st
 
     private static RenewalWay WayToFollow(MachineDirectory machine, CertificateSource source)
     {
-        if (!ServiceUser.IsNeededFor(machine)) return RenewalWay.ByService;
-        if (CertbotHook.FileFor(source) is not null) return RenewalWay.ByHook;
+        bool actsForService = ServiceUser.IsNeededFor(machine);
+        if (actsForService && CertbotHook.FileFor(source) is not null) return RenewalWay.ByHook;
+        if ((ServiceUser.HiddenFolderOf(source.CertificateFile) ?? ServiceUser.HiddenFolderOf(source.KeyFile)) is { } hidden
+            && new ServiceControl(machine).UsesSystemd)
+        {
+            throw new MachineException($"systemd hides {hidden} from the service. Keep the files elsewhere, such as below /etc, or leave "
+                + "--follow-cert out, and run 'hexad certificate' with them after each renewal.");
+        }
+
+        if (!actsForService) return RenewalWay.ByService;
         if (ServiceUser.CanRead(source.CertificateFile) && ServiceUser.CanRead(source.KeyFile)) return RenewalWay.ByService;
         throw new MachineException($"The user hexad may not read {source.CertificateFile} or {source.KeyFile}. Allow that, or leave "
             + "--follow-cert out, and run 'hexad certificate' with these files after each renewal.");

@@ -26,7 +26,7 @@ internal sealed record ClientPorts(MachineSettings Settings, string Text)
 
     public bool HasPlain => ChoiceOf(Plain) ?? !Settings.RequiresClientTls;
 
-    public int SentinelPort => Settings.Port + (Settings.Port + SentinelOffset <= ushort.MaxValue ? SentinelOffset : -SentinelOffset);
+    public int SentinelPort => SentinelPortFor(Settings.Port);
 
     public int PlainPort => Settings.RequiresClientTls ? Settings.Port - 1 : Settings.Port;
 
@@ -39,6 +39,8 @@ internal sealed record ClientPorts(MachineSettings Settings, string Text)
 
     /// <summary>The machine's copy. If that is damaged, <see cref="ClientPortsDuty"/> writes it again.</summary>
     public static ClientPorts Of(MachineDirectory machine) => new(machine.Settings, GeneratedFile.Read(machine.PathOf(FileName)) ?? "");
+
+    public static int SentinelPortFor(int port) => port + (port + SentinelOffset <= ushort.MaxValue ? SentinelOffset : -SentinelOffset);
 
     public void Save(MachineDirectory machine) => GeneratedFile.Write(machine.PathOf(FileName), Text);
 

@@ -19,7 +19,7 @@ internal sealed record ClientTarget(ClientView View, string User, string Authori
     /// <summary>The host of the load balancer; null if none was named.</summary>
     public string? Balancer { get; init; }
 
-    /// <summary>The services of the other regions' machines, if the balancer is to follow a switch.</summary>
+    /// <summary>The services of the other regions' machines, if the client is to follow a switch.</summary>
     public Endpoint[] OtherRegions { get; init; } = [];
 
     public ClientPorts Ports => View.Ports;
@@ -38,7 +38,8 @@ internal sealed record ClientTarget(ClientView View, string User, string Authori
     public string IfTls(string text) => Ports.PrefersTls ? text : "";
 
     /// <summary>An expression for each sentinel, separated by commas.</summary>
-    public string Sentinels(Func<Endpoint, string> write) => Machines(Ports.SentinelPort, write);
+    public string Sentinels(Func<Endpoint, string> write) =>
+        string.Join(", ", OtherRegions.Select(SentinelBeside).Select(write).Prepend(Machines(Ports.SentinelPort, write)));
 
     public string Machines(int port, Func<Endpoint, string> write) =>
         string.Join(", ", View.Addresses.Select(address => write(new Endpoint(address, port))));
@@ -46,4 +47,7 @@ internal sealed record ClientTarget(ClientView View, string User, string Authori
     /// <summary>Host and port as in a URL, which has an IPv6 address in brackets.</summary>
     public static string HostAndPort(Endpoint endpoint) =>
         endpoint.Host.Contains(':', StringComparison.Ordinal) ? $"[{endpoint.Host}]:{endpoint.Port}" : $"{endpoint.Host}:{endpoint.Port}";
+
+    private static Endpoint SentinelBeside(Endpoint service) =>
+        service with { Port = ClientPorts.SentinelPortFor(service.Port - MachineSettings.BusOffset) };
 }

@@ -30,7 +30,7 @@ internal sealed class ConnectCommand(CommandLine line)
             new("--user", "NAME", "The application's user (default: default)"),
             new("--cacert", "FILE", "Where the client has its copy of the CA certificate (default: ca.crt)"),
             new("--balancer", "HOST", "Where HAProxy listens (default: 127.0.0.1), and where redis-cli connects"),
-            new("--all-regions", "", "Gives HAProxy the machines of all regions, so that its clients follow a switch"),
+            new("--all-regions", "", "Names the machines of all regions, so that clients follow a switch"),
             VerbRun.Json,
         ], static line => new ConnectCommand(line).Run())
     { Example = "redis-py --user web", Choices = [.. Kinds.Select(static kind => kind.Name)] };
@@ -55,8 +55,8 @@ internal sealed class ConnectCommand(CommandLine line)
     {
         ClientKind? kind = Array.Find(Kinds, kind => kind.Name.Equals(line.Argument, StringComparison.OrdinalIgnoreCase));
         if (kind is null && line.Argument is not null) throw MachineException.Usage($"Unknown client. There are settings for {Names}.");
-        if (line.Has("--all-regions") && kind is not { Route: Route.Balancer })
-            throw MachineException.Usage($"--all-regions is for the load balancer: {AllRegionsCommand}");
+        if (line.Has("--all-regions") && kind is not { Route: Route.Balancer or Route.Sentinel })
+            throw MachineException.Usage($"--all-regions is for clients of sentinels, and for the load balancer: {AllRegionsCommand}");
         using NodeSession node = NodeSession.ToCluster(Machine);
         ClientTarget target = ReadTarget(node);
         if (target.User == "default" && kind is not { Route: Route.Balancer }) Remark(UserCommand.Advice(line));
@@ -65,7 +65,7 @@ internal sealed class ConnectCommand(CommandLine line)
         line.Report.Results.Add(target.View.ToResult());
         line.Report.Add("login", ("user", target.User), ("ca_file", Machine.TrustFile),
             ("password", kind is { Route: Route.Balancer } ? null : target.Password));
-        if (target.OtherRegions.Length == 0) WarnAboutRegions(node);
+        if (target.OtherRegions.Length == 0) WarnAboutRegions(node, kind);
         if (kind is { IsJobQueue: true } && Machine.Settings.IsCache)
             line.Warn("This cluster was set up with --cache. It can evict jobs, and a failover can lose a job or end a worker.");
         return 0;
@@ -135,6 +135,8 @@ internal sealed class ConnectCommand(CommandLine line)
         line.Print(kind.Write(Shown(target)));
         line.Report.Add("settings", ("client", kind.Name), ("text", kind.Write(target)));
         if (kind.Route == Route.Balancer) return;
+        if (target.OtherRegions.Length > 0)
+            Remark("'hexad clients' must show a sentinel port in each region, all with TLS or all without.");
         if (target.Ports.PrefersTls) Remark($"Copy {Machine.TrustFile} to the client, as {target.AuthorityFile}.");
         if (target.Balancer is not null && CertificateCommand.NoticeForClients(Machine) is { } notice) Remark(notice);
         if (target.Password is null) Remark($"Give the client the password of the user {target.User} in {ClientTarget.PasswordVariable}.");
@@ -144,12 +146,13 @@ internal sealed class ConnectCommand(CommandLine line)
             Remark($"This depends on one machine. To fail over, see '{line.Typed("connect haproxy")}', and add --balancer HOST here.");
     }
 
-    private void WarnAboutRegions(NodeSession node)
+    private void WarnAboutRegions(NodeSession node, ClientKind? kind)
     {
         if (node.IsStandby()) line.Warn("This region is a standby, and takes no writes.");
         if (Regions.OtherAddresses(node.Facts) is not [_, ..] others) return;
         line.Warn("The settings name only this region, so their clients do not follow a switch of regions.\n"
-            + $"For that, add {string.Join(", ", others)} as sentinels, or use a load balancer: {AllRegionsCommand}");
+            + $"For that, add {string.Join(", ", others)} "
+            + (kind is { Route: Route.Sentinel } ? "as sentinels, with --all-regions." : $"to a load balancer: {AllRegionsCommand}"));
     }
 
     private ClientTarget Shown(ClientTarget target) =>

@@ -22,6 +22,7 @@ internal static class KeyGroupsVerb
     {
         if (line.Arguments is not ([] or ["add", _, ..] or ["remove", _]))
             throw MachineException.Usage("Name what to do: add NAME=PREFIX, or remove NAME.");
+        if (line.Machine.IsSingleShard) line.Print("A single shard keeps all keys together. Key groups matter only once it is divided.");
         if (line.Arguments is not []) line.ShowProgress("Changing the key groups");
         return ToolCall.Of(line, ToolFlags).Run("key-groups", ToolCall.AnyMember(line), line.Arguments);
     }

@@ -33,9 +33,11 @@ internal sealed class RegionSurvey
 
     public IEnumerable<KnownRegion> All => Others.Prepend(Own);
 
+    public bool SeesWriter => All.Any(TakesWrites);
+
     /// <summary>What <c>hexad status</c> adds to the findings of <c>doctor</c>, which knows one address of a former source.</summary>
     public List<Finding> FindingsBeside(StatusReport report) =>
-        [.. Findings(report.Commands).Where(found => report.Findings.All(other => other.Code != found.Code))];
+        [.. Findings(report.Commands, report.IsStandby).Where(found => report.Findings.All(other => other.Code != found.Code))];
 
     /// <summary>Null if the cluster knows no other region.</summary>
     public static RegionSurvey? IfAny(MachineDirectory machine, NodeSession node) =>
@@ -79,18 +81,20 @@ internal sealed class RegionSurvey
     private string? RefusingRole(KnownRegion region) =>
         _views[region.Id].Select(static view => view.Role).FirstOrDefault(static role => role is not ("none" or "promoted"));
 
-    private IEnumerable<Finding> Findings(CommandText commands)
+    private IEnumerable<Finding> Findings(CommandText commands, bool isStandby)
     {
         foreach (KnownRegion other in Others)
         {
             string label = Others.Count(region => region.Name == other.Name) == 1 ? other.Name : other.Id;
             if (!Answers(other))
             {
+                Remedy ifGone = "If that whole region is gone for good";
+                if (isStandby && !SeesWriter)
+                    ifGone += ", let this one take the writes with '" + commands.ForMachine("promote").If(Precondition.Chosen) + "'. Then";
                 // A missing source, a missing standby and a pending fence are risks of their own.
                 yield return Finding.Note(FindingCode.RegionAbsent, other.Name,
                     $"The region {other.Name} does not answer at {other.Addresses}.", "Secrets cannot be replaced without it.",
-                    "If that whole region is gone for good: "
-                    + commands.ForMachine("regions", "--forget", label).If(Precondition.GoneForGood, other.Name));
+                    ifGone + ": " + commands.ForMachine("regions", "--forget", label).If(Precondition.GoneForGood, other.Name));
                 continue;
             }
 

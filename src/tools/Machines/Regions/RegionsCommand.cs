@@ -91,6 +91,8 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
                 + "To do that anyway, add --yes.", ErrorCode.NotConfirmed);
         }
 
+        if (!_survey.SeesWriter && node.IsStandby())
+            Consent.Require(line, [$"This cannot be undone, and this region stays a standby. To take writes: {line.Typed("promote")}"]);
         Regions.Forget(node.Call, leaving);
         foreach (KnownRegion gone in leaving)
         {

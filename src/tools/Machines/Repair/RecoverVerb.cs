@@ -17,6 +17,9 @@ internal static class RecoverVerb
     {
         var tool = ToolCall.Of(line, [From]);
         line.ShowProgress("Recovering");
-        return tool.Run("recover", ToolCall.AnyMember(line));
+        int exitCode = tool.Run("recover", ToolCall.AnyMember(line));
+        if (exitCode == 0 && !line.Has(ToolCall.DryRun.Name))
+            line.Print($"Shards may still lack copies. Next, see which machines to start or replace: {line.Typed("status")}");
+        return exitCode;
     }
 }

@@ -1,3 +1,5 @@
+using System;
+
 using Hexad.Client;
 
 namespace Hexad.Machines;
@@ -9,6 +11,13 @@ namespace Hexad.Machines;
 internal static class ServiceUser
 {
     private const string Name = "hexad", RunUser = "/sbin/runuser";
+
+    // PrivateTmp and ProtectHome of the unit.
+    private static readonly string[] HiddenFolders = ["/tmp/", "/var/tmp/", "/home/", "/root/", "/run/user/"];
+
+    /// <summary>The directory above a file that systemd hides from the service, whatever its user may read; null if none.</summary>
+    public static string? HiddenFolderOf(string path) =>
+        Array.Find(HiddenFolders, folder => path.StartsWith(folder, StringComparison.Ordinal));
 
     public static bool IsNeededFor(MachineDirectory machine) =>
         MachineSystem.Current.UserName == "root" && new ServiceControl(machine).UsesSystemd;

@@ -17,6 +17,7 @@ internal sealed class JoinCommand(CommandLine line)
 
     private readonly NewMachine _new = new(line);
     private readonly bool _wasSetUp = line.Directory.Exists;
+    private string[] _silentMachines = [];
 
     private MachineDirectory Machine => line.Directory;
 
@@ -53,10 +54,10 @@ internal sealed class JoinCommand(CommandLine line)
         settings = WithBorneMemory(settings, invitation.NodeMemoryBytes);
         using (MachinePorts ports = _new.Reserve(settings))
         {
-            string[] silentMachines = [.. ports.CheckWith(invitation)];
-            foreach (string silent in silentMachines)
+            _silentMachines = [.. ports.CheckWith(invitation)];
+            foreach (string silent in _silentMachines)
                 line.Print($"Warning: The machine {silent} does not answer. If it runs, open {MachinePorts.Ranges(settings)} there.");
-            if (silentMachines.Length > 1)
+            if (_silentMachines.Length > 1)
                 line.Print("If they are lost, this join may have to wait until you have run 'hexad recover' on a member.");
         }
 
@@ -84,7 +85,9 @@ internal sealed class JoinCommand(CommandLine line)
             return;
         }
 
-        if (machineCount <= ClusterGoal.FewestMachines) return;
+        foreach (string silent in isMember ? _silentMachines : [])
+            line.Print($"If {silent} is gone for good, take it out next: {line.Typed($"drain {silent} --lost")}");
+        if (_silentMachines.Length > 0 || machineCount <= ClusterGoal.FewestMachines) return;
         line.Print("The cluster stays a single shard, and holds as much as before. A machine without a copy is a spare: it serves\n"
             + $"clients, and takes the copy of one that is lost or drained. To take a machine out: {line.Typed("drain ADDRESS")}");
         string trial = line.Typed("scale --shards 2 --dry-run");

@@ -30,6 +30,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// </summary>
     public bool MayShowHandover => Cluster.Missing.Any() ? Cluster.Missing.All(MayHaveHandedOver) : Cluster.Nodes.Any(IsChangingRole);
 
+    public bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
+
     private ObservedCluster Cluster => State.Cluster;
 
     private RegisteredReader[] Readers => [.. RegisteredReader.AllOf(Cluster.Nodes[0].Info)];
@@ -37,7 +39,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     // The cluster's own backup stays registered for a while after it is switched off.
     private bool HasSeparateBackup => Readers.Except(Backup?.ReplacedIn(Readers) ?? []).Any(static reader => reader.IsBackup);
 
-    private bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
+    private string ManagerText => State.Status.Phase == ManagerPhase.Idle && (HasStoppedShard || Primaries.Any(LacksCopies))
+        ? "its last report is out of date" : State.Status.Text;
 
     private bool HasStoppedShard =>
         Findings.Any(static found => found.Code is FindingCode.ShardStopped or FindingCode.ShardLost or FindingCode.NoMajority);
@@ -71,7 +74,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         .. StandbyLag(),
         .. DivisionStatus.Lines(State),
         $"Backup:   {BackupText()}",
-        $"Manager:  {State.Status.Text}",
+        $"Manager:  {ManagerText}",
     ];
 
     /// <summary>The overview for programs.</summary>
@@ -239,11 +242,13 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         }
     }
 
+    private bool LacksCopies(NodeView primary) =>
+        (Cluster.Find(primary.Id)?.Durability?.InSync.Count(Cluster.Responds) ?? 0) <= State.Goal.Replicas;
+
     private IEnumerable<Finding> ShardProblems()
     {
         int wanted = State.Goal.Replicas + 1;
-        string[] lacking = [.. Primaries.Where(view => (Cluster.Find(view.Id)?.Durability?.InSync.Count(Cluster.Responds) ?? 0) < wanted)
-            .Select(static view => view.Address)];
+        string[] lacking = [.. Primaries.Where(LacksCopies).Select(static view => view.Address)];
         if (string.Join(", ", lacking) is [_, ..] primaries)
             yield return Pending(FindingCode.FewCopies, primaries, $"The shards of {primaries} have fewer than {wanted} copies in sync.");
         // Draining a lost machine keeps all shards, also those that have used up the spares.
@@ -280,6 +285,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             yield return Finding.Risk(FindingCode.BackupStopped, backup.Machine,
                 $"The backup has stopped with its machine {backup.Machine}.", "",
                 !backup.IsBucket ? move
+                    : HasStoppedShard ? "Another machine continues it once all shards serve again."
                     : $"Another machine continues it within {TakeoverWatch.LongestWaitMs / 60_000} minutes, or logs why it cannot.");
         }
         else if (ageMs is null || ageMs > toleranceMs || backup.ReaderIn(Readers)?.IdleMs > BackupAssignment.SilenceMs)
@@ -291,5 +297,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     }
 
     private Finding Pending(FindingCode code, string subject, string problem) => Finding.Risk(code, subject, problem, "",
-        ManagerFails ? "First mend the step that keeps failing." : "To wait for the manager: " + Commands.ForMachine("status", "--wait"));
+        ManagerFails ? "First mend the step that keeps failing."
+        : code == FindingCode.FewCopies && State.Status.Reason == WaitReason.NoSpare && Cluster.Missing.Count == 0
+            ? "Let another machine join. To print a token for that: " + Commands.ForMachine("token").If(Precondition.Chosen)
+            : "To wait for the manager: " + Commands.ForMachine("status", "--wait"));
 }
