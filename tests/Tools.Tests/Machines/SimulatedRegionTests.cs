@@ -161,6 +161,20 @@ public sealed class SimulatedRegionTests
         Assert.Contains(NewCopy, north.Type("standby --of 10.1.0.1:6379 --replace --yes", exitCode: 1));
         machines.Type(East, $"{NewCopy} --yes");
         Assert.Equal("west", north.Type("cli get key"));
+
+        // The source is lost after a rehearsal. Like a load balancer's address, that of a node's own port is no region's.
+        machines.Type(East, "standby --of 10.1.0.4:6380");
+        north.Type("promote --no-fence --yes");
+        machines.Type(West, "cli -e set key later");
+        Ambient.Sleep(2000);
+        for (int number = West; number < West + 3; number++) machines.Reboot(number);
+        Assert.Contains("east may have the only copy", north.Type("promote --dry-run"));
+        Assert.Contains("east may have the only copy", machines.Type(East, "standby --of north --replace", exitCode: 1));
+        string question = machines.Type(East, "promote", exitCode: 1);
+        Assert.Matches("east has its source's writes until .* north has its source's writes until", question);
+        Assert.DoesNotContain("--replace", question);
+        for (int run = 0; run < 2; run++) Assert.Contains("Let 10.1.0.4:6380 refuse writes", machines.Type(East, "promote --yes"));
+        Assert.Equal("later", machines.Type(East, "cli get key"));
     });
 
     [Fact]

@@ -98,8 +98,23 @@ internal static class RoleVerbs
     }
 
     private static string NewCopy(CommandLine line, RegionRoles roles, KnownRegion standby, KnownRegion source) =>
-        $"To let {standby.Name} follow, delete its keys for a new copy: "
+        (LaterWrites(roles, standby, source) is { } loss ? $"{loss} Only if you give those up" : $"To let {standby.Name} follow")
+        + ", delete its keys for a new copy: "
         + line.Typed($"standby {roles.LabelOf(standby)} {Of.Name} {roles.LabelOf(source)} {Replace.Name}");
+
+    // Null unless a region has got more of a lost source's writes than another.
+    private static string? LaterWrites(RegionRoles roles, KnownRegion region, KnownRegion other) =>
+        roles.StatusOf(region) is { } own && roles.StatusOf(other) is { } theirs && own.SourceStream == theirs.SourceStream
+        && own.Stamp > theirs.Stamp && (roles.SourceOf(region) is not { } source || roles.StatusOf(source) is null)
+            ? $"{DataTime(roles, other)} {DataTime(roles, region)} So {region.Name} may have the only copy of the writes in between."
+            : null;
+
+    private static string DataTime(RegionRoles roles, KnownRegion region) => roles.StatusOf(region) switch
+    {
+        { Stamp: > 0 } status => $"{region.Name} has its source's writes until {roles.Commands.Time(status.Stamp)}.",
+        { State: StandbyState.None } => $"{region.Name} has no source.",
+        _ => $"The time of the data in {region.Name} is unknown.",
+    };
 
     // Whether nothing is left of a switch to the region.
     private static bool HasAllWrites(RegionRoles roles) => roles.TakesWrites(roles.Subject) && roles.StatusOf(roles.Subject) is not null
@@ -110,9 +125,16 @@ internal static class RoleVerbs
         var roles = new RegionRoles(line);
         KnownRegion region = roles.Subject;
         var tool = ToolCall.Of(line, [AcceptLoss], roles.Commands);
-        if (!line.Has(NoFence.Name)) RequireNoRival(line, roles);
+        if (!line.Has(NoFence.Name))
+        {
+            foreach (KnownRegion rival in roles.Others.Where(other => roles.TakesWrites(other) && !roles.CanSeal(region, other)))
+                CheckRival(line, roles, rival);
+        }
+
         // A region that is open already seals only a former source that is not forgotten, and does not follow it.
-        bool isSettled = roles.TakesWrites(region) && (roles.SourceOf(region) is not { } old || roles.StatusOf(old) is { IsStandby: true });
+        // An unknown address may be that of a silent region's load balancer.
+        bool isSettled = roles.TakesWrites(region)
+            && (roles.SourceOf(region) is { } old ? roles.StatusOf(old) is { IsStandby: true } : roles.Others.All(roles.Answers));
         if (!line.Has(NoFence.Name) && roles.StatusOf(region) is not { IsSealed: true } && !isSettled)
         {
             string via = line.Value(Via.Name) ?? roles.AddressForStandbys(region);
@@ -124,14 +146,25 @@ internal static class RoleVerbs
         return Conclude(line, roles, tool.Run("promote", roles.ClientPortOf(region)));
     }
 
-    private static void RequireNoRival(CommandLine line, RegionRoles roles)
+    private static void CheckRival(CommandLine line, RegionRoles roles, KnownRegion rival)
     {
         KnownRegion region = roles.Subject;
-        if (Array.Find(roles.Others, other => roles.TakesWrites(other) && !roles.CanSeal(region, other)) is not { } rival) return;
         if (roles.StatusOf(region) is not { } status) throw new MachineException(LackOfShard(roles, region));
+        string times = $"{DataTime(roles, region)} {DataTime(roles, rival)}";
+        bool hasSourceRole = roles.SourceOf(region) is { } source
+            && (source == rival || (roles.StatusOf(source) is { IsStandby: true } && roles.SourceOf(source) == rival));
+        // Another standby of the source has been promoted. Only the operator knows whether that was a rehearsal.
+        if (status is { IsSealed: false, State: not StandbyState.None } && !hasSourceRole
+            && !(status.IsWritable && roles.SourceOf(rival) == region))
+        {
+            line.Warn($"The region {roles.Describe(rival)} takes writes too, and will not be sealed. {times} "
+                + $"Go on only if no client uses {rival.Name}, as after a rehearsal.");
+            return;
+        }
+
         string wayOn = status.IsSealed ? $"To finish the change of roles: {line.Typed($"switch {roles.LabelOf(rival)}")}"
-            : "Each may have writes that the other lacks, so make a backup first. "
-                + (status.IsWritable ? NewCopy(line, roles, rival, region) : NewCopy(line, roles, region, rival));
+            : $"{times} Each may have writes that the other lacks, so keep the one that clients use, and make a backup first.\n"
+                + (status.IsWritable ? $"{NewCopy(line, roles, rival, region)}\n" : "") + NewCopy(line, roles, region, rival);
         throw new MachineException($"The region {roles.Describe(rival)} takes writes, and {region.Name} cannot seal it. "
             + $"If both are to take writes, add {NoFence.Name}.\n{wayOn}");
     }
@@ -147,6 +180,8 @@ internal static class RoleVerbs
 
         (string name, string address) = SourceToFollow(line, roles);
         tool.Log.Step($">>> The region {roles.Describe(region)} is to follow {name}.");
+        if (line.Has(Replace.Name) && roles.Matching(line.Value(Of.Name) ?? NextSource(line, roles).Id) is [var source]
+            && LaterWrites(roles, region, source) is { } loss) line.Warn(loss);
         line.ShowProgress("Copying");
         return tool.Run("standby", roles.NodeOf(region), address);
     }
