@@ -76,7 +76,7 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         VirtualBucket bucket = BackUp(machines);
         bucket.Fault = BucketFault.Unavailable;
         Write(machines, count: 5);
-        machines.Type(2, "backup off");
+        Assert.Contains("10.1.0.1 has not uploaded", machines.Type(2, "backup off"));
         Ambient.Sleep(UploadMs);
         Assert.Equal(5, SpoolBytes(machines) / ValueBytes);
 

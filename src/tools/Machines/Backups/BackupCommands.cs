@@ -13,7 +13,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad backup</c> changes the <see cref="BackupAssignment"/>. Its other actions are flags: any word is a directory.</summary>
 internal static class BackupCommands
 {
-    private const int LookEveryMs = 250, FailureMs = 30_000;
+    private const int LookEveryMs = 250, FailureMs = 30_000, LastUploadMs = 5000;
 
     private static readonly Flag MaxAge = new("--max-age", "DURATION", "How far back it reaches, such as 30d (default: as before, or 7d)");
     private static readonly Flag PruneNow = new("--prune-now", "", "Lets a shorter age delete history at once, and not after a day");
@@ -92,9 +92,9 @@ internal static class BackupCommands
     {
         line.ShowProgress("Waiting until the old backup has stopped");
         // Until a machine has taken a bucket over, its predecessor writes too.
-        string[] others = ended.IsBucket && node.KnownGoal() is { } goal
-            ? [.. goal.Machines.Where(static it => it.State != MachineState.Lost).Select(static it => it.Name)] : [];
-        foreach (string address in others.Union([ended.Machine]))
+        string[] members = node.KnownGoal() is { } goal
+            ? [.. goal.Machines.Where(static it => it.State != MachineState.Lost).Select(static it => it.Name)] : [ended.Machine];
+        foreach (string address in members.Where(it => ended.IsBucket || it == ended.Machine))
         {
             Endpoint service = line.Machine.Settings.ServiceAt(address);
             string warning = $"The backup to {ended.Place} may get writes until {address} has learned of this.";
@@ -103,12 +103,29 @@ internal static class BackupCommands
             try
             {
                 if (!Polling.Until(HasStopped, FailureMs, LookEveryMs)) line.Warn(warning);
+                else if (ended.IsBucket) AwaitUpload(line, service, ended);
             }
             catch (MachineException e)
             {
-                line.Warn($"{warning} {e.Message}");
+                // A machine of 0.6.0 does not write on beside a successor.
+                bool isOlder = e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal);
+                if (!isOlder || address == ended.Machine) line.Warn($"{warning} {e.Message}");
             }
         }
+    }
+
+    private static void AwaitUpload(CommandLine line, Endpoint service, BackupAssignment ended)
+    {
+        string[]? rest = null;
+        Polling.Until(() =>
+        {
+            rest = Peers.Call(line.Machine, service, BackupRequests.Backlog, "0").Chunk(2)
+                .LastOrDefault(spool => InfoFields.NumberIn(Path.GetFileName(spool[0])) <= ended.Number);
+            return rest is not [_, ""];
+        }, LastUploadMs, LookEveryMs);
+        if (rest is not [var folder, var failure]) return;
+        line.Warn($"{service.Host} has not uploaded the end of a former backup yet. It keeps that in {folder}, and goes on trying, "
+            + $"so keep the bucket and its login. {failure}".TrimEnd());
     }
 
     private static MachineException MissingTarget(CommandLine line)
