@@ -2,8 +2,10 @@ using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Life;
+using Hexad.Machines;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 
@@ -110,14 +112,10 @@ public sealed class OperatingVerbTests
             .Where(static key => Core.KeyGroups.None.SlotOf(Encoding.ASCII.GetBytes(key)).Value < 5000)];
         machines.Type(1, $"cli -e mset {string.Join(' ', keys.Select(static key => $"{key} 1"))}");
         Assert.NotEmpty(VerbDocument.Of(machines, 2, "rebalance --dry-run").Root["plan"]!.AsArray());
-        VirtualTool rebalance = machines.Begin(2, "rebalance");
-        string? rival = null;
-        rebalance.BeforeSend = (_, bytes) =>
-        {
-            if (Encoding.Latin1.GetString(bytes).Contains("\nIMPORT\r")) rival ??= machines.Type(3, "rebalance", exitCode: 1);
-        };
-        AssertExit(0, rebalance);
-        Assert.Contains("holds the slots in place", rival);
+        SetFormerShards(machines, 9);
+        machines.Type(2, "rebalance --dry-run");
+        SetFormerShards(machines, 0);
+        RebalanceBesideOtherCommands(machines);
         Assert.DoesNotContain("Paused", machines.Type(1, "status --wait 60"));
         Assert.DoesNotContain("-> 0 keys | 5", machines.Type(1, "cli --cluster info"));
         Assert.Equal($"{keys.Length}", machines.Type(1, "cli dbsize"));
@@ -146,5 +144,31 @@ public sealed class OperatingVerbTests
         PrintedCommand command = PrintedFinding.AllIn(machines.Type(number, "status --json", exitCode: 1))
             .Single(found => found.Code == code).Commands.First(it => it.Verb == verb);
         return machines.Type(on, $"{string.Join(' ', command.Fill(static _ => null)!)} --yes");
+    }
+
+    private static void RebalanceBesideOtherCommands(SimulatedMachines machines)
+    {
+        VirtualTool rebalance = machines.Begin(2, "rebalance");
+        (string Rival, VirtualTool Backup, bool HasEnded)? seen = null;
+        rebalance.BeforeSend = (_, bytes) =>
+        {
+            if (seen is not null || !Encoding.Latin1.GetString(bytes).Contains("\nIMPORT\r")) return;
+            string rival = machines.Type(3, "rebalance", exitCode: 1);
+            VirtualTool backup = machines.Begin(3, "cli --cluster backup 10.1.0.3:6380 /once");
+            seen = (rival, backup, backup.WaitForExit(3000));
+        };
+        AssertExit(0, rebalance);
+        Assert.Contains("holds the slots in place", seen!.Value.Rival);
+        Assert.Contains("Waiting until a rebalance", AssertExit(0, seen.Value.Backup));
+        Assert.False(seen.Value.HasEnded);
+    }
+
+    // As a recovery leaves it that has dropped a shard.
+    private static void SetFormerShards(SimulatedMachines machines, int count)
+    {
+        var machine = new MachineDirectory(Root);
+        bool Amend() =>
+            new ManagedCluster(machine.Nodes[0], machine.Login, ClusterLog.Quiet()).Amend(goal => goal with { FormerShards = count });
+        AssertExit(0, new VirtualTool(machines.World, _ => Amend() ? 0 : 1) { Machine = machines[1] });
     }
 }

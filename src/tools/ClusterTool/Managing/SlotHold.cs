@@ -9,13 +9,20 @@ using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>Backups, restores and imports fail if slots move meanwhile. So they hold up all moves. Repairs go on.</summary>
+/// <summary>
+/// Backups, restores and imports fail if slots move meanwhile. So they hold up all moves. Repairs go on. A rebalance moves slots itself,
+/// so its hold is exclusive: it begins only if there is no other, and later ones wait for its end.
+/// </summary>
 internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterLog log)
 {
     private const int StepMs = 60_000, LookEveryMs = 200, ShortPatienceMs = 2000, LongPatienceMs = 15_000, SignalMs = 500;
     private const string NotHeld = "*** The slots could not be held in place. Let no machine join or leave meanwhile.";
 
-    private readonly long _id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % SlotLease.PeriodMs;
+    // A lease stores nothing but its id and its deadline, so the highest ids mark the exclusive ones.
+    private const int ExclusiveIdCount = 300, FirstExclusiveId = SlotLease.PeriodMs - ExclusiveIdCount;
+
+    private readonly long _id = request.Command == "rebalance" ? FirstExclusiveId + Draw(ExclusiveIdCount) : Draw(FirstExclusiveId);
+    private volatile SlotLease[] _earlierHolds = [];
     private volatile Stage _stage;
 
     // Whether the command runs without its hold, so that each renewal asks for it again.
@@ -27,7 +34,9 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
 
     private bool IsAnswerOverdue => Ambient.NowMs > Volatile.Read(ref _renewUntilMs);
 
-    /// <summary>The command runs in any case, as for a user who may not change the goal.</summary>
+    private bool IsExclusive => _id >= FirstExclusiveId;
+
+    /// <summary>Unless its hold is exclusive, the command runs in any case, as for a user who may not change the goal.</summary>
     public int Run(Func<int> command)
     {
         using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, ReleaseAtSignal);
@@ -38,7 +47,13 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         try
         {
             Take();
-            return command();
+            if (IsExclusive && _earlierHolds is not [])
+            {
+                return log.Fail("Another command, such as a restore, holds the slots in place. Try again when it has ended, or three "
+                    + "minutes after it was killed.");
+            }
+
+            return IsExclusive && _stage != Stage.Taken ? log.Fail("No slot was moved. Run the command again.") : command();
         }
         finally
         {
@@ -64,6 +79,8 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         return false;
     }
 
+    private static long Draw(int count) => BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % count;
+
     // The manager looks at a new goal when its step is over.
     private static bool AwaitManager(ManagedCluster cluster) =>
         Polling.Until(() => cluster.Peek(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, LookEveryMs);
@@ -80,16 +97,40 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         }
 
         bool isMoveDue = copy.IsMoveDue;
-        // While no move is due, none can be under way, and the manager sees the hold before it begins one.
+        // While no move is due, the manager has none under way, and it sees the hold before it begins one.
         bool isHeld = !isMoveDue && cluster.AmendHolds((goal, unixMs) =>
         {
             isMoveDue = goal.IsMoveDue;
             return isMoveDue ? goal.SlotHolds : Request(goal, unixMs).SlotHolds;
         });
         if (isMoveDue) TakeBetweenMoves();
-        else if (isHeld) _stage = Stage.Taken;
-        else log.Warn(NotHeld);
+        else if (!isHeld) log.Warn(NotHeld);
+        else if (_stage == Stage.Requested) _stage = Stage.Taken;
+        if (IsExclusive) return;
         _isMissing = _stage != Stage.Taken;
+        AwaitRebalance();
+    }
+
+    private void AwaitRebalance()
+    {
+        static bool HasExclusive(IEnumerable<SlotLease> holds) => holds.Any(static hold => hold.Id >= FirstExclusiveId);
+        if (!HasExclusive(_earlierHolds)) return;
+        log.Step(">>> Waiting until a rebalance has ended or is interrupted. If it was killed, that takes up to three minutes...");
+        ManagedCluster cluster = Cluster(LongPatienceMs);
+        for (bool isRunning = true; isRunning; Ambient.Sleep(LookEveryMs))
+        {
+            // This changes nothing. It reads the committed holds with the cluster's time.
+            bool isRead = cluster.Peek(out _, readsCopy: true) is not null && cluster.AmendHolds((goal, unixMs) =>
+            {
+                isRunning = HasExclusive(goal.WithoutExpiredHolds(unixMs).SlotHolds);
+                return goal.SlotHolds;
+            });
+            if (isRead) continue;
+            log.Warn("*** The cluster has not confirmed the end of the rebalance.");
+            break;
+        }
+
+        AwaitMoves();
     }
 
     private void TakeBetweenMoves()
@@ -98,6 +139,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         ManagedCluster cluster = Cluster(LongPatienceMs);
         if (cluster.Amend(Request))
         {
+            if (_stage == Stage.None) return;
             _stage = Stage.Taken;
             AwaitMoves();
             if (AwaitManager(cluster)) return;
@@ -108,6 +150,9 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
 
     private ClusterGoal Request(ClusterGoal goal, long unixMs)
     {
+        // Before the first request, a hold with the same id is another command's.
+        _earlierHolds = [.. goal.WithoutExpiredHolds(unixMs).SlotHolds.Where(hold => hold.Id != _id || _stage == Stage.None)];
+        if (IsExclusive && _earlierHolds is not []) return goal;
         _stage = Stage.Requested;
         return (goal with { SlotHolds = [.. OtherHolds(goal), SlotLease.Beginning(_id, unixMs)] }).WithoutExpiredHolds(unixMs);
     }

@@ -23,22 +23,20 @@ internal static class RebalanceVerb
         (ClusterRequest request, ClusterLog log) = ToolCall.Of(line, []);
         using var member = new NodeSession(line.Machine, [ToolCall.AnyMember(line)]);
         request = request with { Command = "rebalance", Arguments = [$"{member.Node}"], By = measure };
-        RequireSlotsAtRest(line, member, ownHolds: 0);
-        // The hold keeps the manager from moving slots too, and expires if this command is killed.
+        RequireSlotsAtRest(line, member);
+        // The hold makes the manager and commands such as restore wait, and expires if this command is killed.
         return ManagerGuard.HoldSlots(member.Node, request, log, () =>
         {
-            RequireSlotsAtRest(line, member, ownHolds: 1);
+            RequireSlotsAtRest(line, member);
             return new ReshardCommands(request, log).Rebalance(member.Node);
         });
     }
 
-    private static void RequireSlotsAtRest(CommandLine line, NodeSession member, int ownHolds)
+    private static void RequireSlotsAtRest(CommandLine line, NodeSession member)
     {
         if (ClusterGoal.Parse(member.Facts.Get(ClusterGoal.Entry)) is not { } goal) return;
-        if (goal.IsMoveDue || goal.ToolPauseUntilUnixMs > Ambient.UnixMs)
+        // A shard that a recovery has dropped returns only when machines join.
+        if ((goal with { FormerShards = 0 }).IsMoveDue || goal.ToolPauseUntilUnixMs > Ambient.UnixMs)
             throw new MachineException($"The cluster is changing its machines or shards. To wait for that: {line.Typed("status --wait")}");
-        if (goal.WithoutExpiredHolds(Ambient.UnixMs).SlotHolds.Count <= ownHolds) return;
-        throw new MachineException("Another command, such as a restore, holds the slots in place. Try again when it has ended, or three "
-            + "minutes after it was killed.");
     }
 }
