@@ -24,6 +24,9 @@ internal sealed class DurableIncident
             _newest.ShardSlots);
     }
 
+    /// <summary>Whether its primary serves, although most of its voters have not answered the caller.</summary>
+    public bool MayStop => _status.State == "primary" && !DoesMajorityRespond;
+
     private string Shard => $"The shard of {_newest.Address} "
         + (_newest.ShardSlots.Count == 0 ? "(no slots)" : $"(slots {Layout.Text(_newest.ShardSlots, brackets: false)})");
 

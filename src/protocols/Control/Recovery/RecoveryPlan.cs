@@ -39,6 +39,9 @@ public sealed class RecoveryPlan
     /// <summary>Whether an incident has to wait, as for an election.</summary>
     public bool IsUnsettled => Incidents.Any(static incident => incident.Refusal is not null);
 
+    /// <summary>Whether it <see cref="IsUnsettled"/>, or a primary may have yet to notice that it has lost its voters.</summary>
+    public bool MayChange { get; private init; }
+
     private int RefusalCount => Incidents.Count(static incident => incident is { Refusal: not null, Kind: not IncidentKind.LostShard });
 
     /// <summary>A step for each order.</summary>
@@ -95,12 +98,9 @@ public sealed class RecoveryPlan
         if (cluster.Nodes.Count == 0) return new RecoveryPlan([]);
         var slots = new SlotIncidents(cluster, commands);
         var nodes = new NodeIncidents(cluster, commands);
-        List<Incident> found =
-        [
-            .. cluster.Nodes.Where(static node => node.IsMember).GroupBy(static node => node.Durability!.Shard)
-                .Select(shard => new DurableIncident(cluster, commands, [.. shard]).Find(chosen)).OfType<Incident>(),
-            .. slots.Orphans(chosen),
-        ];
+        DurableIncident[] shards = [.. cluster.Nodes.Where(static node => node.IsMember).GroupBy(static node => node.Durability!.Shard)
+            .Select(shard => new DurableIncident(cluster, commands, [.. shard]))];
+        List<Incident> found = [.. shards.Select(shard => shard.Find(chosen)).OfType<Incident>(), .. slots.Orphans(chosen)];
         bool AllServe() => found.TrueForAll(static incident => incident.Kind == IncidentKind.ReturnedShard);
         if (AllServe()) found.AddRange(slots.OpenMoves());
         if (slots.LostShard(isLast: AllServe()) is { } lost) found.Add(lost);
@@ -117,6 +117,7 @@ public sealed class RecoveryPlan
             .SelectMany(static node => node.OldRecords ?? [], (node, record) => record.IncidentOn(node, commands)));
         return new RecoveryPlan(found)
         {
+            MayChange = found.Exists(static incident => incident.Refusal is not null) || shards.Any(static shard => shard.MayStop),
             Notes = [.. cluster.Nameless()],
             Down = [.. observed.Where(static node => node.IsDown).Select(static node => node.Address)],
             Names = cluster.AllNames(),

@@ -52,10 +52,10 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             return log.Fail($"{_spare} has slots, and {log.Option("to")} needs an empty node. Nothing was changed.");
         for (int round = 0; round < MaxRounds; round++)
         {
-            if (_sent.Count == 0 && _plan.Orders.Count == 0 && _plan.IsUnsettled)
+            if (_sent.Count == 0 && _plan.Orders.Count == 0 && _plan.MayChange)
             {
                 log.Step(">>> Waiting some seconds for what the nodes do by themselves...");
-                Polling.Until(() => !Look() || _plan.Orders.Count > 0 || (!_plan.IsUnsettled && _plan.Down.Count == 0),
+                Polling.Until(() => !Look() || _plan.Orders.Count > 0 || (!_plan.MayChange && _plan.Down.Count == 0),
                     Math.Min(SettleMs, PatienceMs));
             }
 
