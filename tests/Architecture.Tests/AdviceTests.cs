@@ -79,7 +79,7 @@ public sealed partial class AdviceTests
         ["tools/Backup/Sources/DirectImport.cs"] = (2, "An_import_overwrites_a_key_of_the_cluster_only"),
         ["tools/Backup/Sources/OfflineImport.cs"] = (1, "A_scan_notices_writers_and_opens_the_cluster"),
         ["tools/Backup/TransferCommands.cs"] = (2, "An_import_overwrites_a_key_of_the_cluster_only"),
-        ["tools/Machines/Backups/BackupAssignment.cs"] = (1, "Machines_and_secrets_are_replaced"),
+        ["tools/Machines/Backups/BackupAssignment.cs"] = (1, "The_recipes_work_one_after"),
         ["tools/Machines/Configuration/ConfigCheck.cs"] = (3, "A_bad_line_is_refused_with_its_place"),
         ["tools/Machines/Configuration/EditFindings.cs"] = (1, "An_edit_is_named_until_its_remedy"),
         ["tools/Machines/Configuration/ConfigLayout.cs"] = (1, "An_unreadable_file_of_one_node_keeps_only_that_one_down"),
@@ -97,7 +97,7 @@ public sealed partial class AdviceTests
         ["tools/Machines/Repair/MendCommand.cs"] = (2, "When_both_copies_are_damaged_the_advised_restore"),
         ["tools/Machines/Supervision/NodeTroubleFindings.cs"] = (1, "When_both_copies_have_damaged_records"),
         // The second is played by No_command_relies_on_a_new_password.
-        ["tools/Machines/RotateCommand.cs"] = (2, "Machines_and_secrets_are_replaced"),
+        ["tools/Machines/RotateCommand.cs"] = (2, "The_recipes_work_one_after"),
         ["tools/Machines/Regions/RegionsCommand.cs"] = (1, "A_forgotten_region_stays_forgotten"),
         ["tools/Machines/Regions/RoleVerbs.cs"] = (1, "A_third_region_is_not_promoted_beside_another"),
         ["tools/Machines/Theft/TheftRecord.cs"] = (1, "Nothing_that_was_struck_or_stolen_returns"),
