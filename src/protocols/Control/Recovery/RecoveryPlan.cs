@@ -39,8 +39,8 @@ public sealed class RecoveryPlan
     /// <summary>Whether an incident has to wait, as for an election.</summary>
     public bool IsUnsettled => Incidents.Any(static incident => incident.Refusal is not null);
 
-    /// <summary>Whether it <see cref="IsUnsettled"/>, or a primary may have yet to notice that it has lost its voters.</summary>
-    public bool MayChange { get; private init; }
+    /// <summary>Whether a primary may have yet to notice that it has lost its voters.</summary>
+    public bool MayStop { get; private init; }
 
     private int RefusalCount => Incidents.Count(static incident => incident is { Refusal: not null, Kind: not IncidentKind.LostShard });
 
@@ -117,7 +117,7 @@ public sealed class RecoveryPlan
             .SelectMany(static node => node.OldRecords ?? [], (node, record) => record.IncidentOn(node, commands)));
         return new RecoveryPlan(found)
         {
-            MayChange = found.Exists(static incident => incident.Refusal is not null) || shards.Any(static shard => shard.MayStop),
+            MayStop = shards.Any(static shard => shard.MayStop),
             Notes = [.. cluster.Nameless()],
             Down = [.. observed.Where(static node => node.IsDown).Select(static node => node.Address)],
             Names = cluster.AllNames(),

@@ -29,6 +29,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     private int PatienceMs => (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue);
 
+    private bool MayChange => _plan.IsUnsettled || _plan.MayStop;
+
     /// <summary>Runs the command; returns the exit code, which is 1 while something needs the operator.</summary>
     public int Run()
     {
@@ -52,10 +54,10 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             return log.Fail($"{_spare} has slots, and {log.Option("to")} needs an empty node. Nothing was changed.");
         for (int round = 0; round < MaxRounds; round++)
         {
-            if (_sent.Count == 0 && _plan.Orders.Count == 0 && _plan.MayChange)
+            if (_sent.Count == 0 && _plan.Orders.Count == 0 && MayChange)
             {
                 log.Step(">>> Waiting some seconds for what the nodes do by themselves...");
-                Polling.Until(() => !Look() || _plan.Orders.Count > 0 || (!_plan.MayChange && _plan.Down.Count == 0),
+                Polling.Until(() => !Look() || _plan.Orders.Count > 0 || (!MayChange && _plan.Down.Count == 0),
                     Math.Min(SettleMs, PatienceMs));
             }
 
@@ -196,6 +198,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
                 + log.Commands.Tool($"doctor {_poll.Nodes[0].Address}"));
         }
 
+        if (_plan.MayStop) log.Warn("[WARNING] Most voters of a shard do not answer here. If it stops, run this command again.");
         if (_plan.WithStaleRoutes.Count > 0)
             log.Warn($"[WARNING] These nodes still send clients to a former owner: {string.Join(", ", _plan.WithStaleRoutes)}.");
         _pause.End(_poll.Nodes);
