@@ -170,10 +170,14 @@ public sealed class SimulatedRegionTests
         for (int number = West; number < West + 3; number++) machines.Reboot(number);
         Assert.Contains("east may have the only copy", north.Type("promote --dry-run"));
         Assert.Contains("east may have the only copy", machines.Type(East, "standby --of north --replace", exitCode: 1));
-        string question = machines.Type(East, "promote", exitCode: 1);
+        string question = machines.Type(East, "promote --yes", exitCode: 1);
         Assert.Matches("east has its source's writes until .* north has its source's writes until", question);
         Assert.DoesNotContain("--replace", question);
-        for (int run = 0; run < 2; run++) Assert.Contains("Let 10.1.0.4:6380 refuse writes", machines.Type(East, "promote --yes"));
+        Assert.EndsWith("add --beside north.", question);
+        const string Promote = "promote --yes --beside north", Fence = "Let 10.1.0.4:6380 refuse writes";
+        Assert.Contains(Fence, machines.Type(East, Promote));
+        string via = machines.Type(East, Promote, exitCode: 1).Split(", add ")[^1].TrimEnd('.');
+        Assert.Contains(Fence, machines.Type(East, $"{Promote} {via}"));
         Assert.Equal("later", machines.Type(East, "cli get key"));
     });
 

@@ -19,6 +19,7 @@ internal static class RoleVerbs
     private static readonly Flag AcceptGap = new("--accept-gap", "", "Goes on although a backup lacks changes of the former source");
     private static readonly Flag AcceptLoss = new("--accept-loss", "", "Goes on although slots lack their first copy");
     private static readonly Flag NoFence = new("--no-fence", "", "Lets the former source go on taking writes, as for a rehearsal");
+    private static readonly Flag Beside = new("--beside", "REGION", "Goes on although that region still takes writes after a rehearsal");
     private static readonly Flag Replace = new("--replace", "", "Deletes all its keys first, for a new copy");
     private static readonly Flag Of = new(MachineVerbs.Of, "REGION|HOST:PORT", "Its source (default: the region that takes the writes)");
     private static readonly Flag ListLost = new(MachineVerbs.ListLost, "", "Only lists its writes that the promoted region lacks");
@@ -33,7 +34,7 @@ internal static class RoleVerbs
         Lets a standby region take the writes after its source is lost. It first shows which writes it may lack.
         The former source is made to refuse writes as soon as it can be reached.
         {WhichRegion}
-        """, [AcceptLoss, NoFence, Via, ToolCall.Patience, .. ToolCall.Flags], RunPromote)
+        """, [AcceptLoss, NoFence, Beside, Via, ToolCall.Patience, .. ToolCall.Flags], RunPromote)
     { Example = "--dry-run\nwest" };
 
     public static readonly MachineCommand Standby = new(MachineVerbs.Standby, Argument, $"""
@@ -138,6 +139,12 @@ internal static class RoleVerbs
         if (!line.Has(NoFence.Name) && roles.StatusOf(region) is not { IsSealed: true } && !isSettled)
         {
             string via = line.Value(Via.Name) ?? roles.AddressForStandbys(region);
+            if (roles.StatusOf(region) is { State: StandbyState.Promoted } open && roles.SourceOf(region) is null && !line.Has(Via.Name))
+            {
+                throw new MachineException($"{region.Name} takes writes already. Its former source {open.Source} may be a forgotten "
+                    + $"region. If that is to refuse writes, add {Via.Name} {via}.");
+            }
+
             tool = tool with { Request = tool.Request with { Fence = true, Via = via } };
         }
 
@@ -157,8 +164,14 @@ internal static class RoleVerbs
         if (status is { IsSealed: false, State: not StandbyState.None } && !hasSourceRole
             && !(status.IsWritable && roles.SourceOf(rival) == region))
         {
-            line.Warn($"The region {roles.Describe(rival)} takes writes too, and will not be sealed. {times} "
-                + $"Go on only if no client uses {rival.Name}, as after a rehearsal.");
+            string risk = $"The region {roles.Describe(rival)} takes writes too, and will not be sealed. {times}";
+            if (!line.Values(Beside.Name).Select(roles.Named).Contains(rival))
+            {
+                throw new MachineException(
+                    $"{risk} Only if no client uses {rival.Name}, as after a rehearsal, add {Beside.Name} {roles.LabelOf(rival)}.");
+            }
+
+            line.Warn(risk);
             return;
         }
 
