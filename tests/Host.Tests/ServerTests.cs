@@ -162,11 +162,13 @@ public sealed class ServerTests : IDisposable
         Assert.Equal(expected == "Truncate nothing" ? 0 : 1, check.ExitCode());
     }
 
-    [Fact]
-    public void A_cluster_command_instead_of_a_program_points_to_the_cluster_tool()
+    [Theory]
+    [InlineData("reshard", "trib reshard")]
+    [InlineData("doctor", "status")]
+    public void A_cluster_command_instead_of_a_program_points_to_the_cluster_tool(string typed, string meant)
     {
-        using var program = new ServerUnderTest(null, "doctor");
-        program.Expect(" trib doctor'?");
+        using var program = new ServerUnderTest(null, typed);
+        program.Expect($" {meant}'?");
         Assert.Equal(1, program.ExitCode());
     }
 

@@ -369,7 +369,7 @@ public sealed class SlotMigrationTests
         string key = Keys(1)[0];
         int slot = SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value;
         string refusal = $"-ERR A part of slot {slot} has been moved here with MIGRATE: finish that first, for example with "
-            + "--cluster fix\r\n";
+            + "hexad cli --cluster fix\r\n";
         _to.Run($"CLUSTER SETSLOT {slot} IMPORTING {NetScene.Id(_source)}");
         Assert.Equal(refusal, _to.Run($"CLUSTER MIGRATION IMPORT {slot} {slot}"));
         _net.Run(200);
