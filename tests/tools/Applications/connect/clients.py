@@ -76,17 +76,27 @@ class Program:
 class Writer(Program):
     def __init__(self, name: str, command: list[str]):
         self.number = 0
+        self.worker: Program | None = None
         self.ending = threading.Event()
         self.stored: set[int] | None = None
         super().__init__(name, "write", [*command, name, "write"])
 
     def follow(self) -> None:
         while not self.ending.wait(WRITE_EVERY_SECONDS):
+            if self.is_worker_behind():
+                continue
             self.number += 1
             if self.call(self.number) is not None:
                 self.successes.append((self.number, time.monotonic()))
         while self.stored is None:
             self.stored = self.call("list")
+
+    def is_worker_behind(self) -> bool:
+        """On a busy machine, jobs can take longer than their interval. A worker that has stalled holds nothing up."""
+        if self.worker is None or not self.worker.successes:
+            return False
+        number, timestamp = self.worker.successes[-1]
+        return self.number - number > 3 and time.monotonic() - timestamp < 5
 
     def call(self, line: object) -> set[int] | None:
         print(line, file=self.process.stdin)

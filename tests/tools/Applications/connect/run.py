@@ -65,7 +65,10 @@ def start_clients(machine: Machine, options: argparse.Namespace) -> tuple[dict[s
     names = options.only or [name for name in TIMEOUTS if name != "go-redis" or options.go_module]
     commands = {name: build(name, settings(name), options.stackexchange, options.go_module) for name in names}
     writers = {name: started(Writer(name, commands[name])) for name in names}
-    return writers, [started(Worker(name, commands[name])) for name in names if name in QUEUES]
+    workers = [started(Worker(name, commands[name])) for name in names if name in QUEUES]
+    for worker in workers:
+        writers[worker.name].worker = worker
+    return writers, workers
 
 
 def started(program: Program) -> Program:
@@ -78,7 +81,9 @@ def await_all(programs: list, is_done: Callable, what: str) -> None:
     deadline = time.monotonic() + PATIENCE_SECONDS
     while waiting := [program for program in programs if not is_done(program)]:
         ended = [program for program in programs if program.process.poll() is not None]
-        if ended or time.monotonic() > deadline:
+        # A worker may first have to run the jobs that have piled up.
+        latest = min(it.successes[-1][1] if it.successes else 0 for it in waiting)
+        if ended or time.monotonic() > max(deadline, latest + PATIENCE_SECONDS):
             sys.exit("\n".join(f"{it.title} does not {what}:\n{Path(it.log.name).read_text()[-1500:]}" for it in ended or waiting))
         time.sleep(0.1)
 
