@@ -62,7 +62,8 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         Assert.Matches("(?s)The backup is paused.*ServiceUnavailable", machines.Type(2, "status", exitCode: 1));
         disk.CapacityBytes += 3 << 20;
         machines.Type(1, "cli --cluster call 10.1.0.1:6380 bgrewriteaof");
-        Ambient.Sleep(UploadMs);
+        // The nodes keep a replaced file for 30 seconds, whatever its size.
+        Ambient.Sleep(35_000);
 
         (bucket.Fault, disk.CapacityBytes) = (BucketFault.None, long.MaxValue);
         Ambient.Sleep(2 * UploadMs);
