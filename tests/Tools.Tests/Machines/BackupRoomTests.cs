@@ -61,6 +61,8 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         Assert.InRange(SpoolBytes(machines) / ValueBytes, 1, 3);
         Assert.Matches("(?s)The backup is paused.*ServiceUnavailable", machines.Type(2, "status", exitCode: 1));
         disk.CapacityBytes += 3 << 20;
+        // The spool may have kept three values, and a log of 1 MB keeps the last three. Together they must not have all.
+        Write(machines, count: 2);
         machines.Type(1, "cli --cluster call 10.1.0.1:6380 bgrewriteaof");
         // The nodes keep a replaced file for 30 seconds, whatever its size.
         Ambient.Sleep(35_000);
