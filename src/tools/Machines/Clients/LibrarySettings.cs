@@ -165,7 +165,7 @@ internal static class LibrarySettings
             AsyncTimeout = 2000,
         };{{target.IfTls($"\noptions.TrustIssuer({Literal(target.AuthorityFile)});")}}
         var connection = await ConnectionMultiplexer.ConnectAsync(options);
-        // Without this, the library stays with a machine that fails while it is choosing one.
+        // The library can skip a new choice if a machine fails while it is choosing one.
         connection.ConnectionFailed += (_, _) => Task.Run(async () =>
         {
             while (!await connection.ReconfigureAsync("failover")) await Task.Delay(100);
