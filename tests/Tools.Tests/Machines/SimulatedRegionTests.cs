@@ -108,6 +108,7 @@ public sealed class SimulatedRegionTests
             machines.Type(East, $"regions {refused}", exitCode: 1);
 
         for (int number = 4; number <= 6; number++) machines.Reboot(number);
+        Assert.Matches("west .* has not been promoted too", north.Type("promote --dry-run"));
         Assert.Contains("regions --forget west", machines.Type(East, "rotate password", exitCode: 1));
         machines.Type(East, "regions --forget west");
         Assert.Contains("already", machines.Type(East, "regions --forget west"));
@@ -135,6 +136,7 @@ public sealed class SimulatedRegionTests
         string refusal = north.Type("regions --forget east", exitCode: 1);
         string output = north.Type("regions --forget east --yes");
         Assert.DoesNotContain("refuse writes", north.Type("promote --yes"));
+        Assert.Contains("refuse writes", north.Type("promote --dry-run --via 10.1.0.7:6379"));
         Ambient.Sleep(2 * RoundMs);
         Assert.Contains("east", machines.Type(West, "regions"));
         Assert.Contains("west would be forgotten too", refusal);

@@ -130,12 +130,13 @@ internal static class RoleVerbs
         {
             foreach (KnownRegion rival in roles.Others.Where(other => roles.TakesWrites(other) && !roles.CanSeal(region, other)))
                 CheckRival(line, roles, rival);
+            WarnOfSilentRivals(line, roles);
         }
 
         // A region that is open already seals only a former source that is not forgotten, and does not follow it.
         // An unknown address may be that of a silent region's load balancer.
-        bool isSettled = roles.TakesWrites(region)
-            && (roles.SourceOf(region) is { } old ? roles.StatusOf(old) is { IsStandby: true } : roles.Others.All(roles.Answers));
+        bool isSettled = roles.TakesWrites(region) && (roles.SourceOf(region) is { } old
+            ? roles.StatusOf(old) is { IsStandby: true } : roles.Others.All(roles.Answers) && !line.Has(Via.Name));
         if (!line.Has(NoFence.Name) && roles.StatusOf(region) is not { IsSealed: true } && !isSettled)
         {
             string via = line.Value(Via.Name) ?? roles.AddressForStandbys(region);
@@ -151,6 +152,17 @@ internal static class RoleVerbs
         tool.Log.Step($">>> The region {roles.Describe(region)} is to take the writes.");
         line.ShowProgress("Promoting");
         return Conclude(line, roles, tool.Run("promote", roles.ClientPortOf(region)));
+    }
+
+    private static void WarnOfSilentRivals(CommandLine line, RegionRoles roles)
+    {
+        // The only other region is the source, also behind an unknown address.
+        if (roles.Others is [_]) return;
+        foreach (KnownRegion silent in roles.Others.Where(it => !roles.Answers(it) && it != roles.SourceOf(roles.Subject)))
+        {
+            line.Warn($"The region {roles.Describe(silent)} does not answer. Make sure that it has not been promoted too: "
+                + $"only the source of {roles.Subject.Name} is sealed.");
+        }
     }
 
     private static void CheckRival(CommandLine line, RegionRoles roles, KnownRegion rival)
