@@ -39,6 +39,16 @@ public sealed partial class LinkTests
         AllPages().Where(static page => page.Split('/') is ["docs", not "decisions", ..]),
         page => Assert.Contains($"]({page}", Prose(SourceTree.PathTo("README.md")), StringComparison.Ordinal));
 
+    [Theory]
+    [InlineData("servers.py")]
+    [InlineData("switches.py")]
+    public void A_script_finds_the_settings_of_HAProxy_on_its_page(string script)
+    {
+        string page = File.ReadAllText(SourceTree.PathTo($"tests/tools/Applications/{script}")).Split('"')
+            .Single(static text => text.StartsWith("docs/", StringComparison.Ordinal));
+        Assert.Contains("```haproxy", File.ReadAllText(SourceTree.PathTo(page)), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_index_of_the_decisions_links_to_each() => Assert.All(
         Directory.GetFiles(SourceTree.PathTo("docs/decisions"), "???-*.md"),

@@ -45,7 +45,7 @@ class Region(Group):
 
 
 def start_balancer(options: argparse.Namespace, regions: list[Region], folder: Path, port: int) -> Process:
-    page = (HERE.parents[2] / "docs" / "operations" / "second-region.md").read_text()
+    page = (HERE.parents[2] / "docs/by-hand/second-region.md").read_text()
     settings = re.findall(r"```haproxy\n(.*?)    server ", page, re.DOTALL)[0].replace("bind :6379", f"bind 127.0.0.1:{port}")
     settings += "".join(f"    server n{node.port} {node.host}:{region.primary_port}\n" for region in regions for node in region.nodes)
     (folder / "haproxy.cfg").write_text(settings)
