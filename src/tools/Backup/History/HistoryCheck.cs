@@ -66,7 +66,8 @@ public sealed class HistoryCheck(ClusterRequest request, HistoryFolder history, 
     {
         var pairs = index.Spans.SelectMany(static span => span.Snapshots.Zip(
             span.Snapshots.Skip(1).Where(later => later.Stamp <= span.Last), (earlier, later) => (span, earlier, later))).ToList();
-        if (pairs.Count == 0) log.Bad("[ERR] The files are whole, but a rehearsal needs a span with two snapshots. Wait for the next one.");
+        if (pairs.Count == 0)
+            log.Bad("[ERR] The files are whole, but a rehearsal needs two snapshots without a gap between them. Wait for the next one.");
         pairs.ForEach(pair => Check(() => new Rehearsal(history, log).Run(pair.span, pair.earlier, pair.later)));
     }
 

@@ -86,7 +86,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         }
         catch (InvalidDataException e) when (!history.HasNewerFormat)
         {
-            log.Warn($"*** {e.Message} The spans are found from the other files, so the loss of the last changes would not be noticed.");
+            log.Warn($"*** {e.Message} The times are found from the other files, so the loss of the last changes would not be noticed.");
             return IndexRebuild.Of(history, fault => log.Warn($"*** {fault}"));
         }
     }

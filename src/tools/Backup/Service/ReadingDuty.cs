@@ -78,7 +78,8 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
 
         Continuation = null;
         HistorySpan span = history.Use(writer => writer.BeginSpan(era, now, members));
-        Log.Line($"A new span begins, from the stream __changes__:{era}. It covers no time until its first snapshot is whole.");
+        Log.Line($"A new span begins, from the stream __changes__:{era}. It covers no time until its first snapshot is whole. "
+            + "A span is a part of the history without a gap.");
         return span;
     }
 

@@ -73,7 +73,7 @@ internal sealed class SharedWriter(HistoryFolder folder, ServiceLog log) : IDisp
     {
         _writer = new HistoryWriter(folder);
         if (_writer.Index.Spans is not [.., { Ending: SpanEnding.None }]) return _writer;
-        if (_writer.Resume() is { } fault) log.Note($"The last span cannot be continued: {fault}");
+        if (_writer.Resume() is { } fault) log.Note($"The history cannot be continued: {fault}");
         return _writer;
     }
 }

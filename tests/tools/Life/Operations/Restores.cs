@@ -21,7 +21,7 @@ internal static class Restores
     public static void PruneAndCheck(HandRunLife life)
     {
         string rehearsal = $"backup-check {life.Backup.Folder} --cluster-rehearse";
-        if (life.Operator.Type(rehearsal) is { IsOk: false } first && !first.Error.Contains("needs a span with two snapshots"))
+        if (life.Operator.Type(rehearsal) is { IsOk: false } first && !first.Error.Contains("needs two snapshots"))
             life.Operator.Achieve(life.Source, () => rehearsal);
         life.Operator.Achieve(life.Source, () => $"backup-prune {life.Backup.Folder} --cluster-until {life.Episode.BeganMs}");
         life.Operator.Achieve(life.Source, () => $"backup-check {life.Backup.Folder}{life.Dice.Of("", " --cluster-list")}");
