@@ -23,7 +23,8 @@ internal static class AofLife
         last.Write(MemberNote.Cut);
         PosixSync.Flush(last);
         Console.WriteLine("The files are those of a member of a durable shard. It will copy the data of its primary. If the shard has no "
-            + "other in-sync member, hexad cli --cluster recover HOST:PORT finds the member with the most data.");
+            + "other in-sync member, hexad cli --cluster recover HOST:PORT finds the member with the most data. "
+            + "On machines of hexad init, that is hexad recover.");
     }
 
     // A key or a value with the same text does no harm: the note means nothing outside a durable shard.

@@ -26,11 +26,21 @@ public sealed partial class ToolAdviceTests
         select $"{file}: {line.Trim()}");
 
     [Fact]
+    public void No_message_of_a_node_names_a_command_of_the_cluster_tool() => Assert.Empty(
+        from file in Repository.Files("*.cs", "src/node")
+        from line in Repository.Read(file).Split('\n')
+        where CommandInText().IsMatch(line)
+        select $"{file}: {line.Trim()}");
+
+    [Fact]
     public void Machines_write_commands_only_as_verbs() =>
         Assert.DoesNotContain(Repository.Files("*.cs", "src/tools/Machines"), static file => OtherForm().IsMatch(Repository.Read(file)));
 
     [GeneratedRegex("""^(?!\s*//).*".*((?<!redis-cli )--cluster[ ,]|hexad cli --cluster)""")]
     private static partial Regex ToolInText();
+
+    [GeneratedRegex("""^(?!\s*//).*".*\b(add-node|del-node|copy-config|set-timeout|backup-check|backup-prune)\b""")]
+    private static partial Regex CommandInText();
 
     [GeneratedRegex(@"CommandText\.Plain|CommandsFor\(\)|CommandLineForm\.Redis")]
     private static partial Regex OtherForm();

@@ -31,6 +31,8 @@ public sealed class NodeAdvice
 
     public string AddReplica => Choose($"{Tool} add-node NEW:PORT OTHER:PORT --cluster-slave", "hexad scale --replicas COUNT");
 
+    public string RemoveLost => Choose($"{Tool} del-node", "hexad drain IP --lost");
+
     public string LogChanges => Choose($"{Tool} changes", "hexad changes on");
 
     public string Restore => Choose($"{Tool} restore", "hexad restore");

@@ -17,7 +17,7 @@ internal delegate string? SettingsPlan(SharedDocument document, Dictionary<strin
 
 /// <summary><paramref name="done"/> gets an error, or null when no node can start without the change any more.</summary>
 internal sealed class SettingsChange(
-    CallsModule calls, Amendments amendments, NodeCopy copy, SettingsPlan plan, UserAudit audit, Action<string?> done)
+    CallsModule calls, Amendments amendments, NodeCopy copy, SettingsPlan plan, UserAudit audit, NodeAdvice advice, Action<string?> done)
 {
     private const int MaxAttempts = 64, MaxNamedNodes = 8;
 
@@ -99,6 +99,6 @@ internal sealed class SettingsChange(
         string[] silent = [.. calls.Members().Where(node => !confirmed.Contains(node.Id)).Take(MaxNamedNodes).Select(CallErrors.NameOf)];
         return silent.Length == 0 ? "Nodes have just joined or left. Try again in a few seconds"
             : $"Most machines must store it, and each node that is new to shared settings. No response from {string.Join(", ", silent)}. "
-                + "Start these, or take lost ones out of the cluster with del-node";
+                + $"Start these, or take lost ones out of the cluster with {advice.RemoveLost}";
     }
 }
