@@ -76,6 +76,7 @@ public sealed partial class AdviceTests
         ["tools/Backup/Export/ExportCommand.cs"] = (1, "A_partial_export_is_completed_as_advised"),
         ["tools/Backup/Follow/FollowerStatus.cs"] = (1, "The_consent_covers_one_loss"),
         ["tools/Backup/Follow/LiveImport.cs"] = (1, "Dumps_arrive_whole_and_a_damaged"),
+        ["tools/Backup/Service/SnapshotDuty.cs"] = (1, "The_history_of_a_former_cluster_is_deleted_as_advised"),
         ["tools/Backup/Sources/DirectImport.cs"] = (2, "An_import_overwrites_a_key_of_the_cluster_only"),
         ["tools/Backup/Sources/OfflineImport.cs"] = (1, "A_scan_notices_writers_and_opens_the_cluster"),
         ["tools/Backup/TransferCommands.cs"] = (2, "An_import_overwrites_a_key_of_the_cluster_only"),

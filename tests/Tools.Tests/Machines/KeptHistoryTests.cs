@@ -1,6 +1,7 @@
 using System.IO;
 using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -131,6 +132,34 @@ public sealed class KeptHistoryTests
         else if (end == "disk") disk.CapacityBytes = disk.UsedBytes;
         else foreach (int number in (int[])[1, 2, 3]) machines[number].StepWallClock(BackupChange.GraceMs * 1000);
         Assert.True(Polling.Until(() => !disk.HasFolder($"{Folder}/snapshot-00000001"), 180_000));
+    });
+
+    [Fact]
+    public void The_history_of_a_former_cluster_is_deleted_as_advised() => Play(static machines =>
+    {
+        Form(machines, Folder);
+        long formerMs = SetAndDelete(machines);
+        machines.Type(1, "backup --now");
+        foreach (int number in (int[])[1, 2, 3])
+        {
+            machines.Reboot(number);
+            machines[number].Disk.RenameFolder(Root, "/former");
+        }
+
+        machines.Form();
+        machines.Type(1, $"backup {Folder}");
+        long unixMs = SetAndDelete(machines);
+        string advised = Regex.Match(machines.FileOn(1, "service.log")!, @"hexad (backup --prune-until \S+)").Groups[1].Value;
+        Assert.Contains("Run this there", machines.Type(2, $"{advised} --yes", exitCode: 1));
+        Assert.Contains("no time", machines.Type(1, "backup --prune-until soon --yes", exitCode: 1));
+        Assert.Contains("all that this directory has of an earlier cluster", machines.Type(1, advised, exitCode: 1));
+        AssertRestores(machines, 1, Folder, formerMs);
+
+        machines.Type(1, $"{advised} --yes");
+        Assert.Single(machines[1].Disk.ListFolders(Folder), static name => name.StartsWith("snapshot-"));
+        machines.Type(1, $"restore --until {formerMs} --only-missing", exitCode: 1);
+        AssertRestores(machines, 1, Folder, unixMs);
+        machines.Type(1, "backup --check");
     });
 
     [Fact]

@@ -30,6 +30,7 @@ public sealed class VerbAdviceTests
     [InlineData("backup a:1 FOLDER --continuous", "backup FOLDER")]
     [InlineData("backup-check /b", "backup /b --check")]
     [InlineData("backup-check /b --list", "backup /b --list")]
+    [InlineData("backup-prune /b --until now", "backup --prune-until now")]
     [InlineData("restore a:1 /b --regrouped-by a=a:", "restore /b --regrouped-by a=a:")]
     [InlineData("import a:1 --cancel", "import --cancel")]
     public void A_command_of_the_tool_becomes_a_verb(string command, string expected)
@@ -61,7 +62,7 @@ public sealed class VerbAdviceTests
         [
             advice.Recover, advice.AcceptLostSlots, advice.ShowTransactions, advice.MoveSlots, advice.ChangeShard, advice.AddReplica,
             advice.LogChanges, $"{advice.Restore} {advice.OnlyMissing}", advice.ForgetReader("a:1", "ID"), advice.FinishKeyMove("a:1"),
-            advice.AddKeyGroup("a:1", "a=a:"),
+            advice.AddKeyGroup("a:1", "a=a:"), advice.RemoveLost,
         ];
         Assert.All(commands, AssertAccepted);
     }

@@ -10,6 +10,7 @@ public static class MachineVerbs
 
     // Words that the cluster tool lacks. All other options have the same name in both.
     public const string Forget = "forget", Of = "--of", ListLost = "--list-lost", LostAfter = "--lost-after", Spares = "--spares";
+    public const string PruneUntil = "--prune-until";
 
     /// <summary>Null for a command that handles single nodes, as only the manager does there.</summary>
     internal static AdvisedCommand? For(CommandText commands, string command, Argument[] arguments)
@@ -46,6 +47,7 @@ public static class MachineVerbs
             ("backup", [.., "--continuous"]) => ["backup", .. rest[..^1]],
             ("backup-check", [.., "--list"]) => ["backup", .. arguments],
             ("backup-check", _) => ["backup", .. arguments, "--check"],
+            ("backup-prune", [.., "--until", _]) => ["backup", PruneUntil, rest[^1]],
             ("restore", _) or ("import", ["--cancel"]) => [command, .. rest],
             _ => null,
         };

@@ -15,6 +15,9 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
 {
     private const string Prefix = "prune-";
 
+    /// <summary>Whether a machine's service owns the directory. It could not read an index that another user has written.</summary>
+    public bool IsOfService { get; init; }
+
     /// <summary>Carries out the requests in a directory. The files that they drop are left to the caller.</summary>
     public static void Serve(HistoryFolder folder, HistoryWriter writer)
     {
@@ -72,7 +75,7 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
 
     private bool Prune(HistorySnapshot last)
     {
-        using Stream? folderLock = BackupFolder.TryLock(history.Root);
+        using Stream? folderLock = IsOfService ? null : BackupFolder.TryLock(history.Root);
         if (folderLock is null)
         {
             AskRunningBackup(Path.Combine(history.Root, $"{Prefix}{last.Start.Segment}"));
@@ -94,7 +97,8 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
         BackupModes.Create(file).Dispose();
         if (AwaitDeletion(file)) return;
         Files.Delete(file);
-        throw new IOException("The running backup has not answered. Stop it, and run this command again.");
+        throw new IOException(IsOfService ? $"The backup has not answered. {log.Commands.Doctor} shows whether it runs."
+            : "The running backup has not answered. Stop it, and run this command again.");
     }
 
     private bool AwaitDeletion(string path) =>

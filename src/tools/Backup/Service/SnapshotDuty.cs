@@ -123,8 +123,9 @@ internal sealed class SnapshotDuty(
     private void AdviseOfEarlierCluster(HistoryIndex index)
     {
         if (index.Spans.LastOrDefault(static span => span.Ending == SpanEnding.OtherCluster) is not { } earlier) return;
-        Log.Note($"Until {TimeText.Of(earlier.Last + 1)}, this directory has the backup of another cluster. That stays until backup-prune "
-            + "removes it. To see both: "
-            + Log.Output.Commands.Tool($"backup-check {Invocation.Word(history.Folder.Root)} {Log.Output.Option("list")}"));
+        (ClusterLog log, string folder, long endMs) = (Log.Output, Invocation.Word(history.Folder.Root), earlier.Last + 1);
+        Log.Note($"Until {TimeText.Of(endMs)}, this directory has the backup of another cluster. To see both: "
+            + $"{log.Commands.Tool($"backup-check {folder} {log.Option("list")}")}\nIt stays until you delete it: "
+            + log.Commands.Tool($"backup-prune {folder} {log.Option("until")} {TimeText.Of(endMs + 1)}"));
     }
 }

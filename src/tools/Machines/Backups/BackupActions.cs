@@ -8,7 +8,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad backup --now</c> and <c>--check</c>, which work on any machine, and leave the assignment as it is.</summary>
+/// <summary><c>hexad backup --now</c>, <c>--check</c> and <c>--prune-until</c>, which leave the assignment as it is.</summary>
 internal static class BackupActions
 {
     private const int LookEveryMs = 500, SlowMs = 10_000, FailureMs = 30_000, NameBytes = 8;
@@ -55,6 +55,19 @@ internal static class BackupActions
             line.Report.Results.Add(RestoreRehearsal.ResultOf(InfoFields.NumberIn(keys), InfoFields.NumberIn(time)));
         else if (reply is ["1", var error, ..]) line.Report.Errors.Add(error);
         return reply[0] == "0" ? 0 : 1;
+    }
+
+    public static int Prune(CommandLine line, string time)
+    {
+        if (line.Argument is not null)
+            throw MachineException.Usage($"{MachineVerbs.PruneUntil} takes no target. It shortens the running backup.");
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        BackupAssignment own = OwnBackup(node);
+        if (own.IsBucket) throw new MachineException("The history in a bucket is shortened with --max-age.");
+        if (own.Machine != line.Machine.Settings.Address) throw new MachineException($"The backup is in {own.Place}. Run this there.");
+        var tool = ToolCall.Of(line, []);
+        ClusterRequest request = tool.Request with { Command = "backup-prune", Until = time, MinSnapshots = 1 };
+        return new PruneCommand(request, tool.Log, new HistoryFolder(own.Target)) { IsOfService = true }.Run();
     }
 
     public static BackupAssignment OwnBackup(NodeSession node)
