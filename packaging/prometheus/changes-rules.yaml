@@ -8,7 +8,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A reader needs changes that are deleted or will be soon. hexad status names it (without hexad init: cli --cluster doctor)."
+          summary: "A reader needs changes that are deleted or will be soon. hexad status (by hand: cli --cluster doctor) names it."
       # Remove this one if the log serves only its stream.
       - alert: HexadNoContinuousBackup
         expr: min by (job) (hexad_changes_warning{kind="no-backup"}) == 1

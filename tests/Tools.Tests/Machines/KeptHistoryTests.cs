@@ -163,6 +163,17 @@ public sealed class KeptHistoryTests
     });
 
     [Fact]
+    public void Another_backup_at_the_same_path_is_not_pruned() => Play(static machines =>
+    {
+        Form(machines, "/other");
+        machines.Type(1, "backup --now");
+        machines.Type(1, $"backup {Folder}");
+        machines[1].Disk.RenameFolder(Folder, "/unmounted");
+        machines[1].Disk.RenameFolder("/other", Folder);
+        Assert.Contains("in place of", machines.Type(1, "backup --prune-until now --yes", exitCode: 1));
+    });
+
+    [Fact]
     public void The_return_to_a_bucket_with_a_longer_age_has_its_day_of_grace() => Play(static machines =>
     {
         Form(machines, Url);

@@ -150,7 +150,8 @@ public sealed class SharedSettings : ISharedSettings
 
         session.Wait();
         var audit = new UserAudit(_serving.State, session);
-        _changes.Enqueue(new SettingsChange(_calls, _amendments, _copy, UnlessOvertaken(plan), audit, _serving.State.Options.Advice, error =>
+        NodeAdvice advice = _serving.State.Options.Advice;
+        _changes.Enqueue(new SettingsChange(_calls, _amendments, _copy, UnlessOvertaken(plan), audit, advice, error =>
         {
             if (error is null) session.EndWait(success ?? (static reply => reply.Ok()));
             else session.EndWait(reply => reply.Error(Encoding.Latin1.GetBytes(error.Replace('\r', ' ').Replace('\n', ' '))));

@@ -11,7 +11,7 @@ namespace Hexad.Backup;
 /// The command backup-prune: deletes the history before a time, also that of earlier clusters. A running backup has the lock, so the
 /// command asks it with an empty file <c>prune-N</c>, which names the last snapshot that goes.
 /// </summary>
-internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, HistoryFolder history)
+public sealed class PruneCommand(ClusterRequest request, ClusterLog log, HistoryFolder history)
 {
     private const string Prefix = "prune-";
 
@@ -19,7 +19,7 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
     public bool IsOfService { get; init; }
 
     /// <summary>Carries out the requests in a directory. The files that they drop are left to the caller.</summary>
-    public static void Serve(HistoryFolder folder, HistoryWriter writer)
+    internal static void Serve(HistoryFolder folder, HistoryWriter writer)
     {
         foreach (string file in Files.ListFiles(folder.Root))
         {
@@ -95,6 +95,7 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
     private void AskRunningBackup(string file)
     {
         BackupModes.Create(file).Dispose();
+        log.Line("The backup has been asked for the deletion, which happens even if you interrupt this command.");
         if (AwaitDeletion(file)) return;
         Files.Delete(file);
         throw new IOException(IsOfService ? $"The backup has not answered. {log.Commands.Doctor} shows whether it runs."

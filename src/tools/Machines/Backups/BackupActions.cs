@@ -66,8 +66,8 @@ internal static class BackupActions
         if (own.IsBucket) throw new MachineException("The history in a bucket is shortened with --max-age.");
         if (own.Machine != line.Machine.Settings.Address) throw new MachineException($"The backup is in {own.Place}. Run this there.");
         var tool = ToolCall.Of(line, []);
-        ClusterRequest request = tool.Request with { Command = "backup-prune", Until = time, MinSnapshots = 1 };
-        return new PruneCommand(request, tool.Log, new HistoryFolder(own.Target)) { IsOfService = true }.Run();
+        var folder = new HistoryFolder(own.Target) { RequiredId = own.RequiredId(node.Readers()) };
+        return new PruneCommand(tool.Request with { Until = time }, tool.Log, folder) { IsOfService = true }.Run();
     }
 
     public static BackupAssignment OwnBackup(NodeSession node)
