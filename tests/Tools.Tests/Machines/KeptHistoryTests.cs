@@ -146,10 +146,12 @@ public sealed class KeptHistoryTests
             machines[number].Disk.RenameFolder(Root, "/former");
         }
 
+        var journal = new StringBuilder();
+        machines.World.Journal = (_, text) => journal.Append(text);
         machines.Form();
         machines.Type(1, $"backup {Folder}");
         long unixMs = SetAndDelete(machines);
-        string advised = Regex.Match(machines.FileOn(1, "service.log")!, @"hexad (backup --prune-until \S+)").Groups[1].Value;
+        string advised = Assert.Single(Regex.Matches($"{journal}", @"hexad (backup --prune-until \S+)")).Groups[1].Value;
         Assert.Contains("Run this there", machines.Type(2, $"{advised} --yes", exitCode: 1));
         Assert.Contains("no time", machines.Type(1, "backup --prune-until soon --yes", exitCode: 1));
         Assert.Contains("all that this directory has of an earlier cluster", machines.Type(1, advised, exitCode: 1));
