@@ -149,6 +149,10 @@ public sealed class StatusReportTests
         Assert.Contains("Backup:   none", (Report() with { Backup = new BackupAssignment(3, "m2", BackupAssignment.Off) }).Overview());
 
     [Fact]
+    public void A_backup_whose_report_is_lost_with_a_node_is_not_called_empty() =>
+        Assert.Contains("Backup:   s3://backups/shop, written by m2, has not reported what it restores", Report("1 gone").Overview());
+
+    [Fact]
     public void A_stopped_machine_does_not_advise_to_drain_itself() =>
         Assert.Equal("To start it: hexad service start",
             Causes.Fold((Report("35 gone") with { OwnAddress = "m3" }).Problems())[0].Cause.Remedy.Text);

@@ -181,7 +181,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     private string BackupText() => Backup is not { IsOn: true } ? HasSeparateBackup ? "by a separate service" : "none"
         : $"{Backup.Target}, written by {Backup.Machine}, "
-            + (Backup.RestorableUntilMs(Readers) is { } ms ? $"restores until {TimeText.Of(ms)}" : "restores nothing yet")
+            + (Backup.RestorableUntilMs(Readers) is { } ms ? $"restores until {TimeText.Of(ms)}" : "has not reported what it restores")
             + (IsStandby ? "; paused while this cluster is a standby" : "");
 
     private bool IsDown(ManagedMachine machine) => !State.NodesOf(machine).Any() && !Services[machine.Name].Answers;
