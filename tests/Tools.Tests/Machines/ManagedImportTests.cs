@@ -54,6 +54,19 @@ public sealed class ManagedImportTests
     });
 
     [Fact, Trait("length", "long")]
+    public void A_cluster_with_keys_gets_the_others_as_advised() => Play(static machines =>
+    {
+        OldServers source = Prepare(machines);
+        source.Call("SET", "b", "2");
+        source.Call("SAVE");
+        machines[1].Disk.Place("/old.rdb", source.Machines[0].Read("dump.rdb"));
+        machines.Type(1, "cli set a own");
+        string advised = machines.Type(1, $"import {source.Url}", exitCode: 1).Split("its dump: hexad ")[1].Split('\n')[0];
+        machines.Type(1, advised.Replace("FILE", "/old"));
+        Assert.Equal("own\n2", machines.Type(1, "cli mget a b"));
+    });
+
+    [Fact, Trait("length", "long")]
     public void A_restarted_source_with_one_older_value_needs_consent() => Play(static machines =>
     {
         Machine source = Prepare(machines).Machines[0];

@@ -22,7 +22,8 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
 
     /// <summary>The way into a cluster that has keys.</summary>
     public string DirectCopy => log.Commands.UsesVerbs
-        ? $"To add the source's keys to them, stop its writers, and restore its dump: {log.Commands.ForMachine("restore", "FILE.rdb")}"
+        ? "To add the keys that only the source has, stop its writers, and restore its dump: "
+            + log.Commands.ForMachine("restore", "FILE.rdb", "--only-missing").Text
         : $"To move without following, stop the writers and run: {WithSource("copy")}";
 
     private string? Verb(string flags) => request.Import.ChoosesWay ? log.Commands.MachineFrame.Around($"import{flags}") : null;

@@ -35,7 +35,7 @@ internal static class RestoreVerb
         new("--yes", "", "Asks no questions"),
     ];
 
-    public static readonly MachineCommand Command = new("restore", "[DIRECTORY|s3://BUCKET/PREFIX]",
+    public static readonly MachineCommand Command = new("restore", "[DIRECTORY|FILE.rdb|s3://BUCKET/PREFIX]",
         "Copies the data of a backup into this cluster. The default is the cluster's own backup.",
         [
             .. ToolFlags, new("--key-file", "FILE", "The key for the bucket (default: this cluster's)"), BucketSetup.InstanceRole,
