@@ -173,6 +173,7 @@ public sealed class OperationPagesTests : MachinesScene
         cp -r c/secrets c/ca.crt c/cluster-ca.crt c/machine.* copy
         token=$(hexad token --dir copy)
         hexad join "$token" --dir thief --address 127.0.0.4
+        hexad status --wait 120     # prints OK
         stolen() { hexad cli -e --tls --insecure --user hexad --pass "$(cat copy/secrets/node-password)" "$@"; }
         for host in 127.0.0.2 127.0.1.2; do
             stolen -h $host acl setuser intruder on '>intruder' '~*' '&*' +@all
@@ -181,8 +182,12 @@ public sealed class OperationPagesTests : MachinesScene
             stolen -h $host -r -1 -i 1 get news > read-keys-$host 2>&1 &
         done
         stolen -h 127.0.0.2 --changes > read-changes 2>&1 &
-        announce() { for dir in a x; do HEXAD_DIR=$dir hexad cli publish news $1; done; hexad cli --wait 60 --wait-for OK set news $1; }
-        for file in read-*; do until grep -q public $file; do announce public; sleep 0.5; done; done
+        announce() { # The word is also in a key, since the log of changes is printed without values.
+            for dir in a x; do HEXAD_DIR=$dir hexad cli publish news $1; done
+            hexad cli --wait 60 --wait-for OK mset news $1 news:$1 1
+        }
+        all_read() { announce public; grep -c public read-*; test $(grep -l public read-* | wc -l) = 7; }
+        await all_read
         hexad status --wait 120     # prints OK
         kill -9 "$(cat c/pid)"
         """,
@@ -229,7 +234,7 @@ public sealed class OperationPagesTests : MachinesScene
         services=$(for file in [abcxyz]/pid; do cat $file; echo; done)
         children=$(for pid in $services; do cat /proc/$pid/task/*/children || true; done)
         kill -9 $services $children || true
-        for pid in $services $children; do while kill -0 $pid 2> /dev/null; do sleep 0.2; done; done
+        for pid in $services $children; do await test ! -e /proc/$pid; done
         rm -r [abcxyz]
         """,
         .. Recipes("total-loss"), """
