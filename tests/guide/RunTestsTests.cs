@@ -151,6 +151,14 @@ public sealed class RunTestsTests : IDisposable
             run --long
             """).Output);
 
+    [Fact]
+    public void The_log_ends_with_the_program_that_has_failed_first() => Assert.Matches(
+        @"\nHost \[FAIL\]\nAspire \[FAIL\]\n8 passed, 2 failed",
+        Play("""
+            for name in Aspire Host; do printf '%s\n' "$name [FAIL]" '  Finished:' 'Total: 2, Failed: 1' >$name.says; done
+            run --long
+            """).Output);
+
     [Theory]
     [InlineData(":", 0, "14 passed, 0 failed")]
     [InlineData("touch format.fails", 1, "14 passed, 1 failed")]
