@@ -165,6 +165,29 @@ public sealed class KeptHistoryTests
     });
 
     [Fact]
+    public void The_snapshot_before_a_damaged_one_is_not_pruned() => Play(static machines =>
+    {
+        Form(machines, Folder);
+        machines.Type(1, "backup --now");
+        long unixMs = SetAndDelete(machines);
+        Disk disk = machines[1].Disk;
+        string newest = $"{Folder}/{disk.ListFolders(Folder).Where(static name => name.StartsWith("snapshot-")).Max()}";
+        string dump = $"{newest}/{disk.List(newest).First(static name => name.EndsWith(".rdb"))}";
+        byte[] bytes = disk.Peek(dump)!;
+        bytes[^9] ^= 1;
+        disk.Place(dump, bytes);
+
+        Assert.Contains($"{dump} is damaged", machines.Type(1, "backup --prune-until now --yes", exitCode: 1));
+        AssertRestores(machines, 1, Folder, unixMs);
+
+        machines.Type(1, "backup --now");
+        SetAndDelete(machines);
+        machines.Type(1, "backup --prune-until now --yes");
+        Assert.False(disk.HasFolder(newest));
+        machines.Type(1, "backup --check");
+    });
+
+    [Fact]
     public void Another_backup_at_the_same_path_is_not_pruned() => Play(static machines =>
     {
         Form(machines, "/other");

@@ -41,7 +41,9 @@ public sealed class PruneCommand(ClusterRequest request, ClusterLog log, History
             foreach (HistorySnapshot snapshot in outdated) log.Line($"To delete: {history.FolderOf(snapshot)}, and its changes");
             if (index.Spans.Any(span => span.Ending == SpanEnding.OtherCluster && outdated.Contains(span.Snapshots[^1])))
                 log.Warn("*** That is all that this directory has of an earlier cluster.");
-            log.Line($"What remains covers {index.Without(outdated).Times}.");
+            HistoryIndex rest = index.Without(outdated);
+            if (outdated.Count > 0 && FaultOfFirstSnapshot(rest) is { } fault) ReportDamage(fault);
+            else log.Line($"What remains covers {rest.Times}.");
             int exitCode = outdated.Count == 0 ? 0 : new PlanRun(request, log).Run(
                 new Plan([new PlanStep("prune", $"Delete {outdated.Count} snapshots", () => Prune(outdated[^1]))])
                 {
@@ -59,6 +61,21 @@ public sealed class PruneCommand(ClusterRequest request, ClusterLog log, History
 
     private static void DropThrough(HistoryWriter writer, long last) =>
         writer.Drop(Retention.Before(writer.Index.Spans, long.MaxValue, minSnapshots: 1).FindAll(it => it.Start.Segment <= last));
+
+    // A restore falls back on an earlier snapshot if one is damaged. The first that remains has none before it.
+    private string? FaultOfFirstSnapshot(HistoryIndex rest)
+    {
+        if (rest.Covering.FirstOrDefault() is not { Snapshots: [var first, ..] } span) return null;
+        return history.FaultOf(span, first) ?? history.DumpsOf(first).Select(BackupFolder.FaultOf).OfType<string>().FirstOrDefault();
+    }
+
+    // Scripts of earlier releases call backup-prune, so that only warns before its question.
+    private void ReportDamage(string fault)
+    {
+        string text = $"What would remain cannot be restored from its start: {fault}";
+        if (IsOfService) throw new InvalidDataException($"{text} Nothing was deleted. Choose a time after a newer snapshot.");
+        log.Warn($"*** {text}");
+    }
 
     private long Horizon(HistoryIndex index)
     {
