@@ -7,8 +7,9 @@ public sealed class BucketTakeoverTests : MachinesScene
     [Fact]
     [Trait("length", "long")]
     public void Another_machine_takes_the_bucket_over_and_a_new_cluster_restores_from_both() => Run(
-        Refused, ObjectStoragePageTests.StartBucket(), """
+        Refused, Await, ObjectStoragePageTests.StartBucket(), """
         join() { for n in 2 3; do hexad join "$(hexad token --dir $1)" --dir $1$n --address 127.0.0.$n; done; }
+        crash() { kill -9 "$@"; for pid; do await test ! -e /proc/$pid; done; }
         refused Signature env AWS_SECRET_ACCESS_KEY=wrong hexad init --dir a --address 127.0.0.1 --backup s3://backups/shop
         test ! -e a
         hexad init --dir a --address 127.0.0.1 --lost-after 2s --backup s3://backups/shop | grep backup.key
@@ -19,18 +20,18 @@ public sealed class BucketTakeoverTests : MachinesScene
         hexad cli acl setuser shop on '>shop-password' '~*' +@all
         hexad cli set price 10
         hexad cli flushall
-        until hexad backup --list | grep 'Their flushes'; do sleep 0.5; done
+        await sh -c "hexad backup --list | grep 'Their flushes'"
         hexad restore --before-flush
-        kill -9 "$(cat a/pid)"
+        crash $(cat a/pid)
         refused 'machine 127.0.0.1 does not respond' hexad status
         hexad cli -p 6380 --wait 120 --wait-for name=hexad-backup:own:2 info facts
-        hexad cli --wait 60 set price 20
-        until hexad status | grep 'written by 127.0.0.[23], restores until'; do sleep 0.5; done
-        until hexad cli --cluster readers | grep -c '^backup' | grep -x 1; do sleep 0.5; done
-        until hexad restore --pattern price --dry-run | grep '1 are equal'; do sleep 1; done
+        hexad cli --wait 60 --wait-for OK set price 20
+        await sh -c "hexad status | grep 'written by 127.0.0.[23], restores until'"
+        await sh -c "hexad cli --cluster readers | grep -c '^backup' | grep -x 1"
+        await sh -c "hexad restore --pattern price --dry-run | grep '1 are equal'"
 
         cp a2/secrets/backup.key .
-        kill -9 "$(cat a2/pid)" "$(cat a3/pid)"
+        crash $(cat a2/pid) $(cat a3/pid)
         refused 'service start' hexad status
         hexad init --dir b --address 127.0.0.1 --node-memory 100mb
         join b

@@ -12,6 +12,11 @@ public abstract class MachinesScene : PageScene
         refused() { text=$1; shift; if "$@" > said 2>&1; then cat said; exit 1; fi; cat said; grep -q -e "$text" said; }
         """;
 
+    /// <summary>Defines <c>await COMMAND…</c>, which repeats the command until it succeeds, or fails at a deadline.</summary>
+    private protected const string Await = """
+        await() { end=$(($(date +%s) + 240)); until "$@"; do test $(date +%s) -lt $end; sleep 0.5; done; }
+        """;
+
     /// <summary>Makes the machines a, b and c at 127.0.0.1 to 127.0.0.3, with the keys alice and bob. HEXAD_DIR is a.</summary>
     private protected static string[] ThreeMachines => Commands(Section(SetupPage, "Try it on one computer"));
 

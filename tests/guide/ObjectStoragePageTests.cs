@@ -39,7 +39,7 @@ public sealed class ObjectStoragePageTests : PageScene
 
             hexad cli -c set second planted-value
             hexad trib backup 127.0.0.1:6379 once --upload s3://backups/shop --key-file backup.key
-            if grep -r planted-value weed; then exit 1; fi
+            test -z "$(grep -rl planted-value weed)"
             hexad cli -c del second
             refused 'several backups' restore 127.0.0.1:6379 s3://backups/shop --key-file backup.key --only-missing
             hexad trib restore 127.0.0.1:6379 "$(awk '/ 2 keys/ { print $1 }' said)" --key-file backup.key --only-missing --yes

@@ -15,10 +15,6 @@ public sealed class OperationPagesTests : MachinesScene
 {
     private const string HaProxy = "/usr/sbin/haproxy";
 
-    private const string Await = """
-        await() { end=$(($(date +%s) + 240)); until "$@"; do test $(date +%s) -lt $end; sleep 0.5; done; }
-        """;
-
     /// <summary>As in docs/start/migrate.md. The services keep the TLS files and the login of the source until the cut-over.</summary>
     private const string Import = """
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=old -keyout old.key -out old.crt
@@ -41,7 +37,7 @@ public sealed class OperationPagesTests : MachinesScene
         hexad cli config get maxmemory-policy     # prints volatile-lru
         old incr stock | grep NOREPLICAS
         await sh -c '! ls a/secrets b/secrets c/secrets | grep import-'
-        if grep -rl -e 'p@ss' -e 'p%40ss' a b c; then exit 1; fi
+        test -z "$(grep -rl -e 'p@ss' -e 'p%40ss' a b c)"
         hexad status --wait 60     # prints OK
         hexad cli config set maxmemory-policy noeviction
         old shutdown nosave
@@ -111,6 +107,7 @@ public sealed class OperationPagesTests : MachinesScene
         hexad cli -p 6380 info server | grep run_id | cmp - run
         hexad cli set late written
         hexad cli flushall
+        hexad backup --now
         hexad restore --before-flush
         hexad cli exists alice bob price late     # prints 4
         hexad status --wait 60     # prints OK
@@ -207,10 +204,11 @@ public sealed class OperationPagesTests : MachinesScene
         await refused '^1 problem' hexad status
         grep "bucket's login from before the theft" said
         hexad cli flushall
-        refused key hexad restore --before-flush --key-file copy/secrets/backup.key
+        hexad backup --now
+        refused 'not in the key file' hexad restore --before-flush --key-file copy/secrets/backup.key
         hexad restore --before-flush
         hexad cli exists alice bob news     # prints 3
-        if grep -r private read-* thief/node-1/appendonlydir; then exit 1; fi
+        test -z "$(grep -rl private read-* thief/node-1/appendonlydir)"
         export AWS_ACCESS_KEY_ID=second AWS_SECRET_ACCESS_KEY=second-secret
         hexad backup s3://backups/shop
         hexad status --wait 120     # prints OK

@@ -91,7 +91,7 @@ public sealed partial class ReleaseTests : IDisposable
     public void Without_the_sdk_its_notices_are_beside_the_program() => Assert.Matches("(?s)as dotnet-notices.txt.*the notices", Run("""
         mkdir tools && touch program
         for tool in cat dirname install ln mkdir readlink; do ln -s "$(command -v $tool)" tools; done
-        ! PATH=$PWD/tools $root/scripts/stage program refused 2>&1
+        ! PATH=$PWD/tools $root/scripts/stage program refused 2>&1 || exit 1
         echo the notices >dotnet-notices.txt
         PATH=$PWD/tools $root/scripts/stage program files
         cat files/usr/share/doc/hexad/dotnet-notices.txt
