@@ -170,6 +170,7 @@ public sealed class KeptHistoryTests
         Form(machines, Folder);
         machines.Type(1, "backup --now");
         long unixMs = SetAndDelete(machines);
+        Ambient.Sleep(2000);
         Disk disk = machines[1].Disk;
         string newest = $"{Folder}/{disk.ListFolders(Folder).Where(static name => name.StartsWith("snapshot-")).Max()}";
         string dump = $"{newest}/{disk.List(newest).First(static name => name.EndsWith(".rdb"))}";
