@@ -177,6 +177,18 @@ public sealed class HistoryTests : IDisposable
     }
 
     [Fact]
+    public void The_cluster_tool_only_warns_if_pruning_leaves_an_unreadable_snapshot()
+    {
+        BeginWithThreeSnapshots().Dispose();
+        string manifest = Path.Combine(_folder.Root, "snapshot-00000003", "nodes.json");
+        using FileStream locked = File.Open(manifest, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+        var outcome = ScriptedCluster.Run(["backup-prune", _folder.Root, "--until", "now", "--yes"]);
+        Assert.Equal(0, outcome.Item1);
+        Assert.Matches("would remain cannot be restored: .*nodes.json", outcome.Item2);
+        Assert.Equal([40], Stamps());
+    }
+
+    [Fact]
     public void The_slots_of_a_stamp_are_flushed_together_between_their_writes()
     {
         using var file = new MemoryStream();

@@ -42,8 +42,8 @@ public sealed class PruneCommand(ClusterRequest request, ClusterLog log, History
             if (index.Spans.Any(span => span.Ending == SpanEnding.OtherCluster && outdated.Contains(span.Snapshots[^1])))
                 log.Warn("*** That is all that this directory has of an earlier cluster.");
             HistoryIndex rest = index.Without(outdated);
+            log.Line($"What remains covers {rest.Times}.");
             if (outdated.Count > 0 && FaultOfFirstSnapshot(rest) is { } fault) ReportDamage(fault);
-            else log.Line($"What remains covers {rest.Times}.");
             int exitCode = outdated.Count == 0 ? 0 : new PlanRun(request, log).Run(
                 new Plan([new PlanStep("prune", $"Delete {outdated.Count} snapshots", () => Prune(outdated[^1]))])
                 {
@@ -65,14 +65,21 @@ public sealed class PruneCommand(ClusterRequest request, ClusterLog log, History
     // A restore falls back on an earlier snapshot if one is damaged. The first that remains has none before it.
     private string? FaultOfFirstSnapshot(HistoryIndex rest)
     {
-        if (rest.Covering.FirstOrDefault() is not { Snapshots: [var first, ..] } span) return null;
-        return history.FaultOf(span, first) ?? history.DumpsOf(first).Select(BackupFolder.FaultOf).OfType<string>().FirstOrDefault();
+        if (rest.Covering.FirstOrDefault() is not { Snapshots: [var first, ..] }) return null;
+        try
+        {
+            return history.DumpsOf(first).Select(BackupFolder.FaultOf).OfType<string>().FirstOrDefault();
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            return e.Message;
+        }
     }
 
     // Scripts of earlier releases call backup-prune, so that only warns before its question.
     private void ReportDamage(string fault)
     {
-        string text = $"What would remain cannot be restored from its start: {fault}";
+        string text = $"The first snapshot that would remain cannot be restored: {fault}";
         if (IsOfService) throw new InvalidDataException($"{text} Nothing was deleted. Choose a time after a newer snapshot.");
         log.Warn($"*** {text}");
     }
