@@ -9,6 +9,8 @@ internal sealed unsafe class OpenSslContext : TlsContext
 {
     private static readonly ulong[] Exclusions = [OpenSsl.NoTlsV1, OpenSsl.NoTlsV11, OpenSsl.NoTlsV12, OpenSsl.NoTlsV13];
 
+    private CertificateInfo? _certificate;
+
     private OpenSslContext(nint handle) => Handle = handle;
 
     internal nint Handle { get; private set; }
@@ -36,14 +38,7 @@ internal sealed unsafe class OpenSslContext : TlsContext
         }
     }
 
-    public override CertificateInfo? Certificate
-    {
-        get
-        {
-            nint certificate = OpenSsl.OwnCertificate(Handle);
-            return certificate == 0 ? null : OpenSslCertificates.InfoOf(certificate);
-        }
-    }
+    public override CertificateInfo? Certificate => _certificate;
 
     internal override TlsConnection Accept(PeerCheck check) => OpenSslConnection.OfServer(this, check);
 
@@ -62,6 +57,7 @@ internal sealed unsafe class OpenSslContext : TlsContext
         // A connection that waits has no buffers for records: that saves 34 KB each.
         OpenSsl.ControlContext(Handle, OpenSsl.CtrlMode, OpenSsl.ModeReleaseBuffers, 0);
         if (options.CertificateFile is { } certificate) Identify(certificate, options.KeyFile ?? certificate, options.KeyPassword);
+        if (OpenSsl.OwnCertificate(Handle) is not 0 and var own) _certificate = OpenSslCertificates.InfoOf(own);
         if (options.AuthorityFile is not null || options.AuthorityFolder is not null)
         {
             bool Trust(string? path) => OpenSsl.TrustFiles(Handle, path, options.AuthorityFolder) == 1;
@@ -95,7 +91,7 @@ internal sealed unsafe class OpenSslContext : TlsContext
             if (OpenSsl.UseKey(Handle, key, OpenSsl.FileIsPem) == 1) return;
             // OpenSSL may drop the certificate when it refuses a key, and would then accept any.
             TlsException failure = OpenSslErrors.Of("Failed to load private key: " + key);
-            bool isLoaded = Certificate is not null
+            bool isLoaded = OpenSsl.OwnCertificate(Handle) != 0
                 && OpenSslFiles.TryLoad(key, path => OpenSsl.UseKey(Handle, path, OpenSsl.FileIsPem) == 1);
             OpenSsl.ClearErrors();
             if (!isLoaded) throw failure;

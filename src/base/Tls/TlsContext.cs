@@ -72,7 +72,7 @@ public abstract class TlsContext : IDisposable
     [FeatureSwitchDefinition("Hexad.Tls.HasSslStream")]
     internal static bool HasSslStream => !AppContext.TryGetSwitch("Hexad.Tls.HasSslStream", out bool has) || has;
 
-    /// <summary>Its own certificate, or null.</summary>
+    /// <summary>Its own certificate, or null. Any thread may read it, also after <see cref="Dispose"/>.</summary>
     public abstract CertificateInfo? Certificate { get; }
 
     /// <summary>That of <see cref="TlsContextOptions.SniCertificateFile"/>, or null.</summary>
