@@ -25,6 +25,7 @@ internal sealed class FormerPrimary
     private readonly ServingModule _serving;
     private readonly ClusterModule _cluster;
     private readonly List<Session> _refused = [];
+    private readonly HashSet<Session> _loggingIn = [];
     private MonotonicMs? _namedAt;
     private bool _isLastDue;
     private bool _wasReplica;
@@ -45,18 +46,20 @@ internal sealed class FormerPrimary
         if (isServing) (_namedAt, _isLastDue) = (null, false);
         else if (MayBeNamed()) (_namedAt, _isLastDue) = (_node.Now.Monotonic, true);
         bool isLast = _isLastDue && _node.Now.Monotonic - _namedAt >= ConnectMs;
-        if (isLast || (_isLastDue && isReplica && !_wasReplica)) Disconnect(static _ => true);
+        if (isLast || (_isLastDue && isReplica && !_wasReplica)) DisconnectApplications();
         (_isLastDue, _wasReplica) = (_isLastDue && !isLast, isReplica);
         foreach (Session session in _refused)
             if (!isServing) Disconnect(session);
         _refused.Clear();
+        foreach (Session session in _loggingIn)
+            if (isServing || session.IsClosing || TryDecide(session)) _loggingIn.Remove(session);
     }
 
     /// <summary>The node has stopped serving.</summary>
     public void Stopped()
     {
         (_namedAt, _isLastDue, _wasReplica) = (_node.Now.Monotonic, true, _cluster.Machine.Myself.IsReplica);
-        Disconnect(static _ => true);
+        DisconnectApplications();
     }
 
     public void Disconnect(Func<Session, bool> isConcerned)
@@ -70,6 +73,20 @@ internal sealed class FormerPrimary
         && ((session.Flags & (SessionFlags.SeesCluster | SessionFlags.Monitor)) != 0
             || (session.LastCommand is { } last && (last.Flags & Flags.Admin) != 0
                 && (last.Group == Group.Cluster || (session.Flags & SessionFlags.Blocked) != 0)));
+
+    private void DisconnectApplications()
+    {
+        foreach (Session session in _serving.Sessions.ToArray())
+            if (!TryDecide(session)) _loggingIn.Add(session);
+    }
+
+    // Disconnects an application. False if only the login will show whether it is one.
+    private bool TryDecide(Session session)
+    {
+        if (_serving.Sessions.MayBeMachineTool(session)) return (session.Flags & SessionFlags.Unauthenticated) == 0;
+        Disconnect(session);
+        return true;
+    }
 
     private void Disconnect(Session session)
     {

@@ -68,7 +68,8 @@ internal sealed class FormerClients(NodeState node, ServingModule serving)
 
     // Standbys and readers of the stream of changes are among these. A new session may be a tool that has yet to send its order.
     private bool IsOperator(Session session) => session.LastCommand is not { } last || (last.Flags & Flags.Admin) != 0
-        || _tools.Contains(session) || (_round > 0 && node.Now.Monotonic - session.CreatedAt < GraceMs);
+        || _tools.Contains(session) || (_round > 0 && node.Now.Monotonic - session.CreatedAt < GraceMs)
+        || serving.Sessions.MayBeMachineTool(session);
 
     // On the port, a blocking call counts as under way at first.
     private static bool MayGetReply(Session session) => session.IsAnswering && (session.LastCommand?.Flags & Flags.Blocking) is 0 or null;

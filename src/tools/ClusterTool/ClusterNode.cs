@@ -83,7 +83,7 @@ public sealed class ClusterNode : IDisposable
         Dial(endpoint, log, credentials) is var node && node.CheckDial() ? node : null;
 
     /// <summary>Tries to connect and authenticate. It prints nothing, so any thread may call it. <see cref="CheckDial"/> follows.</summary>
-    internal static ClusterNode Dial(Endpoint endpoint, ClusterLog log, Credentials credentials)
+    internal static ClusterNode Dial(Endpoint endpoint, ClusterLog log, Credentials credentials, int retries = 1)
     {
         var node = new ClusterNode(endpoint, log, credentials);
         try
@@ -95,6 +95,9 @@ public sealed class ClusterNode : IDisposable
         catch (ConnectionException e)
         {
             node._dialFailure = e;
+            node.Dispose();
+            // A node that changes its role disconnects its clients, also during their login.
+            if (retries > 0 && e.Fault is ConnectionFault.Closed or ConnectionFault.Broken) return Dial(endpoint, log, credentials, 0);
         }
 
         return node;

@@ -26,6 +26,9 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     private const long LongReplyBytes = 512 * 1024 * 1024;
     private const int MaxDataInReply = 8;
 
+    // The tools wait no longer for a reply.
+    private const int ToolLoginMs = 5000;
+
     private readonly Queue<Session> _resuming = [];
     private readonly Queue<Session> _yielded = [];
     private int _yieldedBefore;
@@ -113,6 +116,14 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>Whether a session has logged in as <see cref="ManagementUser"/>.</summary>
     public bool IsManagement(Session session) =>
         ManagementUser is { } name && session.User?.Name == Encoding.Latin1.GetString(LosslessUtf8.GetBytes(name));
+
+    /// <summary>
+    /// Whether a command or a service of a machine of <c>hexad init</c> has chosen this very node, or the session is new and may yet log
+    /// in as one. In other clusters, applications may share the <see cref="ManagementUser"/>.
+    /// </summary>
+    public bool MayBeMachineTool(Session session) => node.Options.ClientPortsManaged && session.Link?.Listener is { LeadsToPrimary: false }
+        && ((session.Flags & SessionFlags.Unauthenticated) == 0 ? IsManagement(session)
+            : node.Now.Monotonic - session.CreatedAt < ToolLoginMs);
 
     /// <summary>How the login of <see cref="ManagementUser"/> begins; null if there is no such user.</summary>
     public byte[]? ManagementLogin() => ManagementUser is not { } user ? null
