@@ -155,6 +155,9 @@ public sealed class KeptHistoryTests
         Assert.Contains("Run this there", machines.Type(2, $"{advised} --yes", exitCode: 1));
         Assert.Contains("no time", machines.Type(1, "backup --prune-until soon --yes", exitCode: 1));
         Assert.Contains("all that this directory has of an earlier cluster", machines.Type(1, advised, exitCode: 1));
+        Assert.Contains("To delete: ", machines.Type(1, $"{advised} --yes --dry-run"));
+        foreach (string other in (string[])["off", "--now", "--max-age 1s --prune-now"])
+            VerbDocument.Of(machines, 1, $"backup {other} --dry-run", "usage");
         AssertRestores(machines, 1, Folder, formerMs);
 
         machines.Type(1, $"{advised} --yes");

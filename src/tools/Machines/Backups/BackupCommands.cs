@@ -18,6 +18,7 @@ internal static class BackupCommands
     private static readonly Flag MaxAge = new("--max-age", "DURATION", "How far back it reaches, such as 30d (default: as before, or 7d)");
     private static readonly Flag PruneNow = new("--prune-now", "", "Lets a shorter age delete history at once, and not after a day");
     private static readonly Flag PruneUntil = new(MachineVerbs.PruneUntil, "TIME", "Deletes a directory's history before that time");
+    private static readonly Flag DryRun = new(ToolCall.DryRun.Name, "", $"With {PruneUntil.Name}: shows what would be deleted");
     private static readonly Flag Now = new("--now", "", "Adds a snapshot to the running backup, and waits until it can be restored");
     private static readonly Flag List = new("--list", "", "Shows the times that can be restored, with gaps and flushes");
     private static readonly Flag Check = new("--check", "", "Rehearses a restore of the latest time, and changes nothing");
@@ -29,15 +30,17 @@ internal static class BackupCommands
         For a bucket, all machines get AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL and AWS_CA_BUNDLE
         from this command, so that another can take over. To change the login or the key, run it again.
         """,
-        [Now, List, Check, All, MaxAge, PruneNow, PruneUntil, .. BucketSetup.Flags, Consent.Yes, VerbRun.Json],
+        [Now, List, Check, All, MaxAge, PruneNow, PruneUntil, DryRun, .. BucketSetup.Flags, Consent.Yes, VerbRun.Json],
         Run)
     { Example = "s3://backups/shop\n--list" };
 
     private static int Run(CommandLine line)
     {
         if (!line.Has(Check.Name)) ToolCall.Forbid(line, $"backup {Check.Name}", All);
+        if (!line.Has(PruneUntil.Name)) ToolCall.Forbid(line, $"backup {PruneUntil.Name}", DryRun);
         if (Array.Find([Now, List, Check, PruneUntil], flag => line.Has(flag.Name)) is not { } action) return Assign(line);
-        Flag[] fitting = [action, All, Consent.Yes, VerbRun.Json, .. action == Now || action == PruneUntil ? [] : BucketSetup.Flags];
+        Flag[] fitting =
+            [action, All, DryRun, Consent.Yes, VerbRun.Json, .. action == Now || action == PruneUntil ? [] : BucketSetup.Flags];
         if (Backup.Flags.Except(fitting).FirstOrDefault(flag => line.Has(flag.Name)) is { } other)
             throw MachineException.Usage($"{action.Name} cannot be combined with {other.Name}.");
         if (action == PruneUntil) return BackupActions.Prune(line, line.Value(PruneUntil.Name)!);
