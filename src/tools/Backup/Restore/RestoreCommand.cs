@@ -102,6 +102,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             KeepsExisting = state.Exists || request.OnlyMissing || request.OnlyRegrouped,
             IsOfDump = true,
         };
+        if (request is { DryRun: true, Replace: false, OnlySlots: null } && !import.KeepsExisting) WarnOfPresentKeys(map);
         var shared = new RestoredDefinitions(request, map, log, SameData(path), IsOfOneShard(path), IsForNewCluster);
         var losses = new RestoredLosses(request, log, groups);
         var evictions = new Evictions(map);
@@ -326,6 +327,13 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         isComplete = covered == slots.Count;
         if (!isComplete) log.Warn($"*** This backup has the keys of only {covered} of {slots.Count} slots.");
         return dumps;
+    }
+
+    private void WarnOfPresentKeys(ClusterMap map)
+    {
+        if (!map.Masters.Any(master => request.CountChosenKeys(master) > 0)) return;
+        log.Warn("*** The cluster has keys. The restore stops at the first that it would overwrite, and keeps what it has copied. "
+            + $"To skip such keys, add {log.Option("only-missing")}.");
     }
 
     private void WarnOfWhatIsUndone()
