@@ -126,7 +126,9 @@ public sealed class OperatingVerbTests
         machines.Type(1, "changes on --max-age 2h");
         Assert.Contains("changes_max_age_ms:7200000", machines.Type(1, "cli info changes"));
         machines.Type(1, "backup /backup");
-        machines.Type(1, "backup --now");
+        string lack = machines.Type(1, "backup --check --all", exitCode: 1);
+        Assert.EndsWith("hexad backup --now", lack);
+        machines.Type(1, lack.Split("hexad ")[^1]);
         Assert.Contains("is whole", machines.Type(1, "backup --check --all"));
 
         // The verbs find the nodes of other machines.
@@ -155,6 +157,10 @@ public sealed class OperatingVerbTests
             if (seen is not null || !Encoding.Latin1.GetString(bytes).Contains("\nIMPORT\r")) return;
             string rival = machines.Type(3, "rebalance", exitCode: 1);
             VirtualTool backup = machines.Begin(3, "cli --cluster backup 10.1.0.3:6380 /once");
+            backup.WaitForExit(3000);
+            backup.BeforeSend = static (_, _) => throw new ConnectionException(ConnectionFault.Broken, "Network is unreachable");
+            Ambient.Sleep(2000);
+            backup.BeforeSend = null;
             seen = (rival, backup, backup.WaitForExit(3000));
         };
         AssertExit(0, rebalance);

@@ -66,8 +66,10 @@ public sealed class HistoryCheck(ClusterRequest request, HistoryFolder history, 
     {
         var pairs = index.Spans.SelectMany(static span => span.Snapshots.Zip(
             span.Snapshots.Skip(1).Where(later => later.Stamp <= span.Last), (earlier, later) => (span, earlier, later))).ToList();
+        string advice = !log.Commands.UsesVerbs ? "Wait for the next one."
+            : $"If this backup is running, add one: {log.Commands.ForMachine("backup", "--now").Text}";
         if (pairs.Count == 0)
-            log.Bad("[ERR] The files are whole, but a rehearsal needs two snapshots without a gap between them. Wait for the next one.");
+            log.Bad($"[ERR] The files are whole, but a rehearsal needs two snapshots without a gap between them. {advice}");
         pairs.ForEach(pair => Check(() => new Rehearsal(history, log).Run(pair.span, pair.earlier, pair.later)));
     }
 

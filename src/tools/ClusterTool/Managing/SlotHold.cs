@@ -117,6 +117,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         if (!HasExclusive(_earlierHolds)) return;
         log.Step(">>> Waiting until a rebalance has ended or is interrupted. If it was killed, that takes up to three minutes...");
         ManagedCluster cluster = Cluster(LongPatienceMs);
+        long readAtMs = Ambient.NowMs;
         for (bool isRunning = true; isRunning; Ambient.Sleep(LookEveryMs))
         {
             // This changes nothing. It reads the committed holds with the cluster's time.
@@ -125,7 +126,8 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
                 isRunning = HasExclusive(goal.WithoutExpiredHolds(unixMs).SlotHolds);
                 return goal.SlotHolds;
             });
-            if (isRead) continue;
+            if (isRead) readAtMs = Ambient.NowMs;
+            if (Ambient.NowMs - readAtMs < StepMs) continue;
             log.Warn("*** The cluster has not confirmed the end of the rebalance.");
             break;
         }
