@@ -180,7 +180,7 @@ public sealed class OperationPagesTests : MachinesScene
         done
         stolen -h 127.0.0.2 --changes > read-changes 2>&1 &
         announce() { # The word is also in a key, since the log of changes is printed without values.
-            for dir in a x; do HEXAD_DIR=$dir hexad cli publish news $1; done
+            for dir in a x; do HEXAD_DIR=$dir hexad cli --wait 60 publish news $1; done
             hexad cli --wait 60 --wait-for OK mset news $1 news:$1 1
         }
         all_read() { announce public; grep -c public read-*; test $(grep -l public read-* | wc -l) = 7; }

@@ -13,7 +13,8 @@ public sealed class RecoveryPageTests : PageScene
 
     // The third shard has the slots 10923-16383, on 127.0.0.3-6381 and 127.0.0.1-6381.
     private const string Tools = """
-        end() { for node; do pid=$(cat c/$node/*.pid); kill -9 $pid; while [ -e /proc/$pid/fd/0 ]; do sleep 0.05; done; done; }
+        has_ended() { test $(ls /proc/$1/task 2> /dev/null | wc -l) -le 1 && ! grep -qs '^State:.[^Z]' /proc/$1/status; }
+        end() { for node; do pid=$(cat c/$node/*.pid); kill -9 $pid; until has_ended $pid; do sleep 0.05; done; done; }
         begin() { for node; do hexad server c/$node/redis-*.conf --daemonize yes; done; }
         await() { text=$1; shift; until "$@" 2>&1 | grep -q -e "$text"; do sleep 0.1; done; }
         third() { await "durability_state:$2" hexad cli -h 127.0.0.$1 -p 6381 info durability; }
@@ -43,7 +44,8 @@ public sealed class RecoveryPageTests : PageScene
         old=$(hexad cli -h 127.0.0.2 cluster myid)
         end 127.0.0.2-6379
         echo damage >> c/127.0.0.2-6379/nodes-6379.conf.records
-        if hexad server c/127.0.0.2-6379/redis-6379.conf; then exit 1; fi
+        if hexad server c/127.0.0.2-6379/redis-6379.conf --logfile '' > refusal 2>&1; then exit 1; fi
+        grep nodes-6379.conf.records refusal
         mv c/127.0.0.2-6379 aside
         mkdir c/127.0.0.2-6379
         cp aside/redis-6379.conf c/127.0.0.2-6379
