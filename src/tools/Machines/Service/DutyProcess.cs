@@ -25,7 +25,6 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Membership _membership = new(machine);
-    private readonly Regions _regions = new(machine);
     private readonly ConcurrentDictionary<string, string> _failures = [];
     private readonly SecretStore _secrets = new(machine);
 
@@ -53,7 +52,6 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     {
         _stopping.Cancel();
         _membership.Dispose();
-        _regions.Dispose();
     }
 
     private static ClusterLog LogTo(ToolConsole console) => new(console, ClusterLog.CommandsFor(CommandLineForm.Verbs));
@@ -61,7 +59,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private Duty[] Duties()
     {
         var manager = new ManageLoop(machine.Nodes, () => machine.Login, LogTo(ConsoleOf("manager")));
-        var node = new NodeSession(machine, machine.Nodes);
+        var regions = new Regions(machine);
         var former = new FormerSpools(machine);
         var backup = new BackupDuty(machine, ConsoleOf("backup"), former);
         return
@@ -89,10 +87,10 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new ShapeDuty(machine, _membership, restartNodes: () => _exit.TrySetResult(MachineService.ReshapeCode)).Duty,
             new("regions", 5000, context =>
             {
-                if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) _regions.Maintain(node, LogTo(context.Console));
+                if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) regions.Maintain(LogTo(context.Console));
             })
             {
-                Resources = node,
+                Resources = regions,
             },
             new CertificateDuty(machine).Duty,
             new("certificate", 60_000, static context =>

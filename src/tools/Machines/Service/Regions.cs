@@ -18,6 +18,7 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     private const int SilentReaderMs = 10_000;
 
     private readonly LocalNodes _nodes = new(machine);
+    private readonly NodeSession _node = new(machine, machine.Nodes);
     private RegionUpkeep? _upkeep;
 
     /// <summary>The address at which another region follows this machine.</summary>
@@ -27,6 +28,7 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     public void Dispose()
     {
         _upkeep?.Dispose();
+        _node.Dispose();
         _nodes.Dispose();
     }
 
@@ -55,7 +57,7 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     }
 
     /// <summary>One round of the <see cref="RegionUpkeep"/>.</summary>
-    public void Maintain(NodeSession node, ClusterLog log) => (_upkeep ??= new RegionUpkeep(machine, this, _nodes)).Run(node, log);
+    public void Maintain(ClusterLog log) => (_upkeep ??= new RegionUpkeep(machine, this, _nodes)).Run(_node, log);
 
     /// <summary>Exchanges the lists of machines with a region that has moved; false if none answers at this address yet.</summary>
     public bool TryMeet(string address)

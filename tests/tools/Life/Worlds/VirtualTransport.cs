@@ -15,6 +15,7 @@ internal sealed class VirtualTransport : IByteTransport, IStation
     private readonly Socket _socket;
     private readonly Endpoint _endpoint;
     private LinkFault? _fault;
+    private int _waitingCount;
 
     /// <summary>Takes a connection that a listener has accepted.</summary>
     public VirtualTransport(VirtualTool tool, Socket accepted)
@@ -77,12 +78,14 @@ internal sealed class VirtualTransport : IByteTransport, IStation
         return size;
     }
 
-    public bool WaitReadable(int timeoutMs) => _tool.Wait(IsReadable, timeoutMs);
+    public bool WaitReadable(int timeoutMs) => Wait(IsReadable, timeoutMs);
 
     public void Shutdown() => _socket.Close();
 
     public void Dispose()
     {
+        // With TLS, that frees native memory which the other thread uses.
+        if (_waitingCount > 0 && !_tool.HasEnded) throw new InvalidOperationException($"The connection to {_endpoint} is freed in use.");
         if (Machine.IsOn) _socket.Close();
         else _socket.Vanish();
         _tool.Resources.Remove(this);
@@ -104,6 +107,14 @@ internal sealed class VirtualTransport : IByteTransport, IStation
 
     private void Await(Func<bool> condition)
     {
-        if (!_tool.Wait(condition, TimeoutMs == 0 ? -1 : TimeoutMs)) throw new SocketException((int)SocketError.TimedOut);
+        if (!Wait(condition, TimeoutMs == 0 ? -1 : TimeoutMs)) throw new SocketException((int)SocketError.TimedOut);
+    }
+
+    private bool Wait(Func<bool> condition, int timeoutMs)
+    {
+        _waitingCount++;
+        bool holds = _tool.Wait(condition, timeoutMs);
+        _waitingCount--;
+        return holds;
     }
 }
