@@ -1,3 +1,4 @@
+using System;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -35,5 +36,52 @@ public sealed class TlsTransportTests
         Assert.Throws<ConnectionException>(() => connection.Read());
         Assert.Throws<ConnectionException>(() => connection.Call("PING"));
         connection.Dispose();
+    }
+
+    [Fact]
+    public void A_failed_handshake_frees_its_connection()
+    {
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        using var refused = new RefusedConnection();
+        Assert.Throws<ConnectionException>(() => TlsTransport.OfClient(socket, refused));
+        Assert.True(refused.IsDisposed);
+    }
+
+    [Fact]
+    public void Another_server_name_loads_no_further_context()
+    {
+        using var certificates = new Certificates();
+        var tls = new ClientTls(new TlsContextOptions { AuthorityFile = certificates.Authority }, null);
+        tls.Connect().Dispose();
+        Files.Delete(certificates.Authority);
+        using TlsConnection connection = tls.For("other").Connect();
+        Assert.Equal(HandshakeState.Waits, connection.Handshake());
+    }
+
+    private sealed class RefusedConnection : TlsConnection
+    {
+        public bool IsDisposed { get; private set; }
+
+        public override bool IsResumed => false;
+
+        public override bool HasInput => false;
+
+        public override int OutputLength => 0;
+
+        public override HandshakeState Handshake() => HandshakeState.Failed;
+
+        public override void Dispose() => IsDisposed = true;
+
+        public override void RequireName(string host) => throw new NotSupportedException();
+
+        public override void Feed(ReadOnlySpan<byte> received) => throw new NotSupportedException();
+
+        public override int Take(Span<byte> target) => throw new NotSupportedException();
+
+        public override int Read(Span<byte> plain) => throw new NotSupportedException();
+
+        public override bool Write(ReadOnlySpan<byte> plain) => throw new NotSupportedException();
+
+        public override void End() => throw new NotSupportedException();
     }
 }

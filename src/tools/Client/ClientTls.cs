@@ -13,10 +13,11 @@ public sealed class ClientTls(TlsContextOptions options, string? serverName)
     /// <summary>Certificates and ciphers.</summary>
     public TlsContextOptions Options { get; } = options;
 
-    private readonly ReloadingTlsContext _context = new(options);
+    // It is never freed, so all names share it.
+    private ReloadingTlsContext Context { get; init; } = new(options);
 
     /// <summary>The same for a server of another name.</summary>
-    public ClientTls For(string name) => new(Options, name) { Typed = Typed };
+    public ClientTls For(string name) => new(Options, name) { Typed = Typed, Context = Context };
 
     /// <summary>The client's side of a new connection.</summary>
     /// <exception cref="ConnectionException">An option is invalid, or a file cannot be read.</exception>
@@ -24,7 +25,7 @@ public sealed class ClientTls(TlsContextOptions options, string? serverName)
     {
         try
         {
-            return TlsConnection.Connect(_context.Current(), serverName);
+            return TlsConnection.Connect(Context.Current(), serverName);
         }
         catch (TlsException e)
         {

@@ -382,9 +382,7 @@ public sealed class Connection : IDisposable
     {
         try
         {
-            var tls = new TlsTransport(socket, options.Connect());
-            tls.Open();
-            return tls;
+            return TlsTransport.OfClient(socket, options.Connect());
         }
         catch
         {

@@ -102,6 +102,9 @@ public sealed class MachineDirectory(string path)
     public ClientTls ServiceTls =>
         field ??= new ClientTls(new TlsContextOptions { AuthorityFile = Certificates.Files.AuthorityFile }, null);
 
+    /// <summary>With the settings as they are on disk now. It shares the TLS context, which follows its files and is never freed.</summary>
+    public MachineDirectory Reread() => new(Root) { _tls = _tls };
+
     /// <summary>The directory of <c>--dir</c>, or else of <see cref="Variable"/>, or else of the package. It need not exist.</summary>
     public static MachineDirectory Choose(string? flag) =>
         new(flag ?? (Ambient.Variable(Variable) is { Length: > 0 } named ? named : PackagePath));

@@ -22,8 +22,24 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
     private bool _isAtEnd;
     private bool _isDisposed;
 
+    /// <summary>Runs the handshake. If that fails, it frees the connection, whose memory no garbage collection would.</summary>
+    internal static TlsTransport OfClient(Socket socket, TlsConnection connection)
+    {
+        try
+        {
+            var transport = new TlsTransport(socket, connection);
+            transport.Open();
+            return transport;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
     /// <summary>Runs the handshake.</summary>
-    internal void Open()
+    private void Open()
     {
         HandshakeState state = connection.Handshake();
         while (true)

@@ -1,5 +1,8 @@
 using System.Text;
+using Hexad.Backup;
+using Hexad.Client;
 using Hexad.Life;
+using Hexad.Machines;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 
@@ -8,6 +11,27 @@ namespace Hexad.Tools.Tests;
 /// <summary>The files with the login of an import or export, and the settings of a source.</summary>
 public sealed class ImportLoginTests
 {
+    [Fact, Trait("length", "long")]
+    public void All_attempts_to_reach_a_source_share_one_TLS_context() => Play(static machines =>
+    {
+        machines.Type(1, "init --single-shard");
+        AssertExit(0, new VirtualTool(machines.World, static _ => Check()) { Machine = machines[1] });
+
+        static int Check()
+        {
+            Assert.Same(TlsOf("rediss://one"), TlsOf("rediss://one"));
+            Assert.NotSame(TlsOf("rediss://one"), TlsOf("rediss://other"));
+            return 0;
+        }
+
+        static ClientTls? TlsOf(string url)
+        {
+            var machine = new MachineDirectory(Root);
+            machine.WriteSecret("import-a", url);
+            return SourceSecrets.RequestFor(machine, new("a", url, ImportMethod.Stream, ImportStage.Running, ""))!.FromCredentials.Tls;
+        }
+    });
+
     [Fact, Trait("length", "long")]
     public void Password_files_are_read_as_shells_and_editors_save_them() => Play(static machines =>
     {

@@ -1,13 +1,16 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Life;
+using Hexad.Machines;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>A node that has lost its role disconnects the applications, and not the commands and services of the machines.</summary>
+/// <summary>The connections of the machines' commands and services, while nodes lose their roles or stop.</summary>
 [Trait("length", "long")]
 public sealed class ToolConnectionTests
 {
@@ -55,6 +58,43 @@ public sealed class ToolConnectionTests
         AssertExit(0, tool);
         Assert.NotEqual(0, loginCount);
         Assert.Equal("1", machines.Type(4, "cli incr a"));
+    });
+
+    [Fact]
+    public void A_service_stops_while_it_waits_for_the_other_region() => Play(static machines =>
+    {
+        List<VirtualTool> tools = [];
+        machines.World.HexadStarted += tools.Add;
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        VirtualTool? caller = null;
+        foreach (VirtualTool duties in tools.Where(static tool => tool.Arguments is ["service", "duties", ..]))
+        {
+            duties.BeforeSend = (to, _) =>
+            {
+                if (caller is not null || to is not { Host: "10.1.0.4", Port: 6380 } || duties.Machine.Address[^1] > '3') return;
+                ServiceOn(to.Host).SetPaused(true);
+                caller = duties;
+            };
+        }
+
+        Assert.True(Polling.Until(() => caller is not null, 60_000));
+        ServiceOn(caller!.Machine.Address).Terminate();
+        AssertExit(0, caller);
+
+        VirtualTool ServiceOn(string host) => tools.Last(tool => tool.Arguments is ["service", "run", ..] && tool.Machine.Address == host);
+    });
+
+    [Fact]
+    public void A_check_of_the_files_loads_no_further_TLS_context() => Play(static machines =>
+    {
+        machines.Type(1, "init --single-shard");
+        AssertExit(0, new VirtualTool(machines.World, static _ => Check(new MachineDirectory(Root))) { Machine = machines[1] });
+
+        static int Check(MachineDirectory machine)
+        {
+            Assert.Same(machine.Login.Tls, new ConfigCheck(machine).Machine.Login.Tls);
+            return 0;
+        }
     });
 
     [Fact]

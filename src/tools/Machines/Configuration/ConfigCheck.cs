@@ -26,7 +26,7 @@ internal sealed class ConfigCheck
     public ConfigCheck(MachineDirectory machine, MachineSettings? settings = null, int? onlyNode = null)
     {
         _onlyNode = onlyNode;
-        Machine = new MachineDirectory(machine.Root);
+        Machine = machine.Reread();
         try
         {
             Machine.Settings = settings ?? Machine.ReadSettings();

@@ -5,6 +5,7 @@
 //
 // No name is used twice. So each machine erases them by itself when the import is over, and cannot hit those of the next.
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -12,6 +13,7 @@ using System.Linq;
 using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Tls;
 
 namespace Hexad.Machines;
 
@@ -26,6 +28,9 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
 
     // All secrets together must fit into one request between machines.
     private const int MaxLength = 64 << 10;
+
+    // A TLS context is never freed, and a source that fails is tried every few seconds.
+    private static readonly ConcurrentDictionary<(string Id, string? Source, TlsContextOptions Options), ClientTls> SharedTls = [];
 
     private readonly NodeSession _node = new(machine, machine.Nodes);
     private Dictionary<string, long> _firstSeenAtMs = [];
@@ -68,6 +73,8 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
             Import = request.Import with { AuthorityFile = FileOf(".ca"), CertificateFile = FileOf(".crt"), KeyFile = FileOf(".key") },
         };
         if (ImportOptions.ResolveSource(ref request) is not null) return null;
+        if (request.FromCredentials is { Tls: { } tls } login)
+            request = request with { FromCredentials = login with { Tls = SharedTls.GetOrAdd((goal.Id, request.From, tls.Options), tls) } };
         if (goal.CanBeReadOn(machine.Settings.Address)) return request;
         // Here its address may be that of another server, which a cut-over must not close.
         return request with { FromCredentials = Credentials.None with { Refusal = $"only {goal.Home} can reach the source" } };
