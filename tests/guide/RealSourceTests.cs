@@ -43,7 +43,8 @@ public sealed class RealSourceTests : PageScene
             create hexad
             await says OK old 7003 cluster replicate $(old 7002 cluster myid)
             await says link_status:up old 7003 info
-            for port in 7000 7001 7002 7003; do await says state:ok old $port cluster info; done
+            knows_names() { test $(old $1 cluster nodes | grep -c ,localhost) = 4; }
+            for port in 7000 7001 7002 7003; do await says state:ok old $port cluster info; await knows_names $port; done
             for key in a b c {b}gone; do old 7000 set $key 1; done
             from='rediss://127.0.0.1:7003 --cluster-from-cacert crt'
             import --cluster-follow > follower 2>&1 &
