@@ -241,7 +241,8 @@ public sealed class ResizeTests
             (load.Machine, int writesBefore) = (number - 1, load.Count);
             machines.Type(number, $"join {machines.Type(number - 1, "token")} --successor-of 10.1.0.{number - 3}");
             status = machines.Type(number, "status --wait");
-            Assert.DoesNotContain($"10.1.0.{number - 3}", status);
+            // The manager may still show its last step.
+            Assert.DoesNotMatch($@"10\.1\.0\.{number - 3}(?! has left the cluster)", status);
             Assert.True(load.Count > writesBefore);
         }
 
