@@ -8,7 +8,7 @@ using Xunit;
 namespace Hexad.Guide;
 
 /// <summary>
-/// Plays all recipes of docs/operations one after the other, on the cluster of docs/start/setup.md. Between them, it brings about the
+/// Plays all recipes of docs/operations on the cluster of docs/start/setup.md. Between them, it brings about the
 /// mishaps of which the pages speak, and checks what they promise.
 /// </summary>
 public sealed class OperationPagesTests : MachinesScene
@@ -43,19 +43,34 @@ public sealed class OperationPagesTests : MachinesScene
         old shutdown nosave
         """;
 
+    private const string HasNoSecrets = """
+        has_no_secrets() { test -z "$(grep -rl -e 'PRIVATE KEY' -e "$(cat a/secrets/node-password)" -e "$(cat a/secrets/password)" $1)"; }
+        """;
+
     private protected override int LimitMs => 1_800_000;
 
     private static string Applications => SourceTree.PathTo("tests/tools/Applications");
 
-    // The theft comes before the switch, since a former source disconnects its clients for minutes, and the thief's must stay.
-    private static string[] Sequence =>
+    /// <summary>Each part begins with a new cluster, so that it can be repeated alone.</summary>
+    private static Dictionary<string, string[]> Parts => new()
+    {
+        ["upkeep"] = [.. Setup, .. Upkeep],
+        ["regions"] = [.. Setup, .. Users, .. SecondRegion, .. Switch, .. Recipes("disaster")],
+        ["theft"] = [.. Setup, .. Users, .. Recipes("second-region", "object-storage"), .. Theft],
+        ["losses"] = [.. Setup, .. Recipes("object-storage"), .. Losses, "hexad cli exists alice bob     # prints 2"],
+    };
+
+    private static string[] Setup => [.. Commands(Read(SetupPage)), .. Commands(Read("docs/start/connect.md"))];
+
+    private static string[] Users => Recipes("security", "monitoring", "dashboard");
+
+    private static string[] Upkeep =>
+        [Import, .. Recipes("status"), .. Users, .. Recipes("upgrades", "repair"), .. Backups, .. DeletedData, .. MachinesAndSecrets];
+
+    private static string[] Losses =>
     [
-        .. Commands(Read(SetupPage)), .. Commands(Read("docs/start/connect.md")), Import,
-        .. Recipes("status", "security", "monitoring", "dashboard", "upgrades", "repair"),
-        .. Backups, .. DeletedData, .. MachinesAndSecrets, .. SecondRegion, .. Recipes("object-storage"),
-        .. Theft, .. Switch, .. Recipes("disaster"), .. TotalLoss, "grep 'single-shard yes' c/machine.conf",
+        .. TotalLoss, "grep 'single-shard yes' c/machine.conf",
         .. LostMachines, .. Recipes("division"), .. Commands(Read("docs/start/export.md")),
-        "hexad cli exists alice bob price late hello news     # prints 6",
     ];
 
     private static string[] Backups =>
@@ -97,7 +112,6 @@ public sealed class OperationPagesTests : MachinesScene
     private static string[] MachinesAndSecrets =>
     [
         .. Recipes("growing", "machines"), """
-        has_no_secrets() { test -z "$(grep -rl -e 'PRIVATE KEY' -e "$(cat a/secrets/node-password)" -e "$(cat a/secrets/password)" $1)"; }
         await has_no_secrets d
         cp a/ca.crt old.crt
         hexad cli -p 6380 info server | grep run_id > run
@@ -255,13 +269,26 @@ public sealed class OperationPagesTests : MachinesScene
     ];
 
     [Fact, Trait("length", "long")]
-    public void The_recipes_work_one_after_the_other_on_one_cluster()
-    {
-        Assert.SkipUnless(File.Exists(HaProxy), "HAProxy is not installed (run scripts/prepare test)");
-        RunWithBucket(Sequence);
-    }
+    public void Upkeep_works_as_the_pages_say() => RunWithBucket(Parts["upkeep"]);
 
     [Fact, Trait("length", "long")]
+    public void Regions_switch_and_take_over_as_the_pages_say() => RunWithBucket(Parts["regions"]);
+
+    [Fact, Trait("length", "long")]
+    public void A_stolen_machine_is_shut_out_as_the_page_says() => RunWithBucket(Parts["theft"]);
+
+    [Fact, Trait("length", "long")]
+    public void Lost_machines_are_replaced_as_the_pages_say() => RunWithBucket(Parts["losses"]);
+
+    // The theft comes before the switch, since a former source disconnects its clients for minutes, and the thief's must stay.
+    [Fact, Trait("stage", "soak")]
+    public void The_recipes_work_one_after_the_other_on_one_cluster() => RunWithBucket(
+    [
+        .. Setup, .. Upkeep, .. SecondRegion, .. Recipes("object-storage"), .. Theft, .. Switch, .. Recipes("disaster"), .. Losses,
+        "hexad cli exists alice bob price late hello news     # prints 6",
+    ]);
+
+    [Fact, Trait("stage", "soak")]
     public void Several_shards_also_come_back_from_a_flush_and_from_the_loss_of_all_machines() => RunWithBucket(
     [
         .. ThreeShardedMachines, "hexad backup history", .. DeletedData, "hexad backup s3://backups/shop", .. TotalLoss,
@@ -269,9 +296,9 @@ public sealed class OperationPagesTests : MachinesScene
     ]);
 
     [Fact, Trait("stage", "smoke")]
-    public void The_sequence_has_each_recipe_of_each_page()
+    public void The_parts_have_each_recipe_of_each_page()
     {
-        string script = string.Concat(Sequence);
+        string script = string.Concat(Parts.Values.SelectMany(static part => part));
         Assert.DoesNotContain(Pages(), page => RecipeTests.RunnableBlocks(Read(page))
             .Any(block => !script.Contains(HashOf(block), StringComparison.Ordinal)));
     }
@@ -290,6 +317,7 @@ public sealed class OperationPagesTests : MachinesScene
     private void RunWithBucket(string[] commands)
     {
         Assert.SkipUnless(Directory.Exists($"{Applications}/node_modules/bullmq"), "There is no BullMQ here (run scripts/prepare test)");
-        Run([Refused, Await, ObjectStoragePageTests.StartBucket(), .. commands]);
+        Assert.SkipUnless(File.Exists(HaProxy), "HAProxy is not installed (run scripts/prepare test)");
+        Run([Refused, Await, HasNoSecrets, ObjectStoragePageTests.StartBucket(), .. commands]);
     }
 }
