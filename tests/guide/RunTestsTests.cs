@@ -10,7 +10,7 @@ public sealed class RunTestsTests : IDisposable
 {
     private const string Tree = """
         mkdir -p scripts stand-ins src gen
-        cp "$0/scripts/run-tests" "$0/scripts/build" scripts
+        cp "$0/scripts/run-tests" "$0/scripts/build" "$0/scripts/when-idle" scripts
         touch Directory.Build.props Directory.Build.targets BannedSymbols.txt global.json .editorconfig src/Get.cs src/Set.cs stand-ins/gcc
         printf '#!/bin/sh\necho "$*" >>prepared\n' >scripts/prepare
         cat >stand-ins/dotnet <<'END'
@@ -83,6 +83,24 @@ public sealed class RunTestsTests : IDisposable
         Assert.DoesNotContain("Architecture", calls);
         Assert.Matches(@"^build tests/Wire\S+\nWire on .* -trait length=long .*\n$", Calls("run --rest Wire"));
     }
+
+    [Fact]
+    public void Costly_variants_run_in_the_soak_and_in_neither_stage()
+    {
+        Calls("""echo '"stage", "soak"' >>tests/Wire.Tests/Tests.cs""");
+        Assert.Matches("Wire on .* -preEnumerateTheories -trait- stage=soak -trait- length=long ", Calls("run"));
+        Assert.Matches("Wire on .* -preEnumerateTheories -trait- stage=soak -trait length=long ", Calls("run --rest"));
+        Assert.Matches(@"^build Hexad.slnx\nWire on .* -preEnumerateTheories -trait stage=soak .*\n$", Calls("run --soak"));
+        Assert.DoesNotContain("soak", Calls("run --long"));
+    }
+
+    [Fact]
+    public void A_program_that_only_computes_has_the_lowest_priority_and_a_limit_of_CPU_time() => Calls("""
+        echo 'echo $(nice) $(ulimit -t) >limits' >>tests/Wire.Tests/bin/Release/net10.0/Hexad.Wire.Tests
+        export TEST_LIMIT_SECONDS=321
+        run Wire Host
+        test "$(cat limits)" = '19 321'
+        """);
 
     [Fact]
     public void A_program_that_was_built_without_a_linker_is_outdated_when_there_is_one() => Calls("""
@@ -171,15 +189,19 @@ public sealed class RunTestsTests : IDisposable
     [InlineData("echo '[ $1 != publish ] || touch out/hexad.dll' >>stand-ins/dotnet", 1, "14 passed, 1 failed")]
     public void CI_ends_with_totals_that_count_every_step(string fault, int code, string totals)
     {
-        Outcome outcome = Play($"""
-            install -D "$0/.ci/run" .ci/run
-            cp "$0/Makefile" .
-            printf '#!/bin/sh\necho checked\n! test -e format.fails\n' >scripts/format; chmod 755 scripts/format
-            {fault}
-            PATH=$PWD/stand-ins:$PATH .ci/run
-            """);
+        Outcome outcome = PlayCI(fault);
         Assert.Equal(code, outcome.Code);
         Assert.EndsWith($"\n{totals}, 0 skipped\n", outcome.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1_000_000, false)]
+    [InlineData(-1, true)]
+    public void CI_prints_the_time_of_each_stage_and_reports_an_exceeded_budget(int budget, bool isExceeded)
+    {
+        Outcome outcome = PlayCI($"export CPU_BUDGET_SECONDS={budget}");
+        Assert.Matches(@"\nmake test took \d+ s, and \d+ s of CPU time\nmake test-rest took \d+ s", outcome.Output);
+        Assert.Equal((0, isExceeded), (outcome.Code, outcome.Output.Contains("OVER BUDGET")));
     }
 
     [Theory]
@@ -211,6 +233,14 @@ public sealed class RunTestsTests : IDisposable
             dotnet build --disable-build-servers -p:RunAnalyzers=false
             grep ${name}Source bin/Debug/net10.0/A.dll
         done
+        """);
+
+    private Outcome PlayCI(string preparation) => Play($"""
+        install -D "$0/.ci/run" .ci/run
+        cp "$0/Makefile" .
+        printf '#!/bin/sh\necho checked\n! test -e format.fails\n' >scripts/format; chmod 755 scripts/format
+        {preparation}
+        PATH=$PWD/stand-ins:$PATH .ci/run
         """);
 
     private string Calls(string commands)
