@@ -9,19 +9,37 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>A connection to the first of some nodes that answers, with the machine's login. After a failure it is opened again.</summary>
+/// <remarks>
+/// The primary of slot 0 commits the cluster's facts, and each node has a copy that is about a second behind. That suits a duty, which
+/// looks again. A verb must see what the last verb has done on any machine, so its session reads from that primary while it can.
+/// </remarks>
 internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoint> nodes) : IDisposable
 {
     private const int ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000;
 
     private Connection? _connection;
+    private FactSource _source = FactSource.Copy;
+
+    private enum FactSource
+    {
+        Copy,
+        Primary,
+    }
+
+    /// <summary>Why a verb's session has fallen back to the node's copy; null if it has not.</summary>
+    public string? FallbackReason { get; private set; }
 
     /// <summary>The node that has answered last.</summary>
     public Endpoint Node { get => field ?? nodes[0]; private set; }
 
     public ClusterFacts Facts => new(Call);
 
-    /// <summary>Prefers this machine, and goes on to the others.</summary>
-    public static NodeSession ToCluster(MachineDirectory machine) => new(machine, AllNodesOf(machine));
+    /// <summary>A session that reads the committed facts, and the node's copy only without a quorum.</summary>
+    public static NodeSession ForVerb(MachineDirectory machine, IReadOnlyList<Endpoint> nodes) =>
+        new(machine, nodes) { _source = FactSource.Primary };
+
+    /// <summary>As <see cref="ForVerb"/>. It prefers this machine, and goes on to the others.</summary>
+    public static NodeSession ToCluster(MachineDirectory machine) => ForVerb(machine, AllNodesOf(machine));
 
     /// <summary>The nodes of all machines that this one knows, with its own first.</summary>
     public static List<Endpoint> AllNodesOf(MachineDirectory machine)
@@ -33,11 +51,28 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         return [.. others.Prepend(own).Distinct().SelectMany(machine.Settings.NodesAt)];
     }
 
-    /// <summary>The node's copy of the goal; null if it is in no managed cluster.</summary>
+    /// <summary>Null if the node is in no managed cluster.</summary>
     public ClusterGoal? KnownGoal() => ClusterGoal.Parse(Known(ClusterGoal.Entry));
 
-    /// <summary>The node's copy of an entry, which needs no quorum.</summary>
-    public string? Known(string entry) => Facts.ReadCopy(entry).GetValueOrDefault(entry);
+    /// <summary>One of the <see cref="KnownEntries"/>, or null.</summary>
+    public string? Known(string entry) => KnownEntries(entry).GetValueOrDefault(entry);
+
+    /// <summary>The entries with this prefix. It needs no quorum. A committed read also brings the node's copy up to date.</summary>
+    public Dictionary<string, string> KnownEntries(string prefix) => FromPrimary(_ => Facts.Read(prefix)) ?? Facts.ReadCopy(prefix);
+
+    /// <summary>Sections of INFO, for fields that describe the whole cluster, such as its role. It needs no quorum.</summary>
+    public string KnownInfo(params string[] sections)
+    {
+        return FromPrimary(primary => primary.IsMyself ? Ask(this) : AskOther(primary)) ?? Ask(this);
+
+        string Ask(NodeSession session) => session.Call(["INFO", .. sections]).Text;
+
+        string AskOther(NodeView primary)
+        {
+            using var session = new NodeSession(machine, [new Endpoint(primary.Host, primary.Port)]);
+            return Ask(session);
+        }
+    }
 
     public void RequireCluster()
     {
@@ -56,7 +91,7 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
     public List<NodeView> Views() => NodeView.TryParse(Call("CLUSTER", "NODES").Text, out List<NodeView> views)
         ? views : throw new MachineException($"{Node} has sent an invalid list of nodes.");
 
-    public bool IsStandby() => StandbyGuard.IsStandby(Call("INFO", "standby", "facts").Text);
+    public bool IsStandby() => StandbyGuard.IsStandby(KnownInfo("standby", "facts"));
 
     public RegisteredReader[] Readers() => [.. RegisteredReader.AllOf(new InfoFields(Call("INFO", "facts").Text))];
 
@@ -87,6 +122,27 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
     {
         _connection?.Dispose();
         _connection = null;
+    }
+
+    // Null if the node's copy has to do. A session falls back for good, since each further attempt could cost seconds.
+    private T? FromPrimary<T>(Func<NodeView, T> read)
+        where T : class
+    {
+        if (_source == FactSource.Copy) return null;
+        // If no node answers, there is no copy either.
+        Connect();
+        try
+        {
+            if (Views().Find(static view => view.Slots.Has(0)) is { IsGone: false } primary && !primary.Has("fail?")) return read(primary);
+            FallbackReason = $"{Node} does not reach the primary of slot 0.";
+        }
+        catch (MachineException e)
+        {
+            FallbackReason = e.Message;
+        }
+
+        _source = FactSource.Copy;
+        return null;
     }
 
     private Connection Open()

@@ -53,9 +53,6 @@ public sealed class BackupMessageTests
     public void A_snapshot_that_waits_says_why() => Play(static machines =>
     {
         BackUp(machines);
-
-        // The backup's progress takes two exchanges of a second each to reach all nodes.
-        Ambient.Sleep(3000);
         machines[1].PowerFailure();
         Ambient.Sleep(20_000);
         VirtualTool now = machines.Begin(2, "backup --now");

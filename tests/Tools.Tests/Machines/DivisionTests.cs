@@ -42,7 +42,7 @@ public sealed class DivisionTests
         machines.Type(1, Undeclared);
         Assert.InRange(longestWaitMs, 0, 3000);
         Assert.Contains("Shards: 2, spares: 1", machines.Type(1, "status --wait"));
-        Assert.True(Polling.Until(() => machines.Type(6, "status --wait").Contains("Shards: 1, spares: 0"), 30_000, 1000));
+        Assert.Contains("Shards: 1, spares: 0", machines.Type(6, "status --wait"));
         string jobs = machines.Type(2, "cli -e -n 15 lrange jobs 0 -1");
         Assert.Equal(acknowledged, jobs.Split('\n').Distinct());
         Assert.Equal(jobs, machines.Type(7, "cli -e -n 15 lrange jobs 0 -1"));

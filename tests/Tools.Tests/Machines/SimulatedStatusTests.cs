@@ -19,7 +19,7 @@ public sealed class SimulatedStatusTests
         machines.Type(1, $"cli MSET {string.Join(' ', Enumerable.Range(0, 100).Select(static number => $"k{number} v"))}");
         machines.Join(4);
         bool hasMoved = false;
-        VirtualTool[] looks = [machines.Begin(1, "status --json"), machines.Begin(1, "status --json")];
+        VirtualTool[] looks = [machines.Begin(1, "status --json"), machines.Begin(2, "status --json")];
         looks[1].AlterSent = AsToOlderRelease;
         foreach (VirtualTool look in looks)
         {

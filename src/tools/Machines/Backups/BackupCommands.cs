@@ -14,6 +14,7 @@ namespace Hexad.Machines;
 internal static class BackupCommands
 {
     private const int LookEveryMs = 250, FailureMs = 30_000, LastUploadMs = 5000;
+    private const int SpreadMs = 5000, SpreadLookMs = 500, AnswerMs = 2000;
 
     private static readonly Flag MaxAge = new("--max-age", "DURATION", "How far back it reaches, such as 30d (default: as before, or 7d)");
     private static readonly Flag PruneNow = new("--prune-now", "", "Lets a shorter age delete history at once, and not after a day");
@@ -62,7 +63,7 @@ internal static class BackupCommands
             MaxAge = line.DurationMs(MaxAge.Name) is null ? null : line.Value(MaxAge.Name),
             PrunesNow = line.Has(PruneNow.Name),
         };
-        using var node = new NodeSession(machine, machine.Nodes);
+        using var node = NodeSession.ForVerb(machine, machine.Nodes);
         node.RequireCluster();
         BackupAssignment? present = BackupAssignment.Parse(node.Facts.Get(BackupAssignment.Entry));
         // Before the examination, which may refuse that directory.
@@ -138,7 +139,7 @@ internal static class BackupCommands
         string state;
         try
         {
-            using var node = new NodeSession(line.Machine, line.Machine.Nodes);
+            using var node = NodeSession.ForVerb(line.Machine, line.Machine.Nodes);
             BackupAssignment own = BackupActions.OwnBackup(node);
             state = $"The present one goes to {own.Place}, and keeps {BackupChange.InWords(own.MaxAge)} of history. "
                 + $"For its times: {line.Typed($"backup {List.Name}")}";
@@ -170,7 +171,7 @@ internal static class BackupCommands
     {
         MachineDirectory machine = line.Machine;
         BackupAssignment next = change.ApplyTo(present);
-        if (!node.IsStandby() && InfoText.Field(node.Call("INFO", "changes").Text, "changes_stream") is null)
+        if (!node.IsStandby() && InfoText.Field(node.KnownInfo("changes"), "changes_stream") is null)
             throw new MachineException($"A backup needs the log of changes: {line.Commands.Tool($"changes {node.Node} on")}");
         if (next.IsBucket)
         {
@@ -225,6 +226,22 @@ internal static class BackupCommands
             if (Ambient.NowMs - healthyAtMs > FailureMs) throw new MachineException($"The backup cannot be restored yet: {failure}");
         }
 
+        AwaitSpread(line.Machine, assignment, startMs);
         line.Print($"The cluster is backed up to {assignment.Target}.");
+    }
+
+    // Progress is not committed with each report, and takes up to two seconds to reach all nodes. Until then, status on another machine
+    // would miss the snapshot. A node that is down or cut off is no reason to fail: it catches up when it returns.
+    private static void AwaitSpread(MachineDirectory machine, BackupAssignment assignment, long startMs)
+    {
+        Endpoint[] behind = [.. NodeSession.AllNodesOf(machine)];
+        _ = Polling.Until(() =>
+        {
+            var answers = QuickCalls.Ask(machine, behind, AnswerMs, ["INFO", "facts"]);
+            behind = [.. answers.Keys.Where(node => !HasHeard(answers[node][0]))];
+            return behind.Length == 0;
+        }, SpreadMs, SpreadLookMs);
+
+        bool HasHeard(Reply info) => assignment.RestorableUntilMs(RegisteredReader.AllOf(new InfoFields(info.Text))) >= startMs;
     }
 }

@@ -93,7 +93,7 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
     {
         using var output = new MemoryStream();
         var console = new ToolConsole(Stream.Null, output, output);
-        using var node = new NodeSession(machine, machine.Nodes);
+        using var node = NodeSession.ForVerb(machine, machine.Nodes);
         try
         {
             BackupAssignment own = BackupActions.OwnBackup(node);

@@ -26,23 +26,11 @@ internal sealed class ImportSight(Dictionary<string, string> entries)
     /// <summary>The committed entries.</summary>
     public static ImportSight Read(NodeSession node) => new(node.Facts.Read(MachineFacts.Prefix));
 
-    /// <summary>The node's copy, which needs no quorum. An unfinished import is confirmed if possible: it may just have ended.</summary>
-    public static ImportSight Known(NodeSession node)
-    {
-        var copy = new ImportSight(node.Facts.ReadCopy(MachineFacts.Prefix));
-        try
-        {
-            return copy is { Goal.IsActive: true } or { HasOpenCutOver: true } ? Read(node) : copy;
-        }
-        catch (MachineException)
-        {
-            // A shard that does not serve is a finding of its own.
-            return copy;
-        }
-    }
+    /// <summary>See <see cref="NodeSession.KnownEntries"/>.</summary>
+    public static ImportSight Known(NodeSession node) => new(node.KnownEntries(MachineFacts.Prefix));
 
     /// <summary>Whether the node has heard that its cluster imports.</summary>
-    public static bool IsImporting(NodeSession node) => InfoText.Field(node.Call("INFO", "facts").Text, "facts_role") == "importing";
+    public static bool IsImporting(NodeSession node) => InfoText.Field(node.KnownInfo("facts"), "facts_role") == "importing";
 
     /// <summary>False if the goal has changed since it was read.</summary>
     public bool TryStore(NodeSession node, ImportGoal next)

@@ -28,7 +28,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
     // The path of a temporary server's socket has at most 107 bytes.
     private const int MaxRootLength = 70;
 
-    private readonly NodeSession _node = NodeSession.ToCluster(machine);
+    private readonly NodeSession _node = new(machine, NodeSession.AllNodesOf(machine));
     private readonly string? _password = machine.Login.Password;
 
     // A scan or a file waits for this. If it opened the cluster in the stage Starting, the next worker could not know that it is done.

@@ -46,7 +46,7 @@ internal static class ManagerVerb
             "no" => false,
             _ => throw MachineException.Usage($"{MachineVerbs.Spares} needs yes or no."),
         };
-        using var member = new NodeSession(line.Machine, [ToolCall.AnyMember(line)]);
+        using var member = NodeSession.ForVerb(line.Machine, [ToolCall.AnyMember(line)]);
         if (member.KnownGoal() is null)
             (delayMs, keepsSpares) = (delayMs ?? line.Machine.Settings.LostAfterMs, keepsSpares ?? line.Machine.Settings.HasSpares);
         else if (line.Value(Replicas) is { } wanted)

@@ -24,7 +24,7 @@ internal sealed class RegionRoles
 
     public RegionRoles(CommandLine line)
     {
-        using var node = new NodeSession(line.Machine, [ToolCall.AnyMember(line)]);
+        using var node = NodeSession.ForVerb(line.Machine, [ToolCall.AnyMember(line)]);
         (_line, _survey) = (line, new RegionSurvey(line.Machine, node));
         _states = QuickCalls.Ask(line.Machine, _survey.All.SelectMany(_survey.ViewsOf).Select(static view => view.Node), TimeoutMs,
             ["CLUSTER", "STANDBY", "STATUS"]);

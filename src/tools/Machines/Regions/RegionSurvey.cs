@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -15,13 +16,12 @@ internal sealed class RegionSurvey
     public RegionSurvey(MachineDirectory machine, NodeSession node)
     {
         string id = machine.Settings.Cluster;
-        Dictionary<string, string> entries = node.Facts.ReadCopy(KnownRegion.AllEntries), goal = node.Facts.ReadCopy(ClusterGoal.Entry);
+        Dictionary<string, string> entries = node.KnownEntries(KnownRegion.AllEntries), goal = node.KnownEntries(ClusterGoal.Entry);
         Own = new KnownRegion(id, RegionProfile.Parse(entries.GetValueOrDefault(RegionProfile.Entry), id).Name,
             goal.ContainsKey(ClusterGoal.Entry) ? Membership.ServicesIn(machine, goal)
                 : [.. NodeSession.AllNodesOf(machine).Select(at => machine.Settings.ServiceAt(at.Host)).Distinct()]);
         Others = KnownRegion.AllIn(entries);
-        Dictionary<Endpoint, Reply[]> replies = QuickCalls.Ask(machine, All.SelectMany(static region => region.FirstNodes()), TimeoutMs,
-            ["CLUSTER", "FACTS", "COPY", KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"]);
+        Dictionary<Endpoint, Reply[]> replies = Ask(machine, [.. All.SelectMany(static region => region.FirstNodes())]);
         _views = All.SelectMany(region => region.FirstNodes().Where(replies.ContainsKey).Select(at => ViewOf(region, at, replies[at])))
             .Where(static view => view.IsOfRegion).ToLookup(static view => view.Region.Id);
         Others = Others.ConvertAll(region => Answers(region) ? region with { Name = _views[region.Id].First().Profile.Name } : region);
@@ -65,6 +65,18 @@ internal sealed class RegionSurvey
     /// <summary>The other regions that follow one which takes writes.</summary>
     public List<KnownRegion> StandbysOf(KnownRegion source) =>
         Others.FindAll(region => !TakesWrites(region) && SourceOf(region)?.Id == source.Id);
+
+    // Committed entries replace a node's copy. Both are requested at once, so that a region without a quorum costs only one timeout.
+    private static Dictionary<Endpoint, Reply[]> Ask(MachineDirectory machine, Endpoint[] nodes)
+    {
+        Task<Dictionary<Endpoint, Reply[]>> committed = Ambient.Start(() => AskWith("GET"));
+        Dictionary<Endpoint, Reply[]> answers = AskWith("COPY");
+        foreach ((Endpoint node, Reply[] replies) in Ambient.ResultOf(committed)) answers[node] = replies;
+        return answers;
+
+        Dictionary<Endpoint, Reply[]> AskWith(string action) => QuickCalls.Ask(machine, nodes, TimeoutMs,
+            ["CLUSTER", "FACTS", action, KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"]);
+    }
 
     private static RegionView ViewOf(KnownRegion region, Endpoint node, Reply[] replies) =>
         new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields($"{replies[1].Text}\n{replies[2].Text}"));

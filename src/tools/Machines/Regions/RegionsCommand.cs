@@ -53,7 +53,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
     private string? UsersOf(KnownRegion region)
     {
         if (!_survey.Answers(region) || _survey.TakesWrites(region) || _survey.Others.Count == 0) return null;
-        using var standby = new NodeSession(line.Machine, region.FirstNodes());
+        using var standby = NodeSession.ForVerb(line.Machine, region.FirstNodes());
         return standby.Known(UserBaseline.Entry) is null ? "separate" : "follow";
     }
 

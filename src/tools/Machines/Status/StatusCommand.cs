@@ -89,9 +89,12 @@ internal static class StatusCommand
             var import = new ImportStatus(ImportSight.Known(node), commands, Ambient.UnixMs);
             ofCluster = import.Amend(ofCluster);
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
-            return new([.. report.Overview(), .. import.Overview, ""], [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets],
-                report.MayShowHandover)
-            { Results = report.Results().Concat(import.Results) };
+            List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets];
+            var look = new Observation([.. report.Overview(), .. import.Overview, ""], findings, report.MayShowHandover)
+            {
+                Results = report.Results().Concat(import.Results),
+            };
+            return node.FallbackReason is { } reason ? Unconfirmed(look, reason, commands) : look;
         }
         catch (MachineException e)
         {
@@ -108,6 +111,15 @@ internal static class StatusCommand
             return runs ? Finding.Fault(code, "", Problem, reason, startAll)
                 : Finding.Fault(FindingCode.ServiceStopped, address, Problem, reason, startThis);
         }
+    }
+
+    // A node's copy may lack the last command, so it cannot prove that all is well. Usually another finding names the cause.
+    private static Observation Unconfirmed(Observation look, string reason, CommandText commands)
+    {
+        if (look.Findings.Exists(static found => found.Severity > Severity.Note)) return look;
+        var outdated = Finding.Fault(FindingCode.ClusterNotExamined, "", "This machine's view of the cluster may be outdated.", reason,
+            "To wait: " + commands.ForMachine("status", "--wait"));
+        return look with { Findings = [outdated, .. look.Findings], MayShowHandover = true };
     }
 
     /// <summary>For a machine that is no member yet.</summary>
