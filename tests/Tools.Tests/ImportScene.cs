@@ -80,16 +80,18 @@ internal sealed class ImportScene(VirtualWorld world)
     public ITool Import(string options) => Start($"import {Cluster} --cluster-from redis://10.0.1.1 {options}");
 
     /// <summary>Follows or cuts over at a terminal, at which the operator gives this answer.</summary>
-    public ITool ImportAtTerminal(bool cutsOver, string answer)
+    public ITool ImportAtTerminal(bool cutsOver, string answer) => ImportAtTerminal(
+        new ClusterRequest { Command = "import", From = $"{Source}", Follow = !cutsOver, Import = new() { CutsOver = cutsOver } }, answer);
+
+    public ITool ImportAtTerminal(ClusterRequest request, string answer)
     {
-        var request = new ClusterRequest { Command = "import", From = $"{Source}", Follow = !cutsOver };
         Endpoint cluster = Cluster;
         return new VirtualTool(world, output =>
         {
             using var input = new MemoryStream(Encoding.UTF8.GetBytes(answer + "\n"));
             var terminal = new ToolConsole(input, output, output) { InputIsTerminal = true, OutputIsTerminal = true };
             var log = new ClusterLog(terminal, ClusterLog.CommandsFor());
-            return new TransferCommands(request with { Import = new() { CutsOver = cutsOver } }, log).Import(cluster);
+            return new TransferCommands(request, log).Import(cluster);
         });
     }
 

@@ -1,12 +1,15 @@
 using System;
 using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Life;
+using Hexad.Simulator.Virtual;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 using static Hexad.Tools.Tests.TheftTests;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>The settings for programs of release 0.5.0, with the source 1 to 3 and the standby 4 to 6.</summary>
+/// <summary>The settings for programs of earlier releases. Two regions have the source 1 to 3 and the standby 4 to 6.</summary>
 [Trait("length", "long")]
 public sealed class CompatibilityTests
 {
@@ -40,6 +43,63 @@ public sealed class CompatibilityTests
         Ambient.SetVariable(Compatibility.Variable, "restore-stops-standby");
         Assert.Contains("The standby stops", machines.Type(1, Restore));
         Assert.Equal("old", machines.Type(1, "cli get key"));
+    });
+
+    [Fact]
+    public void A_shorter_age_applies_at_once_only_with_the_variable() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(1, "backup /backups");
+        Assert.Contains("is deleted in a day", machines.Type(1, "backup /backups --max-age 2d"));
+
+        Ambient.SetVariable(Compatibility.Variable, "prune-now");
+        Assert.Contains("keeps 7 days of history until", machines.Type(1, "backup /backups"));
+        Assert.Contains("is deleted now", machines.Type(1, "backup /backups --max-age 1d"));
+        Assert.Contains("it stays for 1 day", machines.Type(1, "backup --now"));
+        Assert.DoesNotContain("backup-shortens", machines.Type(1, "status --json"));
+    });
+
+    [Fact]
+    public void With_the_variable_an_emptied_directory_gets_a_new_backup_but_no_other_is_overwritten() => Play(static machines =>
+    {
+        const string Folder = "/backups", Index = $"{Folder}/history.txt";
+        Ambient.SetVariable(Compatibility.Variable, "backup-restarts-empty");
+        FormSingleShard(machines);
+        machines.Type(1, $"backup {Folder}");
+        machines.Type(1, "cli set key value");
+        Disk disk = machines[1].Disk;
+
+        disk.RenameFolder(Folder, "/first");
+        AssertBeginsAnew();
+        disk.DeleteFolder(Folder);
+        disk.MakeFolder(Folder);
+        AssertBeginsAnew();
+
+        disk.RenameFolder(Folder, "/third");
+        disk.RenameFolder("/first", Folder);
+        byte[]? index = disk.Peek(Index);
+        Assert.True(Polling.Until(() => machines.FileOn(1, "service.log")!.Contains("in place of"), 60_000));
+        Assert.Equal(index, disk.Peek(Index));
+
+        void AssertBeginsAnew()
+        {
+            Assert.True(Polling.Until(() => disk.Peek(Index) is not null, 30_000), "The directory stays empty.");
+            machines.Type(2, "status --wait 60");
+            Assert.Contains("[OK] 1 keys", machines.Type(1, "backup --check"));
+        }
+    });
+
+    [Fact]
+    public void With_the_variable_a_restarted_container_prints_a_token_and_the_password() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(1, "service stop");
+        Ambient.SetVariable(Compatibility.Variable, "init-prints-secrets");
+        VirtualTool container = machines.Begin(1, "init --single-shard --foreground");
+
+        Assert.True(Polling.Until(() => container.Output.Contains("hexad join hexad:"), 30_000), container.Output);
+        Assert.Contains(machines.FileOn(1, "secrets/password")!.Trim(), container.Output);
+        machines.Type(4, $"join {container.Output.Split("hexad join ")[1].Split('\n')[0]}");
     });
 
     internal static void FormRegions(SimulatedMachines machines)

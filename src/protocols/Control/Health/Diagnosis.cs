@@ -17,6 +17,11 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
     /// <summary>What an observer has found by asking a standby and its source. Null: what INFO shows.</summary>
     public IEnumerable<Finding>? OfStandby { get; init; }
 
+    /// <summary>The severity of a certificate that should have been renewed, and is valid for more than an hour.</summary>
+    public Severity OverdueRenewal { get; init; } = Severity.Risk;
+
+    private ResourceFindings Resources => new(cluster, commands, OverdueRenewal);
+
     private IReadOnlyList<ObservedNode> Nodes => cluster.Nodes;
 
     private bool HaveAllReported => Nodes.All(static node => node.HasReported);
@@ -34,7 +39,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         return Sorted(new ManagerFindings(cluster, commands).Amend([
             .. shards.Losses(), .. shards.Faults(), .. OfStandby ?? Standby(), .. absences.Of(risks), .. BusPorts(), .. Slots(), .. Down(),
             .. OldKeys(), .. risks.Where(risk => !absences.Explains(risk)), .. Load(), .. SideFindings.OfFence(cluster, commands),
-            .. new ResourceFindings(cluster, commands).Of(isCluster: true), .. new DifferenceFindings(cluster, commands).All(),
+            .. Resources.Of(isCluster: true), .. new DifferenceFindings(cluster, commands).All(),
             .. ChangeFindings.Of([.. cluster.Reported], commands), .. FactFindings.Of([.. cluster.Reported], commands),
             .. new RelatedKeyFinding(cluster, commands).All(),
         ]));
@@ -47,7 +52,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         .. Nodes.Where(static node => node.IsLinkUp == false)
             .Select(static node => Disconnected(node, $"{node.Info["master_host"]}:{node.Info["master_port"]}"))
             .Select(static found => found with { Severity = Severity.Fault }),
-        .. new ResourceFindings(cluster, commands).Of(isCluster: false),
+        .. Resources.Of(isCluster: false),
     ]);
 
     private static List<Finding> Sorted(IEnumerable<Finding> findings) => [.. findings.OrderByDescending(static found => found.Severity)];

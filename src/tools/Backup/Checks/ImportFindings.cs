@@ -25,7 +25,7 @@ public enum ImportSeverity
     /// <summary>Applications may notice a difference.</summary>
     Warning,
 
-    /// <summary>The import is not expected to succeed.</summary>
+    /// <summary>The import is not expected to succeed, or may overwrite the data of another application.</summary>
     Obstacle,
 }
 

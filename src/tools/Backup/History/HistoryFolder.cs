@@ -34,7 +34,7 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     public bool Exists => Parts.Any() || BeginsAsIndex();
 
     /// <summary>Whether it has no name that a writer would replace or delete.</summary>
-    internal bool IsUnused => !Storage.Has(IndexFile) && !Named.Any();
+    public bool IsUnused => !Storage.Has(IndexFile) && !Named.Any();
 
     /// <summary>Whether a later release has written the index, and so perhaps other files in forms that this one does not know.</summary>
     internal bool HasNewerFormat => Storage.Has(IndexFile)

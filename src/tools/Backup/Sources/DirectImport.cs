@@ -1,6 +1,6 @@
 // import without following, as in redis-cli: ordinary writes into any cluster, also one that has keys and clients.
 //
-//   a copy    all shards and databases of the source, its functions and its indexes
+//   a copy    all shards and databases of the source, its functions and its indexes; but see Compatibility.ImportDatabase0
 //   a move    database 0 of one server, and its indexes. Other databases may belong to other applications, and must not be deleted.
 using System;
 using System.Collections.Generic;
@@ -16,6 +16,9 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     private readonly List<byte[][]> _postponed = [];
 
     private ClusterNode First => source.Primaries[0].Node;
+
+    /// <summary>Whether it also takes the functions, and databases other than 0.</summary>
+    private bool TakesAll => request.Copy && !Compatibility.ImportDatabase0.IsOn;
 
     private string From => string.Join(", ", source.Primaries.Select(static server => server.Node.Address));
 
@@ -68,12 +71,28 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         if (!request.Copy && keyCount > 0
             && map.Masters.Select(m => KeyTransfer.Obstacle(First, m, "RESTORE")).FirstOrDefault(o => o is not null) is { } obstacle)
             return log.Fail($"Keys cannot be imported: {obstacle}. Nothing was changed.");
-        if (!new ImportCheck(map, request, log).Of(source, ImportMethod.Scan, Databases.Contains).PrintAndAsk(request, log)) return 1;
+        ImportFindings findings = new ImportCheck(map, request, log).Of(source, ImportMethod.Scan, Databases.Contains);
+        if (request.Replace) CheckOtherDatabases(findings);
+        if (!findings.PrintAndAsk(request, log)) return 1;
         log.Note($"*** Importing {keyCount} keys from DB {string.Join(", ", Databases)}");
         log.Note(request.Copy ? "*** The writers of the source must stop, since a copy misses their writes."
             : $"*** The keys are deleted from {From}. To keep them there, add {log.Option("copy")}.");
         new ImportedGroups(source.Primaries[0].Groups, map, request, log).CopyIfWanted();
         return Transfer(keyCount);
+    }
+
+    // The same command line takes only database 0 in redis-cli, and up to release 0.6.0.
+    private void CheckOtherDatabases(ImportFindings findings)
+    {
+        List<int> others = Databases.FindAll(static database => database != 0);
+        if (others.Count == 0 || others.Intersect(map.Masters.SelectMany(UsedOn)).ToArray() is not [_, ..] shared) return;
+        findings.Add("overwrites-databases", ImportSeverity.Obstacle,
+            $"The cluster has keys in DB {string.Join(", ", shared)}. This import overwrites those that the source has too. "
+            + $"To copy only DB 0, set {Compatibility.Variable}=import-database-0.");
+
+        // A node that hides its databases may use any.
+        List<int> UsedOn(ClusterNode master) =>
+            master.TryRequest(out Reply info, out _, "INFO", "keyspace") ? InfoText.Databases(info.Text) : others;
     }
 
     private int Transfer(long keyCount)
@@ -121,7 +140,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     private string? WhyLeftOut(int database)
     {
         if (database == 0) return null;
-        if (!request.Copy) return "Only DB 0 is imported.";
+        if (!TakesAll) return "Only DB 0 is imported.";
         if (!CanSelect(First)) return "The source refuses SELECT.";
         return database < map.Nodes[0].Databases() && CanSelect(map.Masters.First()) ? null
             : "The cluster does not have that database, or refuses SELECT or CONFIG GET. Its cluster-databases sets their number.";
@@ -140,7 +159,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         }
 
         // The report has named the libraries that cannot be read.
-        if (request.Copy && source.Libraries(warn: static _ => { }) is { Count: > 0 } libraries)
+        if (TakesAll && source.Libraries(warn: static _ => { }) is { Count: > 0 } libraries)
             yield return new PlanStep("functions", $"Load {libraries.Count} function libraries", () => libraries.All(CopyLibrary));
     }
 
@@ -221,7 +240,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     {
         foreach (int database in UsedDatabases.Except(Databases))
             log.Warn($"*** Not imported: {KeyCountOf(database)} keys in DB {database}. {WhyLeftOut(database)}");
-        if (!request.Copy && InfoText.Number(source.Primaries[0].Info, "number_of_libraries") is > 0 and var libraries)
+        if (!TakesAll && InfoText.Number(source.Primaries[0].Info, "number_of_libraries") is > 0 and var libraries)
             log.Warn($"*** Not imported: {libraries} function libraries. Load them on every master with FUNCTION LOAD.");
     }
 }

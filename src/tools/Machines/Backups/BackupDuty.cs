@@ -2,7 +2,7 @@
 //
 //   it names this machine              run the continuous backup, also while the shared document cannot be read
 //   its writer is gone or stuck        see TakeoverDuty
-//   the directory lacks its id         write nothing, and report that
+//   the directory lacks its id         write nothing, and report that; but see Compatibility.BackupRestartsEmpty
 //   a shorter age is due               apply it
 //   the new backup can be restored     stop the one before it, remove its reader, and leave its files to FormerSpools
 //
@@ -59,7 +59,8 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         string? text = _node.Known(BackupAssignment.Entry);
         if (BackupAssignment.Parse(text) is { } assignment)
         {
-            Follow(assignment, text!);
+            if (Compatibility.BackupRestartsEmpty.IsOn && WasEmptied(assignment)) BeginAnew(assignment, text!, context);
+            else Follow(assignment, text!);
             return;
         }
 
@@ -67,6 +68,17 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         former.Assign([], null);
         if (goal is not null && BackupTarget.FirstOf(machine) is { } first)
             _node.Facts.TrySet(BackupAssignment.Entry, null, first.Encode());
+    }
+
+    private bool WasEmptied(BackupAssignment assignment) => assignment.Machine == machine.Settings.Address
+        && assignment.RequiredId(_node.Readers()) is not null && new HistoryFolder(assignment.Target).IsUnused;
+
+    // The directory stays empty until the next assignment is committed, so the next round can repeat an attempt that has failed.
+    private void BeginAnew(BackupAssignment emptied, string text, DutyContext context)
+    {
+        StopWriter();
+        if (_node.Facts.TrySet(BackupAssignment.Entry, text, emptied.Renewed().Encode()))
+            context.Log($"{emptied.Target} is empty or missing. A new backup begins there, as {Compatibility.Variable} asks.");
     }
 
     private void Follow(BackupAssignment known, string text)

@@ -38,7 +38,7 @@ internal sealed class InitCommand(CommandLine line)
     private readonly NewMachine _new = new(line);
 
     // A container has the same command at each start. Programs take the token from the output of the first.
-    private readonly bool _restartsService = line.Has("--foreground") && line.Directory.Exists;
+    private readonly bool _hidesSecrets = line.Has("--foreground") && line.Directory.Exists && !Compatibility.InitPrintsSecrets.IsOn;
 
     private MachineDirectory Machine => line.Directory;
 
@@ -90,7 +90,7 @@ internal sealed class InitCommand(CommandLine line)
     {
         MachineSettings settings = Machine.Settings;
         line.Print($"{settings.Address} runs {NewMachine.Nodes(settings)}. {state.Text}");
-        if (_restartsService && state.Phase == MembershipPhase.Member) return;
+        if (_hidesSecrets && state.Phase == MembershipPhase.Member) return;
         if (RebuildPlan.Of(Machine) is { } plan)
         {
             line.Print(string.Join('\n', plan.Remarks));
@@ -108,7 +108,7 @@ internal sealed class InitCommand(CommandLine line)
         line.Print($"""
 
             Open the ports {MachinePorts.Ranges(settings)} between the machines, and {forClients} for clients.
-            {(_restartsService ? StepsWithoutSecrets() : StepsWithSecrets())}
+            {(_hidesSecrets ? StepsWithoutSecrets() : StepsWithSecrets())}
             After the joins, '{line.Typed("connect")}' prints settings with which clients survive the loss of a machine.
             """);
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
