@@ -78,14 +78,21 @@ public sealed class CompatibilityTests
         disk.RenameFolder(Folder, "/third");
         disk.RenameFolder("/first", Folder);
         byte[]? index = disk.Peek(Index);
-        Assert.True(Polling.Until(() => machines.FileOn(1, "service.log")!.Contains("in place of"), 60_000));
+        Assert.True(Polling.Until(() => Status().Contains("in place of"), 60_000, 1000));
         Assert.Equal(index, disk.Peek(Index));
+
+        string Status()
+        {
+            VirtualTool status = machines.Begin(2, "status");
+            Assert.True(status.WaitForExit(60_000));
+            return status.Output;
+        }
 
         void AssertBeginsAnew()
         {
             Assert.True(Polling.Until(() => disk.Peek(Index) is not null, 30_000), "The directory stays empty.");
             machines.Type(2, "status --wait 60");
-            Assert.Contains("[OK] 1 keys", machines.Type(1, "backup --check"));
+            Assert.Contains($"[OK] {machines.Type(1, "cli dbsize")} keys", machines.Type(1, "backup --check"));
         }
     });
 
@@ -99,6 +106,7 @@ public sealed class CompatibilityTests
 
         Assert.True(Polling.Until(() => container.Output.Contains("hexad join hexad:"), 30_000), container.Output);
         Assert.Contains(machines.FileOn(1, "secrets/password")!.Trim(), container.Output);
+        machines.Type(1, "status --wait 60");
         machines.Type(4, $"join {container.Output.Split("hexad join ")[1].Split('\n')[0]}");
     });
 

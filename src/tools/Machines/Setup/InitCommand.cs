@@ -108,16 +108,20 @@ internal sealed class InitCommand(CommandLine line)
         line.Print($"""
 
             Open the ports {MachinePorts.Ranges(settings)} between the machines, and {forClients} for clients.
-            {(_hidesSecrets ? StepsWithoutSecrets() : StepsWithSecrets())}
+            {(_hidesSecrets ? StepsWithoutSecrets() : StepsWithSecrets(KnownServices(state)))}
             After the joins, '{line.Typed("connect")}' prints settings with which clients survive the loss of a machine.
             """);
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
         if (SavedSecrets.HaveConsent(Machine)) line.Print(SavedSecrets.Notice);
     }
 
-    private string StepsWithSecrets() => $"""
+    // The nodes of a member that has just restarted answer only once they reach the others, so its files supply the addresses.
+    private List<Endpoint> KnownServices(MembershipState state) => state.Phase != MembershipPhase.Member ? Peers.Of(Machine)
+        : [.. NodeSession.AllNodesOf(Machine).Select(node => Machine.Settings.ServiceAt(node.Host)).Distinct()];
+
+    private string StepsWithSecrets(List<Endpoint> services) => $"""
         Then run this on each other machine. It is valid for a day, and '{line.Typed("token")}' prints a new token.
-          hexad join {AuditLog.Issued(Machine, JoinToken.Issue(Machine, Peers.Of(Machine), Ambient.UnixMs + JoinToken.DefaultLifetimeMs))}
+          hexad join {AuditLog.Issued(Machine, JoinToken.Issue(Machine, services, Ambient.UnixMs + JoinToken.DefaultLifetimeMs))}
 
         {ClientAccess.Report(line)}
         """;
