@@ -11,7 +11,7 @@ namespace Hexad.Bench.Harness;
 /// <summary>A number of keys, each with a number of elements or bytes. Its name ends the names of its cases.</summary>
 public sealed record DataSize(string Name, int Keys, int Elements);
 
-/// <summary>Calls that create data: once, for each key, or for each element of each key.</summary>
+/// <summary>Calls that create data: once, for each key, or for each element of each key. A mishap runs once, and may fail.</summary>
 public sealed record FillStep(string Scope, CallTemplate Calls);
 
 /// <summary>Cases that work on the same data.</summary>
@@ -72,7 +72,7 @@ public sealed class CaseTable
     private static readonly string[] KnownOptions =
     [
         "as", "size", "only", "connections", "depth", "listeners", "waiters", "zero", "differs", "spoils", "per-key", "replica", "garnet",
-        "slice", "frees",
+        "slice", "frees", "fails",
     ];
 
     private readonly Dictionary<string, string> _scripts = [];
@@ -105,7 +105,7 @@ public sealed class CaseTable
             case "server":
                 _section!.Server.AddRange(words[1..]);
                 break;
-            case "once" or "each-key" or "each-element":
+            case "once" or "mishap" or "each-key" or "each-element":
                 _section!.Fill.Add(new FillStep(words[0], Template(rest)));
                 break;
             case "script":

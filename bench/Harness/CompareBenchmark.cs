@@ -31,6 +31,7 @@ internal sealed class CompareBenchmark(GivenOptions given)
         --program PATH [--ours "out/hexad server"] [--cases all | get-50x16,zrange,hash,…] [--every 1] [--cores SERVER,LOAD]
         [--slice 15] [--rounds 6] [--suspect-rounds 15] [--key-groups "known a=a: b=b:"] [--table FILE]
         The options are those of "compare". A case is named if it is behind beyond its interval in three runs, each with new processes.
+        The cases are those of cases.txt and untidy.txt; "--cases untidy" selects the latter.
         To see what chance alone does, give this build as the program. Ends with 1 if a case fails.
         """, static given => new CompareBenchmark(given).CompareWithRelease());
 
@@ -50,7 +51,7 @@ internal sealed class CompareBenchmark(GivenOptions given)
             throw new UsageException($"there is no trial {unknown}");
         string[] wantedMemory = given.Text("memory", chosen is ["all"] ? "all" : "none").Split(',');
         int starts = given.Number("starts", chosen is ["all"] ? 5 : 0);
-        (Effort effort, CaseTable table) = (GivenEffort(), GivenTable());
+        (Effort effort, CaseTable table) = (GivenEffort(), GivenTable("cases.txt"));
         int every = given.Number("every", 1, 1);
         BenchCase[] cases = Choose(table, chosen, every), shallow = Choose(table, pipelined, every);
         IEnumerable<BenchCase> rows = table.Cases.SelectMany(row => (BenchCase?[])
@@ -81,7 +82,8 @@ internal sealed class CompareBenchmark(GivenOptions given)
 
     private bool CompareWithRelease()
     {
-        BenchCase[] cases = Choose(GivenTable(), given.Text("cases", "all").Split(','), given.Number("every", 1, 1));
+        CaseTable table = GivenTable("cases.txt", "untidy.txt");
+        BenchCase[] cases = Choose(table, given.Text("cases", "all").Split(','), given.Number("every", 1, 1));
         List<ServerFacts> servers = Prepare([given.Server("ours"), [given.Required("program"), "server"]], ["Hexad", "Hexad before"]);
         List<CaseResult> all = Screen(servers, cases, GivenEffort()), slower = Behind(all);
         for (int run = 1; run < RunsOfALoss; run++) slower = Behind(Screen(servers, slower.Select(static c => c.Case), GivenEffort()));
@@ -93,7 +95,8 @@ internal sealed class CompareBenchmark(GivenOptions given)
 
     private Effort GivenEffort() => new(given.Number("slice", 15, 1), given.Number("rounds", 6, 1), given.Number("suspect-rounds", 15, 1));
 
-    private CaseTable GivenTable() => new(File.ReadAllText(given.Text("table", SourceTree.PathTo("bench/Harness/cases.txt"))));
+    private CaseTable GivenTable(params string[] usual) => new(given.Find("table") is { } file ? File.ReadAllText(file)
+        : string.Concat(usual.Select(static name => File.ReadAllText(SourceTree.PathTo($"bench/Harness/{name}")))));
 
     private List<ServerFacts> Prepare(string[][] commands, string[] names)
     {

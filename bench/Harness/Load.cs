@@ -46,6 +46,9 @@ public sealed class LoadConnection(ServerUnderTest server) : IDisposable
     /// <summary>What it has received.</summary>
     public ReplyTally Tally { get; } = new();
 
+    /// <summary>Whether its calls may fail.</summary>
+    public bool AllowsErrors { get; init; }
+
     /// <summary>Sends a pipeline.</summary>
     public void Send(Requests requests, int pipeline)
     {
@@ -54,12 +57,12 @@ public sealed class LoadConnection(ServerUnderTest server) : IDisposable
         _expected += requests.Pipelines[pipeline].Replies;
     }
 
-    /// <summary>Reads all replies, and the given number of messages. Throws if one is an error.</summary>
+    /// <summary>Reads all replies, and the given number of messages. Throws if one is an error that is not allowed.</summary>
     public void Receive(int messages = 0)
     {
         _expected += messages;
         while (Tally.Replies < _expected) Tally.Feed(_connection.ReadRaw(int.MaxValue));
-        if (Tally.Error is { } error) throw new CaseException($"{server.Command.Name} replies {error}");
+        if (!AllowsErrors && Tally.Error is { } error) throw new CaseException($"{server.Command.Name} replies {error}");
     }
 
     /// <summary>Sends one pipeline after the other, and reads their replies.</summary>
@@ -93,7 +96,8 @@ public sealed class Load : IDisposable
         Helper = new LoadConnection(server);
         ServerUnderTest[] primaries = [.. server.Primaries];
         _next = [.. Enumerable.Range(0, primaries.Length)];
-        _callers = [.. Enumerable.Range(0, row.Number("connections", 4)).Select(i => new LoadConnection(primaries[i % primaries.Length]))];
+        _callers = [.. Enumerable.Range(0, row.Number("connections", 4))
+            .Select(i => new LoadConnection(primaries[i % primaries.Length]) { AllowsErrors = row.Has("fails") })];
         _others = [.. Enumerable.Range(0, row.Number("listeners", row.Number("waiters", 0))).Select(_ => new LoadConnection(server))];
         _othersWait = row.Has("waiters");
         if (row.Others is not null) _ofOthers.Encode(row.Others, [Draw.Numbered(row.Size, 0)], 1);

@@ -137,6 +137,8 @@ public sealed class Screening(Stage stage, Effort effort)
         {
             long empty = load.Total(static tally => tally.Empty), replies = load.Total(static tally => tally.Replies);
             long bytes = load.Total(static tally => tally.Bytes);
+            if (row.Has("fails") && load.Total(static tally => tally.Error is null ? 0 : 1) == 0)
+                throw new CaseException($"no call has failed on {load.Server.Command.Name}");
             if (!row.Has("zero") && empty > replies / 4)
                 throw new CaseException($"{empty} of {replies} replies of {load.Server.Command.Name} are empty");
             if (!row.Has("differs") && Math.Abs(bytes - ours) > ours / 5)

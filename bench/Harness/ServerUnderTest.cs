@@ -51,6 +51,9 @@ public sealed class ServerUnderTest : IDisposable
     /// <summary>Its port for a load over TLS, or 0.</summary>
     public int TlsPort { get; set; }
 
+    /// <summary>Its <c>primary-port</c> if that gets the load, or 0.</summary>
+    public int PrimaryPort { get; set; }
+
     /// <summary>The other nodes of its cluster, primaries first. They are measured and stopped with it.</summary>
     public List<ServerUnderTest> Others { get; } = [];
 
@@ -59,6 +62,8 @@ public sealed class ServerUnderTest : IDisposable
 
     /// <summary>The time from its start to its first PONG, in milliseconds.</summary>
     public double StartMs { get; private set; }
+
+    private int LoadPort => TlsPort != 0 ? TlsPort : PrimaryPort != 0 ? PrimaryPort : Port;
 
     private IEnumerable<int> Threads =>
         Directory.GetDirectories($"/proc/{_process.Id}/task").Select(static path => int.Parse(Path.GetFileName(path)));
@@ -109,7 +114,7 @@ public sealed class ServerUnderTest : IDisposable
     public Connection Connect() => Connection.Open(new Endpoint("127.0.0.1", Port));
 
     /// <summary>Opens a connection for calls that are measured: over TLS, if the server has a port for that.</summary>
-    public Connection ConnectForLoad() => Connection.Open(new Endpoint("127.0.0.1", TlsPort == 0 ? Port : TlsPort),
+    public Connection ConnectForLoad() => Connection.Open(new Endpoint("127.0.0.1", LoadPort),
         new ConnectOptions { ReplyTimeoutMs = 60_000, Tls = TlsPort == 0 ? null : UncheckedTls });
 
     /// <summary>Runs a command that must not fail.</summary>

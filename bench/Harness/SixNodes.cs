@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 
 using Hexad.Core;
+using Hexad.Processes;
 
 namespace Hexad.Bench.Harness;
 
@@ -20,11 +21,11 @@ public static class SixNodes
     public static int ShardOf(long key) => SlotIndex.Of(Encoding.ASCII.GetBytes($"key:{key:D12}")).Value / SlotsEach;
 
     /// <summary>Starts the first primary, which has the five others as its <see cref="ServerUnderTest.Others"/>.</summary>
-    public static void Start(ServerCommand command, int core, string[] options, List<ServerUnderTest> started)
+    public static void Start(ServerCommand command, int core, string[] options, bool hasPrimaryPort, List<ServerUnderTest> started)
     {
-        ServerUnderTest first = ServerUnderTest.Start(command, core, [.. Options, .. options]);
+        ServerUnderTest first = StartNode();
         started.Add(first);
-        while (first.Others.Count < (2 * Shards) - 1) first.Others.Add(ServerUnderTest.Start(command, core, [.. Options, .. options]));
+        while (first.Others.Count < (2 * Shards) - 1) first.Others.Add(StartNode());
         foreach ((int shard, ServerUnderTest primary) in first.Primaries.Index())
         {
             int last = Math.Min((shard + 1) * SlotsEach, SlotIndex.Count) - 1;
@@ -33,6 +34,15 @@ public static class SixNodes
         }
 
         foreach (ServerUnderTest other in first.Others) first.Call("CLUSTER", "MEET", "127.0.0.1", $"{other.Port}");
+
+        ServerUnderTest StartNode()
+        {
+            int primaryPort = hasPrimaryPort ? FreePorts.Take() : 0;
+            string[] port = hasPrimaryPort ? ["--primary-port", $"{primaryPort}"] : [];
+            ServerUnderTest node = ServerUnderTest.Start(command, core, [.. Options, .. options, .. port]);
+            node.PrimaryPort = primaryPort;
+            return node;
+        }
     }
 
     /// <summary>Gives the primaries their replicas, and waits until all nodes serve.</summary>

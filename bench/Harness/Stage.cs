@@ -69,9 +69,10 @@ public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore,
     /// <summary>Runs a step that creates data; in a cluster, for the keys of one shard.</summary>
     public static void Fill(IReadOnlyList<ServerUnderTest> servers, FillStep step, DataSize size, Requests requests, int? shard = null)
     {
-        int keys = step.Scope == "once" ? 1 : size.Keys, elements = step.Scope == "each-element" ? size.Elements : 1;
+        int keys = step.Scope is "once" or "mishap" ? 1 : size.Keys, elements = step.Scope == "each-element" ? size.Elements : 1;
         int callBytes = requests.Encode(step.Calls, [new Draw(size, 0, 0, 0)], 1).Bytes.Length;
-        LoadConnection[] connections = [.. servers.Select(static server => new LoadConnection(server))];
+        LoadConnection[] connections =
+            [.. servers.Select(server => new LoadConnection(server) { AllowsErrors = step.Scope == "mishap" })];
         try
         {
             IEnumerable<Draw> draws = Enumerable.Range(0, keys * elements).Select(i => new Draw(size, i, i / elements, i % elements))
@@ -103,7 +104,7 @@ public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore,
         {
             if (options.Contains("six-nodes"))
             {
-                SixNodes.Start(command, serverCore, plain, Servers);
+                SixNodes.Start(command, serverCore, plain, hasPrimaryPort: options.Contains("primary-port"), Servers);
                 continue;
             }
 

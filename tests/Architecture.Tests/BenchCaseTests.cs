@@ -34,6 +34,14 @@ public sealed class BenchCaseTests
     [Fact]
     public void Only_commands_without_a_case_have_a_reason() => Assert.Equal([], Table.Exempt.Except(Required.Except(Measured)));
 
+    [Fact]
+    public void One_word_selects_the_further_cases_of_the_comparison_with_a_release()
+    {
+        List<BenchCase> untidy = new CaseTable(Repository.Read("bench/Harness/untidy.txt")).Cases;
+        Assert.NotEmpty(untidy);
+        Assert.Equal(untidy, Table.Cases.Concat(untidy).Where(static row => row.IsNamed("untidy")));
+    }
+
     [Theory]
     [InlineData(6, 1, 6)]
     [InlineData(9, 2, 8)]
