@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -14,7 +15,8 @@ public sealed class CallTests
     [
         .. from release in Release.All
            from name in CallScript.NamesIn(release.PathTo(CallScript.FolderName))
-           select (release.Name, name),
+           let row = new TheoryDataRow<string, string>(release.Name, name)
+           select IsInCi(release, name) ? row : row.WithTrait("stage", "soak"),
     ];
 
     [Theory]
@@ -27,8 +29,25 @@ public sealed class CallTests
         Assert.NotEmpty(recording);
         Assert.SkipWhen(recording.Contains("$ start_bucket") && !File.Exists(Terminal.SeaweedFs),
             "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
+        Assert.SkipWhen(OpensStoredFiles(name) && !Terminal.HasFakeTime, Terminal.HowToGetFakeTime);
         using Terminal terminal = CallScript.TerminalFor(release, SourceTree.Hexad);
         if (CallScript.FirstDifference(terminal, recording) is { } difference) Assert.Fail(difference);
+    }
+
+    [Theory, Trait("stage", "soak")]
+    [MemberData(nameof(StoredFileTests.With), "machines", MemberType = typeof(StoredFileTests))]
+    public void Stored_machines_start_after_their_certificates_have_expired(string commit)
+    {
+        Terminal.SkipUnlessAvailable();
+        Assert.SkipUnless(Terminal.HasFakeTime, Terminal.HowToGetFakeTime);
+        using Terminal terminal = CallScript.TerminalFor(new Release(commit), SourceTree.Hexad);
+        const string IsValid = "openssl x509 -checkend 0 -in a/machine.pem";
+        terminal.Require($"unpack_machines && days_after_recording 730 && ! {IsValid}");
+
+        terminal.Require("for machine in a b c; do hexad service run --dir $machine & done; export HEXAD_DIR=a; eventually hexad status");
+
+        terminal.Require(IsValid);
+        Assert.Equal("100", terminal.Require("hexad cli get alice"));
     }
 
     [Theory]
@@ -51,4 +70,14 @@ public sealed class CallTests
         if (missed is null) Assert.Null(difference);
         else Assert.Contains(missed, difference);
     }
+
+    // CI opens each stored directory once, and checks the server's defaults. ComparisonTests covers the tools there.
+    private static bool IsInCi(Release release, string script) => script switch
+    {
+        "stored-bucket" => !File.Exists(CallScript.RecordingOf(release, "stored-secrets")),
+        "up" => release == Release.Last,
+        _ => OpensStoredFiles(script),
+    };
+
+    private static bool OpensStoredFiles(string script) => script.StartsWith("stored-", StringComparison.Ordinal);
 }

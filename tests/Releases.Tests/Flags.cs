@@ -16,7 +16,13 @@ internal static class Flags
     private const string NoServer = "-s /dev/null/no-server";
 
     private static readonly string[] Programs = ["server", "cli", "trib", "benchmark", "check-rdb", "check-aof", "up", "down"];
-    private static readonly string[] MachineVerbs = ["init", "join", "token", "status", "drain", "rotate", "backup", "restore", "service"];
+    private static readonly string[] MachineVerbs =
+    [
+        "init", "join", "token", "status", "drain", "rotate", "backup", "restore", "service", "add-user", "address", "certificate",
+        "changes", "clients", "connect", "discard", "export", "import", "key-groups", "manager", "mend", "promote", "rebalance", "recover",
+        "regions", "scale", "standby", "switch",
+    ];
+
     private static readonly string[] Values = ["1", "redis://localhost", "id=1", "slots"];
 
     /// <summary>The flags and subcommands that the help of each program names, and the other names of the executable.</summary>

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-[Trait("length", "long")]
+[Trait("length", "long"), Trait("stage", "soak")]
 public sealed class MachineAdviceTests
 {
     [Fact]

@@ -7,13 +7,15 @@ namespace Hexad.Releases.Tests;
 [Trait("length", "long")]
 public sealed class MixedBucketTests
 {
-    [Fact]
-    public void An_upgraded_machine_continues_the_bucket_also_when_taken_back_and_both_releases_restore_from_it()
+    private const string WithWholeHistoryOnDisk = "0.6.0";
+
+    [Theory, Trait("stage", "soak")]
+    [MemberData(nameof(ReleaseRows.WithMachines), MemberType = typeof(ReleaseRows))]
+    public void An_upgraded_machine_continues_the_bucket_also_when_taken_back_and_both_releases_restore_from_it(string version)
     {
         Terminal.SkipUnlessAvailable();
         Assert.SkipUnless(File.Exists(Terminal.SeaweedFs), "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
-        string? release = EarlierReleases.Program(EarlierReleases.Versions[0]);
-        Assert.SkipWhen(release is null, EarlierReleases.HowToBuild);
+        string release = ReleaseRows.ProgramOf(version);
         using var terminal = new Terminal(release);
         terminal.Require("start_bucket");
         terminal.Require("three_machines && hexad status --wait 120 && hexad backup s3://backups/shop");
@@ -40,7 +42,10 @@ public sealed class MixedBucketTests
         // The older writer finds a directory whose files are only in the bucket.
         terminal.Install(release);
         terminal.Require("hexad cli -e del before after && hexad service restart --dir a && hexad status --wait 120");
-        terminal.Require($"eventually sh -c \"'{SourceTree.Hexad}' backup --list 2>&1 | grep -i gap\"");
+        if (version == WithWholeHistoryOnDisk)
+            terminal.Require($"eventually sh -c \"'{SourceTree.Hexad}' backup --list 2>&1 | grep -i gap\"");
+        else
+            Assert.Equal((copy, snapshots), (terminal.Require(Copy), terminal.Require(Snapshots)));
         terminal.Require("hexad restore --before-flush");
         Assert.Equal("2", terminal.Require("hexad cli exists before after"));
     }

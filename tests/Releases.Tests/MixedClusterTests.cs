@@ -4,7 +4,6 @@ using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using Hexad.Client;
-using Hexad.Core;
 using Hexad.Processes;
 using Xunit;
 
@@ -18,15 +17,11 @@ public sealed class MixedClusterTests
     private const int Shards = 5;
     private const int NodeTimeoutMs = 3_000;
 
-    public static TheoryData<string> Releases => [.. EarlierReleases.Versions];
-
-    public static TheoryData<string> WithLogAndGroups => [.. EarlierReleases.Versions.TakeWhile(static it => it != WithoutLogAndGroups)];
-
-    [Theory]
-    [MemberData(nameof(Releases))]
+    [Theory, Trait("stage", "soak")]
+    [MemberData(nameof(ReleaseRows.All), MemberType = typeof(ReleaseRows))]
     public void It_stays_healthy_and_both_versions_replace_primaries_of_both(string version)
     {
-        string release = ProgramOf(version);
+        string release = ReleaseRows.ProgramOf(version);
         using var cluster = new ProcessCluster();
         int port = FreePorts.Take(2 * Shards);
         for (int i = 0; i < 2 * Shards; i++)
@@ -48,10 +43,10 @@ public sealed class MixedClusterTests
     }
 
     [Theory]
-    [MemberData(nameof(Releases))]
+    [MemberData(nameof(ReleaseRows.All), MemberType = typeof(ReleaseRows))]
     public async Task A_durable_cluster_is_upgraded_node_by_node_without_losing_a_write(string version)
     {
-        string release = ProgramOf(version);
+        string release = ReleaseRows.ProgramOf(version);
         using var workspace = new Workspace(SourceTree.Hexad);
         string link = workspace.PathTo("hexad");
         File.CreateSymbolicLink(link, release);
@@ -75,13 +70,13 @@ public sealed class MixedClusterTests
         await upgrade;
         Assert.NotEmpty(acknowledged);
         Assert.All(acknowledged, key => Assert.Equal("kept", first.Require("GET", key).Text));
-        Assert.All(cluster.Nodes, static node => Assert.Equal(Versions.Hexad, node.Field("hexad_version", "INFO", "server")));
+        Assert.All(cluster.Nodes, static node => Assert.Contains(EarlierReleases.InfoLineOf(SourceTree.Hexad), node.Ask("INFO", "server")));
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_log_of_changes_needs_all_nodes_upgraded_and_after_its_end_they_can_be_downgraded()
     {
-        string release = ProgramOf(WithoutLogAndGroups);
+        string release = ReleaseRows.ProgramOf(WithoutLogAndGroups);
         using var workspace = new Workspace(SourceTree.Hexad);
         string link = workspace.PathTo("hexad");
         void Link(string program)
@@ -115,13 +110,13 @@ public sealed class MixedClusterTests
         Assert.All(keys, key => Assert.Equal("kept", first.Require("GET", key).Text));
     }
 
-    [Theory]
+    [Theory, Trait("stage", "soak")]
     [InlineData("nodes.conf", "--cluster-enabled", "Remove all key groups before a downgrade")]
     [InlineData("dump.rdb", null, "keygroups")]
     [InlineData("appendonlydir", "--appendonly", "keygroups")]
     public void A_release_without_key_groups_refuses_their_files_until_the_groups_are_removed(string file, string? option, string reason)
     {
-        string release = ProgramOf(WithoutLogAndGroups);
+        string release = ReleaseRows.ProgramOf(WithoutLogAndGroups);
         using Workspace today = new(SourceTree.Hexad), older = new(release);
         string[] options = option is null ? [] : [option, "yes"];
         Assert.Contains(reason, Assert.Throws<InvalidOperationException>(() => StartAfter("ADD", "rq=rq:")).Message);
@@ -140,10 +135,10 @@ public sealed class MixedClusterTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_release_without_key_groups_is_told_why_it_cannot_join_a_cluster_that_has_them()
     {
-        string release = ProgramOf(WithoutLogAndGroups);
+        string release = ReleaseRows.ProgramOf(WithoutLogAndGroups);
         using Workspace today = new(SourceTree.Hexad), older = new(release);
         ServerProcess member = today.StartProcess("0", today.Port, "--cluster-enabled", "yes");
         Endpoint added = older.Start("0", older.Port, "--cluster-enabled", "yes");
@@ -154,11 +149,11 @@ public sealed class MixedClusterTests
     }
 
     [Theory]
-    [MemberData(nameof(WithLogAndGroups))]
+    [MemberData(nameof(ReleaseRows.WithLogAndGroups), MemberType = typeof(ReleaseRows))]
     public void The_tool_of_a_release_reads_a_key_group_with_several_prefixes(string version)
     {
         const string Group = "shop=cart:,order:";
-        string tool = ProgramOf(version);
+        string tool = ReleaseRows.ProgramOf(version);
         using var cluster = new ProcessCluster();
         int port = FreePorts.Take(3);
         for (int i = 0; i < 3; i++) cluster.Add([SourceTree.Hexad, "server"], "127.0.0.1", port + i, NodeTimeoutMs);
@@ -168,13 +163,6 @@ public sealed class MixedClusterTests
 
         Assert.Equal(0, Shell.Run(tool, ["cli", "--cluster", "key-groups", cluster.Nodes[0].Address, "add", Group, "--cluster-yes"]).Code);
         Assert.Equal(Group, cluster.Nodes[0].Field("cluster_key_groups", "INFO", "cluster"));
-    }
-
-    private static string ProgramOf(string version)
-    {
-        string? program = EarlierReleases.Program(version);
-        Assert.SkipWhen(program is null, EarlierReleases.HowToBuild);
-        return program!;
     }
 
     private static void Restart(ProcessCluster cluster, ServerProcess node)

@@ -1,42 +1,97 @@
-using Hexad.Core;
 using Hexad.Processes;
 using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>Machines that the last release has set up, in the rolling upgrade of the manual and on its way back.</summary>
+/// <summary>Machines that a release has set up, in the rolling upgrade of the manual and on its way back.</summary>
 [Trait("length", "long")]
 public sealed class MixedMachineTests
 {
-    // Changed, added and deleted lines, and a file that a node has rewritten.
+    // This release keeps its own options in the operator's files, so an operator changes and deletes lines there.
+    private const string WithoutReleaseConf = "0.6.0";
+
+    private const string ChangedLines = """
+        sed -i -e 's/^logfile .*/logfile edited.log/' -e '/^tls-auto-reload-interval/d' ?/common.conf &&
+            sed -i -e '/^unixsocket/d' -e '/^metrics-port/a syslog-ident second' ?/node-2/node.conf
+        """;
+
+    private const string OverridingLines = """
+        printf 'logfile edited.log\ntls-auto-reload-interval 0\n' | tee -a ?/common.conf &&
+            printf 'unixsocket ""\nsyslog-ident second\n' | tee -a ?/node-2/node.conf
+        """;
+
+    // Other line ends, comments, and a file that a node has rewritten.
     private const string Edits = """
-        sed -i -e 's/^logfile .*/logfile edited.log/' -e '/^tls-auto-reload-interval/d' -e 's/$/\r/' ?/common.conf &&
+        sed -i 's/$/\r/' ?/common.conf &&
             printf '# For bursts.\ntcp-backlog 777\n' | tee -a ?/common.conf &&
-            sed -i -e '/^unixsocket/d' -e '/^metrics-port/a syslog-ident second' ?/node-2/node.conf &&
             sed -i 's/^host-names.*/# For clients.\nhost-names db.example/' ?/machine.conf &&
             for machine in a b c; do hexad service restart --dir $machine; done && hexad status --wait 120 &&
             hexad cli -e -h 127.0.0.2 -p 6380 config set replica-priority 9 &&
             hexad cli -e -h 127.0.0.2 -p 6380 config rewrite
         """;
 
+    private const string Writer = """
+        n=0
+        until [ -e stop ]; do
+            n=$((n + 1))
+            hexad cli -e -h 127.0.0.$((n % 3 + 1)) set key$n kept && echo key$n >>acknowledged
+            sleep 0.2
+        done &
+        """;
+
     [Fact]
-    public void Three_machines_are_upgraded_and_taken_back_one_by_one_without_losing_a_write_an_edit_or_their_backup()
+    public void Three_machines_of_the_last_release_are_upgraded_without_losing_a_write_or_their_backup()
     {
         Terminal.SkipUnlessAvailable();
-        string? release = EarlierReleases.Program(EarlierReleases.Versions[0]);
-        Assert.SkipWhen(release is null, EarlierReleases.HowToBuild);
+        string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
+        using var terminal = new Terminal(release);
+        terminal.Require("three_machines --single-shard --backup history && hexad status --wait 120");
+
+        Upgrade(terminal, release);
+
+        Assert.Equal("3", CountOfNodesWith(terminal, SourceTree.Hexad));
+        AssertWritesAndBackup(terminal);
+    }
+
+    [Theory, Trait("stage", "soak")]
+    [MemberData(nameof(ReleaseRows.WithMachines), MemberType = typeof(ReleaseRows))]
+    public void Three_machines_are_upgraded_and_taken_back_one_by_one_without_losing_a_write_an_edit_or_their_backup(string version)
+    {
+        Terminal.SkipUnlessAvailable();
+        string release = ReleaseRows.ProgramOf(version);
         using var terminal = new Terminal(release);
         terminal.Require("three_machines --backup history && hexad status --wait 120");
+        terminal.Require(version == WithoutReleaseConf ? ChangedLines : OverridingLines);
         terminal.Require(Edits);
-        terminal.Require("""
-            n=0
-            until [ -e stop ]; do
-                n=$((n + 1))
-                hexad cli -e -h 127.0.0.$((n % 3 + 1)) set key$n kept && echo key$n >>acknowledged
-                sleep 0.2
-            done &
-            """);
+        Upgrade(terminal, release);
+        AssertEdits(terminal);
+        terminal.Require($"'{release}' server --check-config ?/node-?/node.conf");
 
+        Assert.Equal("9", CountOfNodesWith(terminal, SourceTree.Hexad));
+        string count = AssertWritesAndBackup(terminal);
+
+        terminal.Require("hexad rotate secrets && hexad add-user web >web && hexad cli -e config set standby-reports-primary yes");
+        terminal.Require("hexad status --wait 120");
+        TakeBack(terminal, release);
+        Assert.Equal("9", CountOfNodesWith(terminal, release));
+        AssertEdits(terminal);
+        Assert.Equal(count, terminal.Require("hexad cli --user web --pass $(cat web) exists $(cat acknowledged)"));
+        terminal.Require("hexad cli -e set last 1 && hexad cli -e flushall && hexad restore --before-flush");
+        Assert.Equal($"{count}\n1", terminal.Require("hexad cli exists $(cat acknowledged) && hexad cli get last"));
+
+        // Release 0.6.0 leaves the checksums and the ledger of the secrets behind.
+        terminal.Require("old=$(cat a/secrets/password) && hexad rotate password && hexad rotate password --finish");
+        const string Secrets = "cat ?/secrets/password ?/secrets/node-password ?/secrets/bus-secret ?/secrets/service-key";
+        string secrets = terminal.Require($"hexad rotate secrets >&2 && hexad status --wait 120 >&2 && {Secrets}");
+        terminal.Install(SourceTree.Hexad);
+        foreach (char machine in "abc") terminal.Require($"hexad service restart --dir {machine} && hexad status --wait 120");
+        Assert.Equal(secrets, terminal.Require(Secrets));
+        terminal.Require("hexad cli --user default --pass $old ping 2>&1 | grep WRONGPASS");
+    }
+
+    private static void Upgrade(Terminal terminal, string release)
+    {
+        terminal.Require(Writer);
         terminal.Install(SourceTree.Hexad);
         terminal.Require("hexad service restart --dir b && hexad status --dir b --wait 120");
 
@@ -46,33 +101,19 @@ public sealed class MixedMachineTests
         terminal.Require("hexad service restart --dir a && hexad status --wait 120");
         terminal.Require("hexad service restart --dir c && hexad status --wait 120");
         terminal.Require("touch stop && wait $!");
-        AssertEdits(terminal);
-        terminal.Require($"'{release}' server --check-config ?/node-?/node.conf");
+    }
 
-        string upgraded = $"hexad cli --cluster call 127.0.0.1:6380 info server | grep -cF hexad_version:{Versions.Hexad}";
-        Assert.Equal("9", terminal.Require(upgraded));
+    private static string CountOfNodesWith(Terminal terminal, string program) =>
+        terminal.Require($"hexad cli --cluster call 127.0.0.1:6380 info server | grep -cF {EarlierReleases.InfoLineOf(program)}");
+
+    // Returns the number of acknowledged writes.
+    private static string AssertWritesAndBackup(Terminal terminal)
+    {
         string count = terminal.Require("grep -c . acknowledged");
         Assert.Equal(count, terminal.Require("hexad cli exists $(cat acknowledged)"));
         terminal.Require("hexad cli -e flushall && hexad restore --before-flush");
         Assert.Equal(count, terminal.Require("hexad cli exists $(cat acknowledged)"));
-
-        terminal.Require("hexad rotate secrets && hexad add-user web >web && hexad cli -e config set standby-reports-primary yes");
-        terminal.Require("hexad status --wait 120");
-        TakeBack(terminal, release);
-        Assert.Equal("0", terminal.Run(upgraded).Output.Trim());
-        AssertEdits(terminal);
-        Assert.Equal(count, terminal.Require("hexad cli --user web --pass $(cat web) exists $(cat acknowledged)"));
-        terminal.Require("hexad cli -e set last 1 && hexad cli -e flushall && hexad restore --before-flush");
-        Assert.Equal($"{count}\n1", terminal.Require("hexad cli exists $(cat acknowledged) && hexad cli get last"));
-
-        // The older release leaves the checksums and the ledger of the secrets behind.
-        terminal.Require("old=$(cat a/secrets/password) && hexad rotate password && hexad rotate password --finish");
-        const string Secrets = "cat ?/secrets/password ?/secrets/node-password ?/secrets/bus-secret ?/secrets/service-key";
-        string secrets = terminal.Require($"hexad rotate secrets >&2 && hexad status --wait 120 >&2 && {Secrets}");
-        terminal.Install(SourceTree.Hexad);
-        foreach (char machine in "abc") terminal.Require($"hexad service restart --dir {machine} && hexad status --wait 120");
-        Assert.Equal(secrets, terminal.Require(Secrets));
-        terminal.Require("hexad cli --user default --pass $old ping 2>&1 | grep WRONGPASS");
+        return count;
     }
 
     // "Undo an upgrade" in docs/operations/upgrades.md.

@@ -6,17 +6,16 @@ using Xunit;
 namespace Hexad.Releases.Tests;
 
 /// <summary>A source and a standby of which one runs an earlier release. The tool is the present one.</summary>
-[Trait("length", "long")]
+[Trait("length", "long"), Trait("stage", "soak")]
 public sealed class MixedRegionTests
 {
     private const string WithoutFence = "0.5.0";
 
     [Theory]
-    [MemberData(nameof(MixedClusterTests.WithLogAndGroups), MemberType = typeof(MixedClusterTests))]
+    [MemberData(nameof(ReleaseRows.WithLogAndGroups), MemberType = typeof(ReleaseRows))]
     public void Each_release_follows_the_other_through_a_switch_a_promotion_and_a_failback(string version)
     {
-        string? release = EarlierReleases.Program(version);
-        Assert.SkipWhen(release is null, EarlierReleases.HowToBuild);
+        string release = ReleaseRows.ProgramOf(version);
         using Region older = new(release, shards: 3, replicas: 0), newer = new(SourceTree.Hexad, shards: 3, replicas: 0);
         (string oldLink, string newLink) = (older.Balancer.Address, newer.Balancer.Address);
         newer.Succeed("changes", newer.Address, "on");

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>Changes of secrets that span an upgrade from the last release.</summary>
+/// <summary>Changes of secrets that span an upgrade from a release.</summary>
 [Trait("length", "long")]
 public sealed class MixedSecretsTests
 {
@@ -20,12 +20,12 @@ public sealed class MixedSecretsTests
 
     private static readonly string[] Hosts = ["127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.1.1", "127.0.1.2", "127.0.1.3"];
 
-    [Fact]
-    public void Two_regions_with_unfinished_rotations_are_upgraded_and_finish_them_while_a_machine_is_down()
+    [Theory, Trait("stage", "soak")]
+    [MemberData(nameof(ReleaseRows.WithMachines), MemberType = typeof(ReleaseRows))]
+    public void Two_regions_with_unfinished_rotations_are_upgraded_and_finish_them_while_a_machine_is_down(string version)
     {
         Terminal.SkipUnlessAvailable();
-        string? release = EarlierReleases.Program(EarlierReleases.Versions[0]);
-        Assert.SkipWhen(release is null, EarlierReleases.HowToBuild);
+        string release = ReleaseRows.ProgramOf(version);
         using var terminal = new Terminal(release);
         terminal.Require(BeginRotations);
 

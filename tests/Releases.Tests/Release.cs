@@ -15,6 +15,8 @@ internal sealed record Release(string Name)
     /// <summary>Files in formats that no release has yet. They are recorded, so that none changes unnoticed.</summary>
     public static Release Next { get; } = new("../next");
 
+    public static Release Last => new(EarlierReleases.CommitOf(EarlierReleases.Last)[..8]);
+
     public static IEnumerable<Release> All =>
         Directory.GetDirectories(Data).Order(StringComparer.Ordinal).Select(static folder => new Release(Path.GetFileName(folder)));
 

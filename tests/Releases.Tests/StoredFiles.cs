@@ -24,8 +24,9 @@ namespace Hexad.Releases.Tests;
 /// standby       the folders of their standby
 /// machines      the directories of three machines of "hexad init", with shared settings and the cluster's own backup
 /// bucket        the objects of that cluster's backup in a bucket, and their key
+/// single-shard  the same as "machines" for a single shard, after an import and in the middle of two rotations and a change of size
 /// </code>
-/// The last two have no transcript: a <see cref="CallScript"/> opens and reads each.
+/// The last three have no transcript: a <see cref="CallScript"/> opens and reads each.
 /// </summary>
 internal sealed class StoredFiles(Release release, string program)
 {
@@ -95,8 +96,11 @@ internal sealed class StoredFiles(Release release, string program)
 
     private void Machines()
     {
-        using Terminal terminal = CallScript.TerminalFor(release, program);
-        terminal.Require($"(set -ex; . '{CallScript.Folder}/store-machines.sh')");
+        foreach (string script in (string[])["store-machines.sh", "store-single-shard.sh"])
+        {
+            using Terminal terminal = CallScript.TerminalFor(release, program);
+            terminal.Require($"(set -ex; . '{CallScript.Folder}/{script}')");
+        }
     }
 
     private void Snapshot(bool hasUsers)

@@ -13,6 +13,7 @@ namespace Hexad.Releases.Tests;
 /// </summary>
 internal sealed class Terminal : IDisposable
 {
+    public const string HowToGetFakeTime = "There is no libfaketime here (run scripts/prepare test)";
     private const string Home = "/var/local";
     private const int CommandLimitMs = 5 * Patience.UsualMs;
 
@@ -36,6 +37,9 @@ internal sealed class Terminal : IDisposable
     }
 
     public static string SeaweedFs => SourceTree.PathTo(".servers/seaweedfs/bin/weed");
+
+    public static bool HasFakeTime =>
+        Array.Exists(Directory.GetDirectories("/usr/lib"), static folder => File.Exists($"{folder}/faketime/libfaketimeMT.so.1"));
 
     public static void SkipUnlessAvailable() => Assert.SkipUnless(
         Shell.Run("/bin/sh", ["-c", $"unshare {string.Join(' ', Namespaces)} ip link set lo up"]).Code == 0,

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using Hexad.Processes;
 using Xunit;
 
@@ -10,7 +11,11 @@ public sealed class DowngradePageTests : PageScene
     private const string Page = "docs/by-hand/upgrades.md";
     private const string EachNode = "for node in $(ls hexad-cluster | grep ^127); do host=${node%-*} port=${node#*-};";
 
-    public static TheoryData<string> Releases => [.. EarlierReleases.Versions];
+    public static TheoryData<string> Releases =>
+    [
+        new TheoryDataRow<string>(EarlierReleases.Last),
+        .. EarlierReleases.Versions.Skip(1).Select(static version => new TheoryDataRow<string>(version).WithTrait("stage", "soak")),
+    ];
 
     [Theory, Trait("length", "long")]
     [MemberData(nameof(Releases))]
@@ -29,7 +34,7 @@ public sealed class DowngradePageTests : PageScene
             """, restart, $"{EachNode} while hexad cli -h $host -p $port cluster transactions list | grep .; do sleep 0.1; done; done",
             OnEachNode("Downgrade"), "newer # prints 0",
             restart.Replace("hexad server", $"'{program}' server", StringComparison.Ordinal), $"""
-            hexad cli --cluster call 127.0.0.1:6379 info server | grep -cF hexad_version:{version} # prints 4
+            hexad cli --cluster call 127.0.0.1:6379 info server | grep -cF {EarlierReleases.InfoLineOf(program)} # prints 4
             seq 100 | sed 's/.*/get k&/' | hexad cli -c | grep -c '^v3$' # prints 100
             """);
     }

@@ -81,7 +81,7 @@ public sealed class RealSourceTests : PageScene
         has a new
         """);
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void An_import_that_version_0_6_0_has_begun_goes_on_without_a_new_copy_on_its_nodes()
     {
         string? earlier = EarlierReleases.Program("0.6.0");

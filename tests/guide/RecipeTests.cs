@@ -16,7 +16,7 @@ public sealed partial class RecipeTests : PageScene
     public void A_block_of_commands_is_run_or_says_why_not()
     {
         SkipUnlessPagesCanRun();
-        Assert.SkipWhen(EarlierReleases.Program(EarlierReleases.Versions[0]) is null, EarlierReleases.HowToBuild);
+        Assert.SkipWhen(EarlierReleases.Program(EarlierReleases.Last) is null, EarlierReleases.HowToBuild);
         HashSet<string> executed = [.. File.ReadLines(Environment.GetEnvironmentVariable(ExecutedVariable)!)];
         string[] missing = [..
             from page in Pages()

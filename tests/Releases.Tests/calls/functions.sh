@@ -70,19 +70,43 @@ start_bucket() {
     "$bucket_starter" "$bucket_port"
 }
 
-# fill_bucket: uploads the recorded objects.
+# days_after_recording DAYS: sets the date that later commands of this shell see. Certificates, tokens and backups expire, so
+# stored files are opened at the date at which they were written.
+days_after_recording() {
+    unset LD_PRELOAD FAKETIME_SHARED
+    # libfaketime names its shared memory after process ids, which other terminals have too.
+    mount -t tmpfs tmpfs /dev/shm || return 1
+    FAKETIME=$(printf %+d $(($(date -f "$recorded/date.txt" +%s) + $1 * 86400 - $(date +%s))))
+    # shellcheck disable=SC2016 # The loader expands it.
+    export FAKETIME FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1'
+}
+
+# fill_bucket: uploads the recorded objects, and goes back to their date.
 fill_bucket() {
     find "$recorded/bucket/objects" -type f -printf '%P\n' | while read -r name; do
         eventually curl -sf -T "$recorded/bucket/objects/$name" "$bucket/$name" || exit 1
-    done
+    done && days_after_recording 0
 }
 
-# unpack_machines: copies the recorded machines here, with the modes and the empty directories that git does not keep.
+# pack_machines NAME PATH...: stops the machines a, b and c, and records them with further files.
+pack_machines() {
+    copy=$recorded/$1
+    shift
+    for machine in a b c; do hexad service stop --dir $machine; done
+    find a b c \( -name service.log -o -name node.log \) -delete
+    find a b c "$@" -printf '%m %p\n' | sort -k 2 >modes.txt
+    mkdir "$copy"
+    cp -R a b c "$@" modes.txt "$copy"
+    date -u -Iseconds -d '1 second' >"$recorded/date.txt"
+}
+
+# unpack_machines [NAME]: copies recorded machines here, with the modes and the empty directories that git does not keep, and goes
+# back to their date.
 unpack_machines() {
-    cp -R "$recorded/machines/." . && while read -r mode name; do
+    cp -R "$recorded/${1:-machines}/." . && while read -r mode name; do
         [ -e "$name" ] || mkdir "$name"
         chmod "$mode" "$name" || return 1
-    done <modes.txt
+    done <modes.txt && days_after_recording 0
 }
 
 # contents: the keys that store-machines.sh writes.
@@ -92,4 +116,12 @@ contents() {
         # shellcheck disable=SC2086
         echo "$read: $(hexad cli $read | xargs)"
     done
+}
+
+# certificate NAME HOST: writes NAME.crt and NAME.key for a host name and 127.0.0.1, and NAME-ca.crt of their new authority.
+certificate() {
+    issue() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 300 "$@"; }
+    issue -subj "/CN=$1" -keyout "$1-ca.key" -out "$1-ca.crt" &&
+        issue -subj "/CN=$2" -keyout "$1.key" -out "$1.crt" -CA "$1-ca.crt" -CAkey "$1-ca.key" \
+            -addext basicConstraints=CA:FALSE -addext "subjectAltName=DNS:$2,IP:127.0.0.1"
 }

@@ -1,19 +1,22 @@
 # shellcheck shell=sh disable=SC2154
-# Lets a release write the directories "machines" and "bucket" of its recording, which stored-machines.txt and stored-bucket.txt open.
-# Their secrets belong to this cluster alone. The service renews the machines' certificates when they have aged; the authority lasts for
-# 20 years, and so do the token and the backups.
+# Lets a release write the directories "machines" and "bucket" of its recording, which the scripts stored-*.txt open.
+# Their secrets belong to this cluster alone.
 start_bucket
 three_machines --node-memory 64mb --host-name db.example --lost-after 15m
 hexad cli -e --wait 60 mset alice 100 bob 0 carol 7
 hexad cli -e -n 9 set elsewhere value
 hexad cli -e acl setuser shop on '>shop-password' '~*' +@read
 hexad cli -e config set slowlog-max-len 77
+hexad key-groups add shop=cart:,order: --yes
+hexad rotate secrets
 
-# The bucket gets a snapshot, and changes after it.
+# The bucket gets a snapshot, and after it changes and a user.
 hexad backup s3://backups/shop --max-age 7300d
 hexad cli -e rpush bull:mail:wait one two
 hexad cli -e hset session name alice
 hexad cli -e expireat session 7258118400
+hexad add-user web >web-password
+eventually grep -q 'The backup has the users and options' a/service.log
 
 # The backup uploads its last changes before it goes on in a directory.
 hexad backup history
@@ -26,8 +29,4 @@ for name in $(curl -sf --aws-sigv4 aws:amz:us-east-1:s3 -u "$AWS_ACCESS_KEY_ID:$
 done
 cp a/secrets/backup.key "$recorded/bucket/backup.key"
 
-for machine in a b c; do hexad service stop --dir $machine; done
-find a b c \( -name service.log -o -name node.log \) -delete
-find a b c history token -printf '%m %p\n' | sort -k 2 >modes.txt
-mkdir "$recorded/machines"
-cp -R a b c history token modes.txt "$recorded/machines"
+pack_machines machines history token web-password
