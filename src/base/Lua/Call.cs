@@ -47,6 +47,31 @@ public readonly ref struct Call
         get => (uint)(number - 1) < (uint)Count ? Thread.Stack[Slot + number] : default;
     }
 
+    /// <summary>Whether no Lua code sees the results: the call is a statement, or the outermost function returns them at once.</summary>
+    public bool IsResultUnused
+    {
+        get
+        {
+            if (Thread.Depth < 1 || FunctionAt(Thread.Depth - 1) is not { } caller) return false;
+            Instruction last = caller.Prototype.Code[Thread.Frames[Thread.Depth - 1].Position - 1];
+            return last is { Operation: Operation.Call, C: 1 }
+                || (last.Operation == Operation.TailCall && Thread.Depth == 1 && Thread == State.Main);
+        }
+    }
+
+    /// <summary>Whether Lua code may see an error of this call: it runs in a coroutine, or below a host function such as pcall.</summary>
+    public bool MayCatchErrors
+    {
+        get
+        {
+            for (int depth = 0; depth < Thread.Depth; depth++)
+                if (FunctionAt(depth) is null) return true;
+            return Thread != State.Main;
+        }
+    }
+
+    private Closure? FunctionAt(int depth) => Thread.Stack[Thread.Frames[depth].Function].AsClosure;
+
     /// <summary>Returns nothing.</summary>
     public int Return() => 0;
 

@@ -39,8 +39,6 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             if ((NoPermission(session, row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call.Arguments)) is { } error)
                 return Response.Refused(error);
             if (GroupedCalls.RefusalInPart(row, call.Arguments, call.Slot, node.KeySlots) is { } closed) return Response.Refused(closed);
-            if ((row.Flags & Flags.RunsScript) != 0 && scripts.RefusalAfterFailures(row, call.Arguments) is { } failing)
-                return Response.Refused(failing);
             if (ChangeStreamName.RefusalOf(serving, node.Databases[call.Database], row, call.Arguments) is { } reserved)
                 return Response.Refused(reserved);
             does |= FlagsOf(row, call.Arguments);
@@ -51,7 +49,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             return Response.Later("a blocked client has to be served between two of its commands");
         if (!part.IsPipelined && work.Caller.FurtherClientIds is not null && serving.KeyWaits.Any && HasAwaitedKey(work))
             return Response.Refused("TRYAGAIN A blocked client has to be served between two of the combined transactions");
-        return ByConditions(does) ?? ((does & Flags.RunsScript) == 0 ? null : AddScripts(ref part, work));
+        return ByConditions(does) ?? ((does & Flags.RunsScript) == 0 ? null : CheckScripts(ref part, work));
     }
 
     /// <summary>Whether a key that a checked part has read or watched exists at the first time, and has expired at the second.</summary>
@@ -152,6 +150,34 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         if (needsMemory && serving.Eviction.WaitsForLocks) return Response.Later("the keys that could be evicted are locked");
         string? error = serving.Refusals.OfCall(does, needsMemory && serving.Eviction.HasFailed, out _);
         return error is null ? null : Response.Refused(error);
+    }
+
+    private Response? CheckScripts(ref Part part, PartWork work)
+    {
+        bool isPredicted = Array.Exists(work.Calls, static call => call.IsPredicted), isRemembered = false;
+        for (int i = 0; i < work.Calls.Length; i++) isRemembered |= scripts.Guard.Concerns(work.Rows![i], work.Calls[i].Arguments);
+        if ((isPredicted || isRemembered) && RefusalByDryRun(work, isPredicted) is { } error) return Response.Refused(error);
+        PartWork stored = isPredicted ? work.WithoutPredictions() : work;
+        part = part with { Work = stored };
+        return AddScripts(ref part, stored);
+    }
+
+    private string? RefusalByDryRun(PartWork work, bool isPredicted)
+    {
+        using Rehearsal rehearsal = scripts.Guard.BeginRehearsal();
+        Session session = runner.SessionFor(work.Caller);
+        CommandRow[] rows = work.Rows!;
+        int last = Array.FindLastIndex(rows, static row => (row.Flags & Flags.RunsScript) != 0);
+        for (int i = 0; i <= last; i++)
+        {
+            runner.Prepare(session, work, i);
+            rehearsal.Add(session, rows[i], work.Calls[i].Arguments, work.Calls[i].Database);
+        }
+
+        if (isPredicted) return SlotGuard.StaysLater(rehearsal) ? null : ScriptRedirect.NeedsCopies;
+        for (int i = 0; i <= last; i++)
+            if (scripts.Guard.RefusalInTransaction(rehearsal, rows[i], work.Calls[i].Arguments) is { } error) return error;
+        return null;
     }
 
     private Response? AddScripts(ref Part part, PartWork work)

@@ -29,7 +29,7 @@ internal readonly record struct Caller(NodeId Origin, long ClientId, string? Use
 internal sealed class PartWork : Work
 {
     // The bits in the options of a call.
-    private const int InResp2 = 1, WithMessages = 2, InvertsNoTouch = 4, HasUser = 8;
+    private const int InResp2 = 1, WithMessages = 2, InvertsNoTouch = 4, HasUser = 8, IsPredicted = 16;
 
     private static readonly PartWork Nothing = new(default);
 
@@ -71,7 +71,7 @@ internal sealed class PartWork : Work
     public static void WriteCall(FieldWriter fields, in TransactionCall call, int slot, int argumentCount)
     {
         int options = (call.IsResp2 ? InResp2 : 0) | (call.ReturnsMessages ? WithMessages : 0) | (call.InvertsNoTouch ? InvertsNoTouch : 0)
-            | (call.User is null ? 0 : HasUser);
+            | (call.User is null ? 0 : HasUser) | (call.IsPredicted ? IsPredicted : 0);
         fields.Number(slot < 0 ? SlotIndex.Count : slot).Number(call.Database).Flag(call.IsTrusted).Number(options);
         if (call.User is { } user) fields.Text(user);
         fields.Number(argumentCount);
@@ -92,6 +92,21 @@ internal sealed class PartWork : Work
         FieldWriter fields = new FieldWriter().Number(sources.Count);
         foreach (byte[] source in sources) fields.Bytes(source);
         PartWork work = Decode((byte[])[.. Bytes.Span[.._scriptsAt], .. fields.ToArray()])!;
+        work.Rows = Rows;
+        return work;
+    }
+
+    /// <summary>The same work without <see cref="TransactionCall.IsPredicted"/>, so that older releases can read its record.</summary>
+    public PartWork WithoutPredictions()
+    {
+        FieldWriter fields = Begin(Caller, Watched, Calls.Length, Bytes.Length);
+        foreach (TransactionCall call in Calls)
+        {
+            WriteCall(fields, call with { IsPredicted = false }, call.Slot, call.Arguments.Count);
+            for (int i = 0; i < call.Arguments.Count; i++) fields.Bytes(call.Arguments[i]);
+        }
+
+        PartWork work = Of(End(fields, Caller))!;
         work.Rows = Rows;
         return work;
     }
@@ -127,7 +142,7 @@ internal sealed class PartWork : Work
         for (int i = 0; i < calls.Length; i++)
         {
             (int slot, int database) = (fields.Below(SlotIndex.Count + 1), fields.Below(int.MaxValue));
-            (bool isTrusted, int options) = (fields.Flag(), fields.UpTo(InResp2 | WithMessages | InvertsNoTouch | HasUser));
+            (bool isTrusted, int options) = (fields.Flag(), fields.UpTo(InResp2 | WithMessages | InvertsNoTouch | HasUser | IsPredicted));
             (string? user, int count) = ((options & HasUser) != 0 ? fields.Text() : null, fields.Count());
             fields.Require(count > 0);
             if (count > room.Length) room = new ArgumentRange[Math.Max(count, Math.Min((long)count * (calls.Length - i), MaxSharedRanges))];
@@ -143,6 +158,7 @@ internal sealed class PartWork : Work
                 IsResp2 = (options & InResp2) != 0,
                 ReturnsMessages = (options & WithMessages) != 0,
                 InvertsNoTouch = (options & InvertsNoTouch) != 0,
+                IsPredicted = (options & IsPredicted) != 0,
                 User = user,
             };
             room = room[count..];

@@ -24,6 +24,9 @@ public readonly record struct TransactionCall(int Slot, int Database, ReadOnlyMe
     /// <summary>Whether the messages of its script follow its reply, instead of being published. It needs 0.6.0 on all nodes.</summary>
     public bool ReturnsMessages { get; init; }
 
+    /// <summary>Whether its part is refused unless a dry run stays in its slots. Nodes up to 0.7.0 do not know it.</summary>
+    public bool IsPredicted { get; init; }
+
     /// <summary>Whether CLIENT NO-TOUCH is the opposite of that of its transaction. It needs 0.6.0 on all nodes.</summary>
     public bool InvertsNoTouch { get; init; }
 

@@ -44,6 +44,7 @@ public sealed class OneServerModule : IModule, IDisposable
         MissingSources = new MissingSources(scripts, Scripts, calls);
         ScriptFailures = new ScriptFailures(scripts.CrossSlot, calls);
         ScriptSampling = new ScriptSampling(_node, scripts.CrossSlot.Samples, calls);
+        scripts.Guard.NewOverlay = () => new DataOverlay(new OverlayStore(serving, Scratch, storage.Persistence));
         Strains = new CallStrains(_node, crossShard);
         _prefixSizes = new PrefixSizes(_node, calls);
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);

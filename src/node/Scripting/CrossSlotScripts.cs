@@ -1,5 +1,5 @@
-// A script that runs in place cannot be undone, so it fails halfway if it needs another slot after a write. The next call would most likely
-// do the same. So the node remembers the script with the prefix of its first declared key, and such calls try copies first.
+// A script that runs in place cannot be undone, so it fails halfway if it needs another slot after a write. Another call may do the same.
+// So the node remembers the script with the prefix of its first declared key, and SlotGuard judges such calls before they run.
 //
 // Keys with a group or a hash tag have entries of their own, so a failure on other keys does not slow their calls. A script that has come
 // to its slot by a redirect, and not by its declared keys, is remembered by its name alone.
@@ -52,10 +52,18 @@ public sealed class CrossSlotScripts(NodeState node)
     public static string NameOf(CommandRow row, in Arguments call) =>
         row.Has(Traits.NamesScript | Traits.NamesFunction) ? Encoding.Latin1.GetString(call[1]) : ScriptId.Of(call[1]).ToString();
 
-    /// <summary>Whether a call is to try copies, by its SHA-1 or function name and its first declared key.</summary>
+    /// <summary>Whether a call is a script that may fail in the slot of its declared keys.</summary>
+    public bool Contains(CommandRow row, in Arguments call)
+    {
+        if ((row.Flags & Flags.RunsScript) == 0 || IsEmpty) return false;
+        var keys = new CallKeys(row, call);
+        return keys.MoveNext() && Contains(NameOf(row, call), call[keys.Position]);
+    }
+
+    /// <summary>The same by its SHA-1 or function name and its first declared key.</summary>
     public bool Contains(string name, ReadOnlySpan<byte> key) => !IsEmpty && IsNewer(EntryOf(name, key), LifetimeMs);
 
-    /// <summary>Whether a script is to try copies before it follows a redirect to a slot.</summary>
+    /// <summary>Whether a script may fail in a slot to which it is redirected.</summary>
     public bool ContainsRedirected(string name) => !IsEmpty && IsNewer(EntryOf(name), LifetimeMs);
 
     /// <summary>Takes an entry that <see cref="Renewed"/> has reported on any node.</summary>
@@ -76,13 +84,13 @@ public sealed class CrossSlotScripts(NodeState node)
     internal void NoteFailure(ScriptRun run)
     {
         ReportKeys(run);
-        Renew(run.HomeKey is { } key ? EntryOf(run.Name, key.Span) : EntryOf(run.Name));
+        Renew(EntryOf(run));
     }
 
     internal void NoteRefusal(DryRun run)
     {
         ReportKeys(run);
-        Confirm(run.Name, run.HomeKey!.Span);
+        RenewIfDue(EntryOf(run));
     }
 
     private void ReportKeys(ScriptRun run) => node.Statistics.RelatedKeys.Add(
@@ -123,6 +131,8 @@ public sealed class CrossSlotScripts(NodeState node)
         int digit = prefix.IndexOfAnyInRange((byte)'0', (byte)'9');
         return digit < 0 ? prefix : prefix[..digit];
     }
+
+    private string EntryOf(ScriptRun run) => run.HomeKey is { } key ? EntryOf(run.Name, key.Span) : EntryOf(run.Name);
 
     private static string EntryOf(string name) => name[..Math.Min(name.Length, MaxTextLength)].ToUpperInvariant();
 

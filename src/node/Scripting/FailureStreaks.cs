@@ -20,7 +20,11 @@ internal sealed class FailureStreaks(NodeState node, CrossSlotScripts remembered
 
     private readonly Dictionary<(string Script, string Key), Streak> _streaks = [];
 
-    public void NoteSuccess(ScriptRun run) => _streaks.Remove(NameOf(run));
+    /// <summary>Once calls are refused, only those with a good dry run get through. Their success says nothing about the others.</summary>
+    public void NoteSuccess(ScriptRun run)
+    {
+        if (_streaks.Count > 0 && StreakOf(NameOf(run)) is not { Count: >= FailuresInARow }) _streaks.Remove(NameOf(run));
+    }
 
     public void NoteFailure(ScriptRun run)
     {
@@ -40,7 +44,7 @@ internal sealed class FailureStreaks(NodeState node, CrossSlotScripts remembered
         if (streak is not { Count: >= FailuresInARow }) return null;
         var call = new StrainedCall(script, streak.Keys, Strain.Undeclared) { IsRefused = true };
         node.Statistics.RelatedKeys.Add(call, node.KeySlots.Groups, node.Now.Monotonic);
-        return Refusal;
+        return Refusal + GroupedCalls.Advice(node.KeySlots.Groups.Suggest(streak.Keys), node);
     }
 
     private static (string, string) NameOf(ScriptRun run) =>

@@ -84,6 +84,8 @@ public class ScriptRun(
 
     internal ScriptPlacement Placement { get; init; }
 
+    internal SlotVerdict Verdict { get; set; }
+
     /// <inheritdoc cref="ITransactionLocks.RestartBeforeEffect"/>
     internal ScriptRestart? RestartBeforeEffect { get; init; }
 
@@ -123,7 +125,7 @@ public class ScriptRun(
     }
 
     /// <summary><c>redis.call</c> and <c>redis.pcall</c>.</summary>
-    public int Call(Call call, bool raisesErrors)
+    public virtual int Call(Call call, bool raisesErrors)
     {
         if (serving.LongScripts.IsDue) call.State.RunInterrupt();
         CommandBuffer buffer = scripts.Buffer;
@@ -322,7 +324,7 @@ public class ScriptRun(
         && Holds(NodeConditions.Paused | NodeConditions.MovingKeys)
             ? "TRYAGAIN A debugged script cannot write while clients are paused or keys are migrated" : null;
 
-    private static bool HasEffect(CommandRow row) => (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0;
+    private protected static bool HasEffect(CommandRow row) => (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0;
 
     // A script in a part of a transaction has the lock of its slot.
     private string? ByLocks(CommandRow row, in Arguments call)
@@ -382,7 +384,7 @@ public class ScriptRun(
     {
         if (!ScriptSlots.Leaves(_slot, row, call, node.KeySlots))
         {
-            if (MayRestart && Placement.AvoidsLocks && HasEffect(row)) RedirectIfKnownToFail(row, call);
+            if (MayRestart && Verdict == SlotVerdict.TriesCopies && HasEffect(row)) TryCopies(row, call);
             return null;
         }
 
@@ -406,10 +408,9 @@ public class ScriptRun(
     }
 
     // After this kind of redirect, each release sends a call that copies cannot serve again, without AvoidsLocks.
-    private void RedirectIfKnownToFail(CommandRow row, in Arguments call)
+    private void TryCopies(CommandRow row, in Arguments call)
     {
-        if (Placement.Slot is not null && scripts.CrossSlot.ContainsRedirected(Name)) Redirect(RedirectKind.AroundLock, _slot, row, call);
-        if (HomeKey is not { } key || !scripts.CrossSlot.Contains(Name, key.Span)) return;
+        if (Placement.Slot is not null) Redirect(RedirectKind.AroundLock, _slot, row, call);
         StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, new ScriptRedirect(RedirectKind.AroundLock, _slot, [])));
     }
 

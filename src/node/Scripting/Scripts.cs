@@ -31,7 +31,6 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     private readonly Permissions _permissions;
     private Sandbox? _sandbox;
     private ShardingForecast? _forecast;
-    private Session? _session;
 
     public Scripts(NodeState node, ServingModule serving, Permissions permissions, Func<IDataCopy> copyData)
     {
@@ -42,16 +41,20 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         Functions = new Functions(node, serving, this);
         Output = new OutputQueue(node.Segments);
         CrossSlot = new CrossSlotScripts(node);
+        Guard = new SlotGuard(node, serving, permissions, this, CrossSlot);
     }
 
     /// <summary>The scripts that EVALSHA finds.</summary>
     public ScriptCache Cache { get; } = new();
 
-    /// <summary>The scripts that run on copies, since they have failed in place.</summary>
+    /// <summary>The scripts that have failed halfway in place.</summary>
     public CrossSlotScripts CrossSlot { get; }
 
+    /// <summary>Decides where their calls run.</summary>
+    public SlotGuard Guard { get; }
+
     /// <summary>The script that runs now, or null.</summary>
-    public ScriptRun? Running { get; private set; }
+    public ScriptRun? Running { get; internal set; }
 
     /// <summary>The number of runs that have ended with a result, not with a raised error.</summary>
     public long ReturnedCount { get; private set; }
@@ -78,6 +81,9 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
 
     /// <summary>What EVAL scripts run in.</summary>
     public Sandbox Sandbox => _sandbox ??= NewSandbox(_node.SeededRandom);
+
+    /// <summary>What the commands of scripts run in.</summary>
+    internal Session InnerSession => field ??= _serving.Sessions.AddInternal();
 
     /// <summary>The flags of a command that runs a script, for this call.</summary>
     public Flags FlagsOf(CommandRow row, in Arguments call)
@@ -177,8 +183,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         {
             Sandbox sandbox = Functions.Sandbox;
             (Table Keys, Table Others) arguments = sandbox.NewArguments(call.Arguments, (int)keyCount);
-            bool mayNotWrite = isReadOnly || (function.Flags & ScriptFlags.NoWrites) != 0;
-            var request = new ScriptRun.Request(function.Name, function.Flags, IsFunction: true, mayNotWrite);
+            ScriptRun.Request request = RequestOf(function, isReadOnly);
             Run(call, session, sandbox, function.Body, [arguments.Keys, arguments.Others], arguments, request, copies);
         }
     }
@@ -301,7 +306,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         in CommandContext call, Session session, Sandbox sandbox, Closure function, ReadOnlySpan<Value> values,
             (Table Keys, Table Others) arguments, in ScriptRun.Request request, IScriptCopies? copies)
     {
-        Session inner = _session ??= _serving.Sessions.AddInternal();
+        Session inner = InnerSession;
         if (copies is not null)
         {
             Inherit(inner, session, _node.Databases[call.Db.Index]);
@@ -329,8 +334,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             RestartBeforeEffect = mayWait ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,
         };
         if (_serving.ShardObserver is { } observer) run.Begin(_forecast ??= new ShardingForecast(_node, observer), call.Arguments);
-        bool mayFail = MayFailHalfwayAgain(run);
-        if (mayFail && (RefusalByStreak(run, isAlone) ?? RefusalByDryRun(run, function, call.Arguments, request)) is { } refusal)
+        if (Guard.Judge(run, call.Row, call.Arguments) is { } refusal)
         {
             call.Propagation.Nothing();
             Refuse(run, refusal, isAlone);
@@ -340,16 +344,8 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         long beganNs = _serving.Dispatcher.Clock.LastReading;
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
         _forecast?.End(run, _serving.Dispatcher.Clock.LastReading - beganNs);
-        if (run.KeysOfMiss is not null && HasFailed(sandbox, results, error))
-        {
-            CrossSlot.NoteFailure(run);
-            if (mayFail) Streaks.NoteFailure(run);
-        }
-        else if (mayFail && run.Restart is null)
-        {
-            Streaks.NoteSuccess(run);
-            if (!isAlone) TransactionStreaks.NoteSuccess(run);
-        }
+        if (run.KeysOfMiss is not null && (error is not null || IsError(sandbox, results))) Guard.NoteFailure(run);
+        else if (run.Restart is null) Guard.NoteSuccess(run);
 
         call.Propagation.Nothing();
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
@@ -360,13 +356,27 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         sandbox.State.ForgetResults();
     }
 
-    public string? RefusalAfterFailures(CommandRow row, in Arguments call)
+    /// <inheritdoc/>
+    public string? RefusalOf(Session session, Transaction transaction) => Guard.RefusalOf(session, transaction);
+
+    /// <summary>What a call of EVAL, FCALL or a variant would run; null if it would be refused.</summary>
+    internal (Sandbox Sandbox, Closure Body, ScriptRun.Request Request, int KeyCount)? Resolve(CommandRow row, in Arguments call)
     {
-        var keys = new CallKeys(row, call);
-        if (CrossSlot.IsEmpty || !keys.MoveNext()) return null;
-        string name = CrossSlotScripts.NameOf(row, call);
-        return Streaks.Refuse(name, call[keys.Position]) ?? TransactionStreaks.Refuse(name, call[keys.Position]);
+        bool isReadOnly = (row.Flags & Flags.ReadOnly) != 0;
+        if (!row.Has(Traits.NamesFunction))
+        {
+            if (Prepare(call, row.Has(Traits.NamesScript), isReadOnly, out Script? script, out int keyCount) is not null) return null;
+            return (Sandbox, script!.Function, RequestOf(script, isReadOnly), keyCount);
+        }
+
+        Function? function = Functions.Libraries.FindFunction(Encoding.Latin1.GetString(call[1]));
+        if (function is null || Refusal(function.Flags, isReadOnly) is not null) return null;
+        if (!NumberText.TryInt64(call[2], out long count) || count < 0 || count > call.Count - 3) return null;
+        return (Functions.Sandbox, function.Body, RequestOf(function, isReadOnly), (int)count);
     }
+
+    private static ScriptRun.Request RequestOf(Function function, bool isReadOnly) =>
+        new(function.Name, function.Flags, IsFunction: true, isReadOnly || (function.Flags & ScriptFlags.NoWrites) != 0);
 
     // The other commands of a MULTI must not run without it. On copies, all of them run or none.
     private void Refuse(ScriptRun run, string error, bool isAlone)
@@ -380,56 +390,9 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         else reply.Error(error);
     }
 
-    private static bool HasFailed(Sandbox sandbox, ReadOnlySpan<Value> results, LuaException? error) =>
-        error is not null || (results is [{ AsTable: { } result }, ..] && result[sandbox.Fields.Error].IsString);
-
-    private FailureStreaks Streaks => field ??= new FailureStreaks(_node, CrossSlot);
-
-    // Refusals by a dry run that came too late to abort the other commands. They stop only transactions.
-    private FailureStreaks TransactionStreaks => field ??= new FailureStreaks(_node, CrossSlot);
-
-    // A transaction has asked before it began.
-    private string? RefusalByStreak(ScriptRun run, bool isAlone) => isAlone || run.HomeKey is null ? Streaks.Refuse(run) : null;
-
-    private bool MayFailHalfwayAgain(ScriptRun run)
-    {
-        bool isRemembered = run.HomeKey is { } key
-            ? CrossSlot.Contains(run.Name, key.Span)
-            : run.Placement.Slot is not null && CrossSlot.ContainsRedirected(run.Name);
-        if (!isRemembered) return false;
-        bool isOfPort = run.Caller.Port is not null || run.Caller.IsForwarded || run.Caller == _serving.Part.Session;
-        bool triesCopiesFirst = run is { MayRestart: true, Placement.AvoidsLocks: true };
-        return isOfPort && !triesCopiesFirst;
-    }
-
-    // A script can change its tables of arguments and its session, so the real run must not get those of the dry one.
-    private string? RefusalByDryRun(ScriptRun real, Closure function, in Arguments call, in ScriptRun.Request request)
-    {
-        if (real.HomeKey is null || function.MayKeepState()) return null;
-        Sandbox sandbox = real.Sandbox;
-        (Table keys, Table others) = sandbox.NewArguments(call, real.Arguments.Keys.Length);
-        var dry = new DryRun(_node, _serving, _permissions, this, sandbox, real.Caller, real.Session, request)
-        {
-            Arguments = (keys, others),
-            HomeKey = real.HomeKey,
-        };
-        Value[] values = request.IsFunction ? [keys, others] : [];
-        Func<string?>? usualInterrupt = sandbox.State.Interrupt;
-        sandbox.State.Interrupt = dry.Interrupted;
-        if (!request.IsFunction) sandbox.ShowArguments(keys, others);
-        TryRun(dry, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
-        string? refusal = HasFailed(sandbox, results, error) ? dry.SlotError : null;
-
-        sandbox.State.ForgetResults();
-        sandbox.State.Interrupt = usualInterrupt;
-        if (!request.IsFunction) sandbox.ShowArguments(real.Arguments.Keys, real.Arguments.Others);
-        Inherit(real.Session, real.Caller, real.Caller.Db);
-        if (refusal is null) return null;
-        CrossSlot.NoteRefusal(dry);
-        bool hasOtherCommands = real.Caller == _serving.Part.Session || real.Caller.Transaction is { Calls.Count: > 1 };
-        if (hasOtherCommands && !real.MayRestart) TransactionStreaks.NoteFailure(dry);
-        return refusal;
-    }
+    /// <summary>Whether a script has returned an error.</summary>
+    internal static bool IsError(Sandbox sandbox, ReadOnlySpan<Value> results) =>
+        results is [{ AsTable: { } result }, ..] && result[sandbox.Fields.Error].IsString;
 
     // The commands of the script reply through the same writer, each in the protocol that the script has chosen.
     private void Run(ReplyWriter reply, RunOnCopies run, Value function, ReadOnlySpan<Value> values, IScriptCopies copies)

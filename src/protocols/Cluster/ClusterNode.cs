@@ -118,6 +118,9 @@ public sealed class ClusterNode
     /// <summary>Whether it is known to have version 0.6.0 or newer.</summary>
     public bool HasVersion06Features => IsMyself || (HasVersion05Features && Is(HexadFlags.HasVersion06Features));
 
+    /// <inheritdoc cref="HexadFlags.JudgesScripts"/>
+    public bool JudgesScripts => IsMyself || (HasVersion06Features && Is(HexadFlags.JudgesScripts));
+
     /// <inheritdoc cref="HexadFlags.KeepsFacts"/>
     public bool KeepsFacts => Is(HexadFlags.KeepsFacts);
 

@@ -80,6 +80,10 @@ internal static class NetScene
     public static void AnnounceVersion05(NodeNet net, NetHost host) =>
         Hide(net, host, HexadFlags.HasVersion06Features, static node => !node.HasVersion06Features);
 
+    /// <summary>Makes a node announce the flags of 0.7.0.</summary>
+    public static void AnnounceVersion07(NodeNet net, NetHost host) =>
+        Hide(net, host, HexadFlags.JudgesScripts, static node => !node.JudgesScripts);
+
     private static void Hide(NodeNet net, NetHost host, HexadFlags hidden, Predicate<ClusterNode> isKnown)
     {
         host.ChangesOutput = bytes =>

@@ -146,7 +146,7 @@ public sealed class RepeatedFailureTests
     [Fact]
     public void A_script_that_no_dry_run_can_follow_is_refused_only_after_failures_in_a_row()
     {
-        const string Call = "EVAL redis.call('LPOP','c')redis.call('LLEN','c')return(redis.call('EXISTS',ARGV[1])) 1 c";
+        const string Call = "EVAL redis.call('LPOP','c')local\tn=redis.call('LPOS','c',1)return(redis.call('EXISTS',ARGV[1])) 1 c";
         FailHalfway($"{Call} a");
         Fill("RPUSH c 1 2 3 4 5 6 7 8 @");
         for (int round = 0; round < 2; round++)

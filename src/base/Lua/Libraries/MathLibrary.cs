@@ -103,6 +103,9 @@ public sealed class ScriptRandom
     /// <summary>Gives another number for each that is drawn, until a seed is chosen; usually null.</summary>
     public Func<double, double>? Replace { get; set; }
 
+    /// <summary>Where it is in its sequence. Setting an earlier position repeats the numbers since then.</summary>
+    public ulong Position { get => _state; set => _state = value; }
+
     /// <summary>Starts the sequence of a seed.</summary>
     public void Seed(int seed) => (_state, Replace) = (((ulong)(uint)seed << 16) | 0x330E, null);
 

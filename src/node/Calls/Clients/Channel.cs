@@ -50,6 +50,7 @@ internal sealed class Channel : IExchange
         if ((call.Traits & CallTraits.FollowsRedirect) != 0) _flags |= FrameFlags.Redirect;
         if ((call.Traits & CallTraits.AvoidsLocks) != 0) _flags |= FrameFlags.AvoidsLocks;
         if ((call.Traits & CallTraits.IgnoresDeclaredKeys) != 0) _flags |= FrameFlags.IgnoresDeclaredKeys;
+        if ((call.Traits & CallTraits.IsPredicted) != 0) _flags |= FrameFlags.IsPredicted;
         call.Enter(CallStage.Sent);
         (call.Channel, call.SentBytes) = (this, 0);
         _sent.Enqueue(call);

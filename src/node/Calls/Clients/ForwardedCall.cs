@@ -32,6 +32,9 @@ public enum CallTraits
 
     /// <summary>It is redirected with <see cref="ClientCalls.KeysSplit"/> if new key groups give its keys several slots.</summary>
     FollowsSplit = 64,
+
+    /// <summary>It has a script that has failed halfway before. The owner redirects it, unless a dry run stays in its slot.</summary>
+    IsPredicted = 128,
 }
 
 /// <summary>The first two arguments of the EVAL that replaces an EVALSHA at a node without the script.</summary>

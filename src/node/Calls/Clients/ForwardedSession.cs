@@ -112,7 +112,8 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     public bool IsSettled => _call == CallState.Idle && _outcomes.Count == 0;
 
     ScriptPlacement ILinkCarrier.Placement => new((_requestFlags & FrameFlags.Redirect) != 0, (_requestFlags & FrameFlags.AvoidsLocks) != 0,
-        (_requestFlags & FrameFlags.IgnoresDeclaredKeys) != 0 && _slot is >= 0 and < SlotIndex.Count ? _slot : null);
+        (_requestFlags & FrameFlags.IgnoresDeclaredKeys) != 0 && _slot is >= 0 and < SlotIndex.Count ? _slot : null,
+        (_requestFlags & FrameFlags.IsPredicted) != 0);
 
     private bool MayRunRequests => _state is SessionState.Open or SessionState.Draining;
 

@@ -114,6 +114,9 @@ internal enum FrameFlags : byte
 
     /// <summary>A request: see <see cref="CallTraits.IgnoresDeclaredKeys"/>.</summary>
     IgnoresDeclaredKeys = AllowsPart,
+
+    /// <summary>A request: see <see cref="CallTraits.IsPredicted"/>.</summary>
+    IsPredicted = HasBlocked,
 }
 
 /// <summary>The header of a frame.</summary>

@@ -21,6 +21,9 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     private bool _hasTriedCopies;
     private KeyMoveWait? _moveWait;
 
+    // While the owners judge a predicted transaction: its calls as they were before that attempt.
+    private (int Index, ClientCall Request, Plan Plan)[]? _beforeJudging;
+
     /// <inheritdoc cref="RestartableExec.SlotOf"/>
     public int? RestartableSlot { get; set; }
 
@@ -50,8 +53,26 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
             PrepareForCopies();
             Submit(OnCopies(redirect: null), exec.Transacted);
         }
-        else if (HasFailingScript()) TryOnCopies();
-        else RunInPlace();
+        else if (!HasFailingScript()) RunInPlace();
+        else if (port.ScriptFailures.OwnersJudge && _keyed.TrueForAll(static call => call.Request is not { IsScript: true, Keys: [] }))
+            LetOwnersJudge();
+        else TryOnCopies();
+    }
+
+    private void LetOwnersJudge()
+    {
+        _beforeJudging = [.. _keyed];
+        foreach (ref (int Index, ClientCall Request, Plan Plan) call in CollectionsMarshal.AsSpan(_keyed))
+            if (call.Request.IsScript) call.Plan = call.Plan.WithEach(static each => each with { IsPredicted = true });
+        RunInPlace();
+    }
+
+    private void EndJudging()
+    {
+        if (_beforeJudging is null) return;
+        _keyed.Clear();
+        _keyed.AddRange(_beforeJudging);
+        _beforeJudging = null;
     }
 
     private void PrepareForCopies()
@@ -64,6 +85,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     {
         Invariant.That(!_hasTriedCopies);
         _hasTriedCopies = true;
+        EndJudging();
         exec.UseWaitingSettings();
         port.MissingSources.Fetch(Requests(), hasAll =>
         {
@@ -182,7 +204,8 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
 
         void Ended(Outcome outcome)
         {
-            if (!ClosedKeys.HaveRefused(outcome)) done(outcome);
+            if (outcome is { Kind: OutcomeKind.Refused, Error: ScriptRedirect.NeedsCopies } && _beforeJudging is not null) TryOnCopies();
+            else if (!ClosedKeys.HaveRefused(outcome)) done(outcome);
             else if (!WaitsForKeyMove()) EndTimedOut();
         }
     }
@@ -210,7 +233,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         (int Index, ClientCall Request)[] calls =
             [.. _keyed.Select(static call => (call.Index, call.Request)).Except(_messages).Except(_prolonging)];
         _keyed.Clear();
-        _hasTriedCopies = false;
+        (_hasTriedCopies, _beforeJudging) = (false, null);
         if (RestartableSlot is { } former)
             RestartableSlot = RestartableExec.SlotOf(port, serving.ScriptFlags, _session.Transaction!) ?? former;
         int listedSlot = GroupedCalls.SlotOfListing(_session.Transaction!, port.Calls.KeySlots);
@@ -313,7 +336,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     {
         pipeline.Calls.EndRedirected();
         if (ReferenceEquals(redirect, ClientCalls.KeysSplit)) RunAfterKeyMove();
-        else if (redirect.Kind == RedirectKind.AroundLock && !_hasTriedCopies) TryOnCopies();
+        else if (_beforeJudging is not null || (redirect.Kind == RedirectKind.AroundLock && !_hasTriedCopies)) TryOnCopies();
         else Submit(OnCopies(redirect), exec.Transacted);
     }
 
@@ -335,6 +358,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         CallTraits traits = CallTraits.FollowsSplit | (writes ? CallTraits.Writes : CallTraits.None);
         if (RestartableSlot is not null) traits |= CallTraits.FollowsRedirect;
         if (RestartableSlot is not null && !_hasTriedCopies) traits |= CallTraits.AvoidsLocks;
+        if (_beforeJudging is not null) traits |= CallTraits.FollowsRedirect | CallTraits.AvoidsLocks | CallTraits.IsPredicted;
         var tag = new CallTag(ended) { Redirected = Redirected };
         pipeline.Calls.Send(slot, port.EncodeTransaction(plan.Calls), traits, tag);
         exec.UseWaitingSettings();

@@ -20,6 +20,9 @@ internal sealed class ScriptCall
     private State _state;
     private int _runCount;
 
+    // While the owner of a slot judges a predicted run: the keys that have led there.
+    private byte[][]? _foundKeys;
+
     private ScriptCall(OneServerModule port, Pipeline pipeline, ClientCall request, CallTag tag, State state) =>
         (_port, _pipeline, _request, _tag, _state) = (port, pipeline, request, tag with { Redirected = Redirected }, state);
 
@@ -58,7 +61,9 @@ internal sealed class ScriptCall
     private void Follow(ScriptRedirect redirect)
     {
         bool hasKeys = _request.Keys.Count + redirect.Keys.Length > 0;
-        if (redirect.Kind == RedirectKind.AroundLock)
+        (byte[][]? foundKeys, _foundKeys) = (_foundKeys, null);
+        if (redirect.Kind == RedirectKind.AroundLock && foundKeys is not null) TryOnCopiesBefore(redirect.Slot, foundKeys);
+        else if (redirect.Kind == RedirectKind.AroundLock)
         {
             bool hasSource = !_request.Row.Has(Traits.NamesScript) || Source() is not null;
             if (ScriptFailures.IsPrediction(redirect, _request)) _port.MissingSources.Fetch([_request], TryOnCopies);
@@ -89,10 +94,18 @@ internal sealed class ScriptCall
     // The slot is not that of its declared keys, so only its name predicts a failure.
     private void MoveToSlot(int slot, byte[][] foundKeys)
     {
-        if (_request.Keys.Count + foundKeys.Length > 0 && _port.ScriptFailures.PredictsRedirected(_request))
-            _port.MissingSources.Fetch([_request], hasSource => TryOnCopiesBefore(slot, foundKeys, hasSource));
-        else RunInSlot(slot, CallTraits.AvoidsLocks);
+        if (_request.Keys.Count + foundKeys.Length == 0 || !_port.ScriptFailures.PredictsRedirected(_request))
+            RunInSlot(slot, CallTraits.AvoidsLocks);
+        else if (!_port.ScriptFailures.OwnersJudge) TryOnCopiesBefore(slot, foundKeys);
+        else
+        {
+            _foundKeys = foundKeys;
+            RunInSlot(slot, CallTraits.AvoidsLocks | CallTraits.IsPredicted);
+        }
     }
+
+    private void TryOnCopiesBefore(int slot, byte[][] foundKeys) =>
+        _port.MissingSources.Fetch([_request], hasSource => TryOnCopiesBefore(slot, foundKeys, hasSource));
 
     private void TryOnCopiesBefore(int slot, byte[][] foundKeys, bool hasSource)
     {

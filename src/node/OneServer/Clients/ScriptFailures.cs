@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using Hexad.Calls;
 using Hexad.Cluster;
@@ -30,12 +31,11 @@ internal sealed class ScriptFailures
     }
 
     /// <summary>Whether a call is a script that is expected to fail in the slot of its declared keys.</summary>
-    public bool Predicts(CommandRow row, in Arguments call)
-    {
-        if ((row.Flags & Flags.RunsScript) == 0 || _known.IsEmpty) return false;
-        var keys = new CallKeys(row, call);
-        return keys.MoveNext() && _known.Contains(NameOf(row, call), call[keys.Position]);
-    }
+    public bool Predicts(CommandRow row, in Arguments call) => _known.Contains(row, call);
+
+    /// <summary>Whether a predicted call can go to its owner first. Otherwise it begins on copies.</summary>
+    public bool OwnersJudge => _calls.Nodes.All(static node =>
+        node is { JudgesScripts: true } or { InHandshake: true } or { IsMissing: true, ServesSlots: false });
 
     /// <summary>
     /// Whether a redirect around a lock stands for its owner's prediction, of which this node may not have heard yet. That names no keys.

@@ -149,12 +149,12 @@ internal sealed class CopyRun(
     }
 
     // Commands that work on other data than their keys, or on the node. A run may be repeated, and these cannot be undone.
-    private static bool IsUnavailable(CommandRow row) =>
+    public static bool IsUnavailable(CommandRow row) =>
         (row.Flags & (Flags.NoScript | Flags.Admin | Flags.Asking)) != 0 || row.AcrossSlots == AcrossSlots.Refused
         || row.Has(Traits.MigratesKeys | Traits.NeedsSlots) || row.UsesAllKeys;
 
     // A script that usually runs in place may keep a cursor from call to call, and a copy has others.
-    private static bool HasCursor(CommandRow row) => row.Syntax.Contains(" cursor:", StringComparison.Ordinal);
+    public static bool HasCursor(CommandRow row) => row.Syntax.Contains(" cursor:", StringComparison.Ordinal);
 
     private bool CouldRunInPlace() => plan.Purpose == CopyPurpose.AroundLock || plan.Prediction is { IsConfirmed: false }
         || plan is { FallbackSlot: not null, HasLeftFallbackSlot: false };

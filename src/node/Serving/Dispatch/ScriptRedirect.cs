@@ -16,7 +16,8 @@ namespace Hexad.Serving;
 /// <param name="MayRedirect">Whether that node follows a <see cref="ScriptRedirect"/>.</param>
 /// <param name="AvoidsLocks">Whether the script is to run on copies instead of waiting for a stuck lock in its slot.</param>
 /// <param name="Slot">Its slot, if that replaces the slot of its declared keys.</param>
-public readonly record struct ScriptPlacement(bool MayRedirect, bool AvoidsLocks, int? Slot)
+/// <param name="IsPredicted">Whether that node remembers a failure of the script, of which the owner may not have heard.</param>
+public readonly record struct ScriptPlacement(bool MayRedirect, bool AvoidsLocks, int? Slot, bool IsPredicted = false)
 {
     /// <summary>That of a session's present call. Of transactions, only a forwarded one can be redirected.</summary>
     public static ScriptPlacement Of(Session session, CommandRow row) =>
@@ -40,6 +41,9 @@ public sealed record ScriptRedirect(RedirectKind Kind, int Slot, byte[][] Keys)
 {
     /// <summary>The number of runs in which a script has to find all its keys.</summary>
     public const int MaxRuns = 16;
+
+    /// <summary>The code with which an owner refuses a transaction that is to try copies. No client gets it.</summary>
+    public const string NeedsCopies = "NEEDSCOPIES A script of the transaction may need another slot";
 
     private const int MaxSentKeyBytes = 8 << 10;
 

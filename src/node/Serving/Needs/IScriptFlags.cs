@@ -15,6 +15,8 @@ public interface IScriptFlags
     /// <summary>Whether it may change Lua variables that a later run sees, so that it must not start again.</summary>
     bool KeepsState(CommandRow row, in Arguments call);
 
-    /// <summary>The error of a script that keeps failing halfway, or null. A transaction asks before any of its commands runs.</summary>
-    string? RefusalAfterFailures(CommandRow row, in Arguments call);
+    /// <summary>
+    /// Why a transaction must not begin, since a script would fail halfway: an error, or <see cref="ScriptRedirect.NeedsCopies"/>.
+    /// </summary>
+    string? RefusalOf(Session session, Transaction transaction);
 }

@@ -122,8 +122,8 @@ public sealed class Transactions
         else if ((session.Flags & SessionFlags.DirtyWatch) != 0) reply.NullArray();
         else if (_node.Options.IsSharded && session.IsClient && WaitsInExec.RefusalOf(this, transaction) is { } refusal)
             reply.Error(refusal);
-        else if ((transaction.Any & Flags.RunsScript) != 0 && RefusalOfScripts(session, transaction) is { } failing)
-            reply.Error(session.IsForwarded ? failing : $"EXECABORT Transaction discarded because of: {failing}");
+        else if ((transaction.Any & Flags.RunsScript) != 0 && _serving.ScriptFlags.RefusalOf(session, transaction) is { } failing)
+            RefuseScripts(session, reply, failing);
         else
         {
             _serving.Watches.Forget(session);
@@ -180,12 +180,10 @@ public sealed class Transactions
     /// <summary>Lets a session that waits go on with the part of its transaction that is for this node.</summary>
     public static void ContinueWith(Session session, Transaction rest) => session.Stopped = rest;
 
-    private string? RefusalOfScripts(Session session, Transaction transaction)
+    private static void RefuseScripts(Session session, ReplyWriter reply, string error)
     {
-        if (session.Port is null && !session.IsForwarded) return null;
-        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
-            if ((row.Flags & Flags.RunsScript) != 0 && _serving.ScriptFlags.RefusalAfterFailures(row, call.Words) is { } why) return why;
-        return null;
+        if (error == ScriptRedirect.NeedsCopies) session.Link!.Carrier!.Redirected(new ScriptRedirect(RedirectKind.AroundLock, 0, []));
+        else reply.Error(session.IsForwarded ? error : $"EXECABORT Transaction discarded because of: {error}");
     }
 
     private void WriteOtherReplies(Session session, Transaction transaction)

@@ -1,0 +1,142 @@
+// The owner of a slot judges each call of a remembered script (CrossSlotScripts) by a dry run:
+//
+//   the dry run         copies have not been tried     copies cannot serve the call
+//   stays in its slot   in place                       in place
+//   fails halfway       on copies                      refused
+//   shows neither       on copies                      in place, unless it has failed twice in a row (FailureStreaks)
+//
+// A transaction is judged as a whole, before its first command.
+using System;
+using System.Collections.Generic;
+using Hexad.Access;
+using Hexad.Commands;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Scripting;
+
+/// <summary>What is known about a run before it begins in place.</summary>
+internal enum SlotVerdict
+{
+    /// <summary>Its script has not failed halfway.</summary>
+    NotRemembered,
+    Stays,
+
+    /// <summary>It is redirected at its first effect.</summary>
+    TriesCopies,
+    MayFail,
+}
+
+/// <summary>Keeps scripts from failing halfway again, and lets their other calls run in place.</summary>
+public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions permissions, Scripts scripts, CrossSlotScripts remembered)
+{
+    private readonly FailureStreaks _streaks = new(node, remembered);
+
+    // Refusals by a dry run that came too late to abort the other commands. They stop only transactions.
+    private readonly FailureStreaks _transactionStreaks = new(node, remembered);
+
+    // Scripts that have left their slot although their dry run had stayed.
+    private readonly HashSet<string> _misjudged = [];
+
+    /// <summary>Set by the module of primary-port, whose clients alone are judged.</summary>
+    public Func<IDataOverlay>? NewOverlay { get; set; }
+
+    /// <summary>Whether a call is a remembered script, by its first declared key.</summary>
+    public bool Concerns(CommandRow row, in Arguments call) => remembered.Contains(row, call);
+
+    public Rehearsal BeginRehearsal() => new(node, serving, permissions, scripts, NewOverlay!());
+
+    /// <summary>Whether the part of a transaction needs no copies. It runs later, and at another time.</summary>
+    public static bool StaysLater(Rehearsal part) => part.Stays(Certainty.Exact);
+
+    /// <summary>The error for one of its calls if a transaction that copies cannot serve must not run; otherwise null.</summary>
+    public string? RefusalInTransaction(Rehearsal transaction, CommandRow row, in Arguments call)
+    {
+        if (transaction.Failure is { } failure) return Refuse(failure);
+        if (transaction.Stays(Certainty.WithTheseNumbers) || !Concerns(row, call)) return null;
+        string name = CrossSlotScripts.NameOf(row, call);
+        return _streaks.Refuse(name, call[3]) ?? _transactionStreaks.Refuse(name, call[3]);
+    }
+
+    /// <inheritdoc cref="IScriptFlags.RefusalOf"/>
+    internal string? RefusalOf(Session session, Transaction transaction)
+    {
+        ScriptPlacement placement = session.Link?.Carrier?.Placement ?? default;
+        if (!IsOfPort(session) || !(placement.IsPredicted || HasRememberedScript(transaction))) return null;
+        using Rehearsal rehearsal = BeginRehearsal();
+        int last = transaction.Calls.FindLastIndex(static each => (each.Row.Flags & Flags.RunsScript) != 0);
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls[..(last + 1)])
+            rehearsal.Add(session, row, call.Words, session.Db.Index);
+        if (placement.AvoidsLocks) return rehearsal.Stays(Certainty.AtThisTime) ? null : ScriptRedirect.NeedsCopies;
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
+            if (RefusalInTransaction(rehearsal, row, call.Words) is { } refusal) return refusal;
+        return null;
+    }
+
+    /// <summary>Judges a run that is about to begin. Returns the error if it must not.</summary>
+    internal string? Judge(ScriptRun run, CommandRow row, in Arguments call)
+    {
+        if (!IsRemembered(run) || !IsOfPort(run.Caller)) return null;
+        bool isAlone = ScriptRestart.IsPossibleFor(run.Caller);
+        run.Verdict = SlotVerdict.Stays;
+        // Its transaction has been judged.
+        if (run.Placement.AvoidsLocks && !isAlone) return null;
+
+        using Rehearsal rehearsal = BeginRehearsal();
+        rehearsal.Add(run.Caller, row, call, run.Caller.Db.Index, run.Placement.Slot);
+        if (!run.IsFunction) run.Sandbox.ShowArguments(run.Arguments.Keys, run.Arguments.Others);
+        Scripts.Inherit(run.Session, run.Caller, run.Caller.Db);
+
+        // Copies draw other random numbers. If only the calls that have drawn a rare branch went there, it would become much rarer.
+        if (rehearsal.Stays(run.Placement.AvoidsLocks ? Certainty.AtThisTime : Certainty.WithTheseNumbers)) return null;
+        run.Verdict = run.Placement.AvoidsLocks ? SlotVerdict.TriesCopies : SlotVerdict.MayFail;
+        if (run.Verdict == SlotVerdict.TriesCopies) return null;
+        if (rehearsal.Failure is not { } failure) return isAlone || run.HomeKey is null ? _streaks.Refuse(run) : null;
+        bool hasOtherCommands = run.Caller == serving.Part.Session || run.Caller.Transaction is { Calls.Count: > 1 };
+        if (hasOtherCommands && !run.MayRestart) _transactionStreaks.NoteFailure(failure);
+        return Refuse(failure);
+    }
+
+    /// <summary>A run in place has failed at a key of another slot.</summary>
+    internal void NoteFailure(ScriptRun run)
+    {
+        remembered.NoteFailure(run);
+        if (run.Verdict is not (SlotVerdict.Stays or SlotVerdict.MayFail)) return;
+        _streaks.NoteFailure(run);
+        if (run.Verdict != SlotVerdict.Stays) return;
+        if (_misjudged.Count == CrossSlotScripts.MaxEntries) _misjudged.Clear();
+        _misjudged.Add(run.Name);
+    }
+
+    /// <summary>A run in place has ended otherwise.</summary>
+    internal void NoteSuccess(ScriptRun run)
+    {
+        if (run.Verdict is not (SlotVerdict.Stays or SlotVerdict.MayFail)) return;
+        // A worker's calls that find no job must not hide that all others fail.
+        if (run is { Placement.AvoidsLocks: true, HasWritten: false }) return;
+        _streaks.NoteSuccess(run);
+        if (!ScriptRestart.IsPossibleFor(run.Caller)) _transactionStreaks.NoteSuccess(run);
+    }
+
+    internal bool HasMisjudged(string name) => _misjudged.Contains(name);
+
+    private string Refuse(DryRun failure)
+    {
+        remembered.NoteRefusal(failure);
+        return failure.SlotError!;
+    }
+
+    private bool HasRememberedScript(Transaction transaction)
+    {
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
+            if (Concerns(row, call.Words)) return true;
+        return false;
+    }
+
+    private bool IsRemembered(ScriptRun run) => run.Placement.IsPredicted || (run.HomeKey is { } key
+        ? remembered.Contains(run.Name, key.Span)
+        : run.Placement.Slot is not null && remembered.ContainsRedirected(run.Name));
+
+    private bool IsOfPort(Session caller) =>
+        NewOverlay is not null && (caller.Port is not null || caller.IsForwarded || caller == serving.Part.Session);
+}
