@@ -65,7 +65,7 @@ public sealed class TlsStrangerTests : TlsScene
             using Socket client = ScriptedNode.Client("127.0.0.1", Port);
             client.Send(request);
             using var reader = new StreamReader(new NetworkStream(client));
-            Assert.Matches("^-ERR This port requires TLS[^\n]*\r\n$", reader.ReadToEnd());
+            Assert.Matches("^ERR This port requires TLS[^\n]*\r\n$", reader.ReadToEnd());
         }
     }
 

@@ -142,7 +142,7 @@ public sealed class MigrationConnection : ILinkOwner
             string reply = Encoding.Latin1.GetString(_line, 0, _lineLength).TrimEnd('\r');
             _lineLength = 0;
             bytes = bytes[(end + 1)..];
-            if (_migration.Replied(reply))
+            if (_migration.Replied(TlsRefusal.AsReply(reply)))
             {
                 if (_isClosed) return;
                 continue;

@@ -453,7 +453,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         _line.Append(Encoding.Latin1.GetString(end < 0 ? bytes : bytes[..end]));
         bytes = end < 0 ? default : bytes[(end + 1)..];
         if (end < 0) return;
-        string line = _line.ToString().TrimEnd('\r');
+        string line = TlsRefusal.AsReply(_line.ToString().TrimEnd('\r'));
         _line.Clear();
         if (line.StartsWith("-TRYAGAIN", StringComparison.Ordinal)) AgainAt = _node.Now.Monotonic + RefusedAgainMs;
         if (line.StartsWith('-')) _fault = $"the source refuses: {line[1..]}";

@@ -1,5 +1,6 @@
 using System;
 using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Web;
 
@@ -30,7 +31,7 @@ internal readonly record struct PeerReply(PeerReplyKind Kind, string Text = "", 
     {
         int end = waiting.IndexOf((byte)'\n');
         if (end < 1) return new PeerReply(PeerReplyKind.Incomplete);
-        string line = Encoding.UTF8.GetString(waiting[..(end - 1)]);
+        string line = TlsRefusal.AsReply(Encoding.UTF8.GetString(waiting[..(end - 1)]));
         if (line.StartsWith('-')) return new PeerReply(PeerReplyKind.Error, line[1..], end + 1);
         if (line.StartsWith('+')) return new PeerReply(PeerReplyKind.Status, line[1..], end + 1);
         if (!line.StartsWith('$') || !int.TryParse(line.AsSpan(1), out int size) || size < 0 || size > maxBytes)

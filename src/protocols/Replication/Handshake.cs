@@ -159,7 +159,7 @@ public sealed class Handshake(Introduction introduction)
             _lineLength = 0;
             // Before its reply to PSYNC, a busy primary sends empty lines to keep the connection alive.
             if (line.Length == 0) continue;
-            HandshakeOutcome outcome = Reply(line);
+            HandshakeOutcome outcome = Reply(TlsRefusal.AsReply(line));
             if (outcome != HandshakeOutcome.More) return outcome;
         }
 

@@ -243,7 +243,8 @@ public sealed class LoadThread
         int replies = client.Replies.Feed(received);
         if (client.Replies.Malformed)
         {
-            Failure = "Error: The server sent something that is not RESP";
+            Failure = TlsRefusal.Matches(received) ? $"Error from server: {TlsRefusal.Prefix}"
+                : "Error: The server sent something that is not RESP";
             return;
         }
 

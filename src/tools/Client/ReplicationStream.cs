@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Client;
 
@@ -167,7 +168,7 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
             header = AskForSnapshot();
         }
 
-        if (header[0] == '-')
+        if (header[0] == '-' || TlsRefusal.Matches(header))
         {
             console.WriteError($"SYNC with master failed: {header}\n");
             return false;

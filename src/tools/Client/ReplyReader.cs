@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Text;
 using System.Collections.Generic;
 using System.Text;
+using Hexad.Core;
 
 namespace Hexad.Client;
 
@@ -187,7 +188,7 @@ public sealed class ReplyReader
             case (byte)'>': item = Begin(ReplyKind.Push, rest, 1); break;
             case (byte)'%': item = Begin(ReplyKind.Map, rest, 2); break;
             case (byte)'|': item = Begin(ReplyKind.Attribute, rest, 2); break;
-            default: throw new ProtocolException($"Protocol error, got {Shown(pending[0])} as reply type byte");
+            default: throw new ProtocolException(WhyNoReply(pending[..lineEnd]));
         }
 
         _start += lineEnd + 2;
@@ -252,6 +253,9 @@ public sealed class ReplyReader
             throw new ProtocolException("Protocol error, bad number in a reply");
         return value;
     }
+
+    private static string WhyNoReply(ReadOnlySpan<byte> line) =>
+        TlsRefusal.Matches(line) ? Encoding.ASCII.GetString(line) : $"Protocol error, got {Shown(line[0])} as reply type byte";
 
     private static string Shown(byte b) => b is > 32 and < 127 ? $"\"{(char)b}\"" : $"\"\\x{b:x2}\"";
 

@@ -103,12 +103,14 @@ public sealed class LinkLoginTests
     public void Any_reply_of_another_server_is_a_problem_of_one_line(string reply, SourceFault fault) =>
         Assert.Equal(fault, ProblemWith(reply, new Follower(_source.Net, _source[0].Port)).Fault);
 
-    [Fact]
-    public void A_source_that_requires_TLS_is_not_said_to_refuse_the_login()
+    [Theory]
+    [InlineData("ERR This port requires TLS\r\n")]
+    [InlineData("-ERR This port requires TLS\r\n")]
+    public void A_source_that_requires_TLS_is_not_said_to_refuse_the_login(string refusal)
     {
         Follower standby = Standby();
         standby.Host.Disk[File] = Encoding.UTF8.GetBytes(Secret);
-        Assert.Contains("Set standby-tls yes", ProblemWith("-ERR This port requires TLS\r\n", standby).Text);
+        Assert.Contains("Set standby-tls yes", ProblemWith(refusal, standby).Text);
     }
 
     [Fact]

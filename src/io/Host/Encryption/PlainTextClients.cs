@@ -1,5 +1,6 @@
-using System;
+using System.Text;
 
+using Hexad.Core;
 using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Encryption;
@@ -11,8 +12,7 @@ internal static class PlainTextClients
     public static bool BeginsRequest(LinkKind kind, byte first) =>
         kind is LinkKind.Client or LinkKind.Sentinel && (first == '*' || char.IsAsciiLetter((char)first));
 
-    public static ReadOnlySpan<byte> ErrorAt(Listener listener) => listener.IsShared
-        ? "-ERR This port requires TLS, but the client sent plain text. Enable TLS in the client (rediss://, --tls). "u8
-            + "On a managed cluster, 'hexad clients --plain on' opens a port without TLS\r\n"u8
-        : "-ERR This port requires TLS, but the client sent plain text. Enable TLS in the client (rediss://, --tls)\r\n"u8;
+    public static byte[] ErrorAt(Listener listener) => Encoding.ASCII.GetBytes(
+        $"{TlsRefusal.Prefix}, but the client sent plain text. Enable TLS in the client (rediss://, --tls)"
+        + (listener.IsShared ? ". On a managed cluster, 'hexad clients --plain on' opens a port without TLS\r\n" : "\r\n"));
 }

@@ -45,12 +45,13 @@ internal sealed class LinkReply(int maxBulkBytes)
 
     private LinkReplyKind ReadLine(ReadOnlySpan<byte> all)
     {
-        if (all is [not ((byte)'+' or (byte)'-' or (byte)'$'), ..]) return LinkReplyKind.Malformed;
+        bool lacksType = all is [not ((byte)'+' or (byte)'-' or (byte)'$'), ..];
+        if (lacksType && !TlsRefusal.MayMatch(all)) return LinkReplyKind.Malformed;
         int end = all[..Math.Min(all.Length, MaxLineBytes)].IndexOf("\r\n"u8);
         if (end < 0) return all.Length < MaxLineBytes ? LinkReplyKind.Incomplete : LinkReplyKind.Malformed;
         if (all[0] != '$')
         {
-            Text = Encoding.Latin1.GetString(all[1..end]);
+            Text = Encoding.Latin1.GetString(lacksType ? all[..end] : all[1..end]);
             return end + 2 < all.Length ? LinkReplyKind.Malformed : all[0] == '+' ? LinkReplyKind.Status : LinkReplyKind.Error;
         }
 

@@ -38,7 +38,6 @@ public enum SourceFault
 public sealed record SourceProblem(SourceFault Fault, string Text)
 {
     private const int MaxQuotedLength = 300;
-    private const string NeedsTls = "ERR This port requires TLS";
     private const string NeedsCopy = "Promote this standby if it has the only copy, or else reset it and let it follow again";
 
     /// <summary>Whether trying again cannot help: the standby needs a new copy.</summary>
@@ -70,7 +69,7 @@ public sealed record SourceProblem(SourceFault Fault, string Text)
     /// <summary>A server that does not know AUTH repeats its arguments, so nothing of this reply is quoted.</summary>
     internal static SourceProblem OfLogin(Endpoint source, string error) => error.StartsWith("ERR max number", StringComparison.Ordinal)
         ? new SourceProblem(SourceFault.Unavailable, $"{source} has too many clients. Raise maxclients there")
-        : error.StartsWith(NeedsTls, StringComparison.Ordinal) ? RequiresTls(source)
+        : TlsRefusal.Matches(error) ? RequiresTls(source)
         : new SourceProblem(SourceFault.Login, $"{source} refuses the login. Check standby-user and standby-password-file, and that " +
             "all nodes of the source have that user");
 
@@ -85,7 +84,7 @@ public sealed record SourceProblem(SourceFault Fault, string Text)
         [LinkProtocol.NoLog, ..] => OfEra(source, 0, advice),
         ["CHANGESLOST", ..] => new SourceProblem(SourceFault.ChangesLost,
             $"{source} no longer has the next changes for this standby. Let it keep more history. {NeedsCopy}"),
-        _ when error.StartsWith(NeedsTls, StringComparison.Ordinal) => RequiresTls(source),
+        _ when TlsRefusal.Matches(error) => RequiresTls(source),
         _ when error.StartsWith(ChangeCommands.NoStream, StringComparison.Ordinal) => OfEra(source, 0, advice),
         _ => new SourceProblem(SourceFault.Unavailable, $"{source} cannot serve the standby now. Check the source: {Quoted(error)}"),
     };
