@@ -42,7 +42,8 @@ internal sealed class ScriptedNode : INode, IDisposable
     internal ScriptedNode(string ground, TimeProvider? clock, int maxClients, params Listener[] listeners)
     {
         SocketLayer sockets = ground == "portable" ? new PortableSockets() : SocketLayer.Create();
-        _loop = new NodeLoop(sockets, new NoLog(), () => "/tmp", new HostFacts(ground, "", maxClients), e => _crash = e)
+        _loop = new NodeLoop(sockets, new NoLog(), () => "/tmp", new HostFacts(ground, "", maxClients), e => _crash = e,
+            () => OnWorkerStart?.Invoke())
         {
             Clock = clock ?? HostClock.Monotonic,
             Resolver = (host, port) => Resolver(host, port),
@@ -69,6 +70,7 @@ internal sealed class ScriptedNode : INode, IDisposable
     internal Action<ScriptedNode>? OnTick { get; set; }
     internal Action<ScriptedNode>? OnEndBatch { get; set; }
     internal Action<ScriptedNode, int>? OnForesee { get; set; }
+    internal Action? OnWorkerStart { get; set; }
     internal int FailedHandshakes { get; private set; }
     internal bool TakesNotesOfBytes { get; set; }
     internal MonotonicMs Wake { get; set; } = new(long.MaxValue);

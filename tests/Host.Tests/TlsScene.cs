@@ -120,4 +120,21 @@ public abstract class TlsScene : IDisposable
         stream.ReadExactly(bytes);
         return bytes;
     }
+
+    /// <summary>The first bytes of a client's handshake.</summary>
+    private protected byte[] Hello()
+    {
+        var written = new RecordedStream();
+        using var stream = new SslStream(written);
+        Assert.ThrowsAny<Exception>(() => stream.AuthenticateAsClient(Options(null)));
+        return written.ToArray();
+    }
+
+    /// <summary>Keeps what is written, and is at its end for readers.</summary>
+    private sealed class RecordedStream : MemoryStream
+    {
+        public override int Read(byte[] buffer, int offset, int count) => 0;
+
+        public override int Read(Span<byte> buffer) => 0;
+    }
 }

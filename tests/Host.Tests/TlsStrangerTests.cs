@@ -205,21 +205,4 @@ public sealed class TlsStrangerTests : TlsScene
     }
 
     private List<Socket> Strangers(int count) => [.. Enumerable.Range(0, count).Select(_ => ScriptedNode.Client("127.0.0.1", Port))];
-
-    /// <summary>The first bytes of a client's handshake.</summary>
-    private byte[] Hello()
-    {
-        var written = new RecordedStream();
-        using var stream = new SslStream(written);
-        Assert.ThrowsAny<Exception>(() => stream.AuthenticateAsClient(Options(null)));
-        return written.ToArray();
-    }
-
-    /// <summary>Keeps what is written, and is at its end for readers.</summary>
-    private sealed class RecordedStream : MemoryStream
-    {
-        public override int Read(byte[] buffer, int offset, int count) => 0;
-
-        public override int Read(Span<byte> buffer) => 0;
-    }
 }

@@ -38,6 +38,14 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
         }
     }
 
+    /// <summary>Runs a server's handshake, unless the client has left. After a stall, the backlog is full of such clients.</summary>
+    private bool TryAccept()
+    {
+        if (!Fill() || (socket.Poll(0, SelectMode.SelectRead) && !Fill())) return false;
+        Open();
+        return true;
+    }
+
     /// <summary>Runs the handshake.</summary>
     private void Open()
     {
@@ -78,7 +86,7 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
     /// <summary>Waits for data and copies it; returns 0 at the end. A server runs its handshake here.</summary>
     internal int Receive(Span<byte> target)
     {
-        if (!_isOpen) Open();
+        if (!_isOpen && !TryAccept()) return 0;
         while (!HasData())
             if (_isAtEnd || !Fill()) return 0;
         int length = Math.Min(target.Length, _plainEnd - _plainStart);

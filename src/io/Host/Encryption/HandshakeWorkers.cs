@@ -2,6 +2,7 @@ using System;
 using System.Collections.Concurrent;
 
 using Hexad.Host.Loop;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Encryption;
 
@@ -11,17 +12,32 @@ namespace Hexad.Host.Encryption;
 /// </summary>
 internal sealed class HandshakeWorkers(Action wake, Action<Exception> crashed, Action? starts) : IDisposable
 {
+    internal const string ClientsThreadName = "hexad-tls-clients", NodesThreadName = "hexad-tls-nodes";
+
     private readonly ConcurrentQueue<LinkState> _done = [];
-    private WorkerThread<LinkState>? _forClients;
+    private readonly HandshakeQueue<LinkState> _clients = new();
+    private WorkerThread<HandshakeQueue<LinkState>>? _forClients;
     private WorkerThread<LinkState>? _forNodes;
     private volatile bool _isStopping;
 
     /// <summary>Continues the handshake of a connection. The worker owns its TLS object until <see cref="TryTake"/> returns it.</summary>
-    internal void Continue(LinkState link, bool isClient)
+    internal void Continue(LinkState link, long nowMs)
     {
         link.Tls!.IsWithWorker = true;
-        if (isClient) (_forClients ??= Start("hexad-tls-clients")).Add(link);
-        else (_forNodes ??= Start("hexad-tls-nodes")).Add(link);
+        if (link.Link is not ({ Kind: LinkKind.Client or LinkKind.Sentinel or LinkKind.Web } or { IsForRelayedClient: true }))
+        {
+            (_forNodes ??= new(NodesThreadName, starts, Handshake, crashed)).Add(link);
+            return;
+        }
+
+        bool wasEmpty = link.IsUnanswered ? _clients.AddHello(link, link.Link.Listener!, nowMs) : _clients.AddUrgent(link);
+        if (wasEmpty) (_forClients ??= new(ClientsThreadName, starts, Drain, crashed)).Add(_clients);
+    }
+
+    /// <summary>Takes back the connection of a client, unless the worker has begun with it.</summary>
+    internal void Cancel(LinkState link)
+    {
+        if (link.Tls!.IsWithWorker && _clients.TryRemove(link)) link.Tls.IsWithWorker = false;
     }
 
     /// <summary>Returns the next connection whose handshake has got on; false if there is none.</summary>
@@ -37,18 +53,19 @@ internal sealed class HandshakeWorkers(Action wake, Action<Exception> crashed, A
     public void Dispose()
     {
         _isStopping = true;
-        foreach (WorkerThread<LinkState>? thread in (WorkerThread<LinkState>?[])[_forClients, _forNodes])
-        {
-            thread?.Complete();
-            thread?.Join();
-        }
-
+        _forClients?.Complete();
+        _forNodes?.Complete();
+        _forClients?.Join();
+        _forNodes?.Join();
         while (TryTake(out _))
         {
         }
     }
 
-    private WorkerThread<LinkState> Start(string name) => new(name, starts, Handshake, crashed);
+    private void Drain(HandshakeQueue<LinkState> queue)
+    {
+        while (queue.TryTake(out LinkState? link)) Handshake(link);
+    }
 
     private void Handshake(LinkState link)
     {

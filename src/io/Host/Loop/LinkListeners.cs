@@ -63,7 +63,7 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
         Listener listener = listening.Listener!;
         for (int i = 0; i < AcceptsAtOnce && listening.Phase == LinkPhase.Listening; i++)
         {
-            if (links.Tls.IsOfferedAt(listener) && links.Tls.IsFull(listener.Kind, now.Monotonic.Value))
+            if (links.Tls.IsOfferedAt(listener) && links.Tls.IsFull(listening, now.Monotonic.Value))
             {
                 PauseAccepting(listening, now.Monotonic.Value);
                 return;
@@ -96,6 +96,7 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
             };
             var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = links.Waits, Phase = LinkPhase.Handshake };
             link.HostState = state;
+            state.AcceptedBy = listening;
             state.InheritedKeepAlive = listening.InheritedKeepAlive;
             links.Place(state);
             if (links.Tls.IsOfferedAt(listener)) links.Tls.Expect(state, now);

@@ -25,6 +25,9 @@ internal sealed class LinkState
 
     internal LinkPhase Phase { get; set; }
 
+    /// <summary>The listener that has accepted the connection.</summary>
+    internal LinkState? AcceptedBy { get; set; }
+
     /// <summary>The addresses to try if this one does not accept the connection.</summary>
     internal Sockets.SocketAddress[] Untried { get; init; } = [];
 
@@ -51,6 +54,12 @@ internal sealed class LinkState
 
     /// <summary>The place in the list of accepted connections whose TLS handshake has not ended.</summary>
     internal LinkedListNode<LinkState>? Handshake { get; set; }
+
+    /// <summary>Of a listener: the number of its connections in that list.</summary>
+    internal int HandshakeCount { get; set; }
+
+    /// <summary>Whether it is an accepted connection whose TLS hello has got no reply yet.</summary>
+    internal bool IsUnanswered => Link!.Listener is not null && Tls is { Encrypted.Written: 0 };
 
     /// <summary>Whether its client has sent plain text in place of a handshake, and has got an error. Its input is discarded.</summary>
     internal bool IsRefused { get; set; }

@@ -6,7 +6,7 @@
 //
 // A client costs nothing but its socket until its first bytes have come. The number of unfinished handshakes is limited, for clients and
 // for nodes of the cluster separately: when there are too many, the oldest whose peer is slow is dropped, and if all are busy, new ones
-// wait in the backlog of the kernel.
+// wait in the backlog of the kernel. Each listener has a few places beyond that limit. HandshakeQueue decides whose turn it is.
 //
 // Input is edge-triggered, so nothing may remain in OpenSSL unnoticed when the loop waits for a socket. If a node stops reading from a
 // connection, the rest stays there, and is delivered when the node resumes.
@@ -34,6 +34,9 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     // For how long a peer may be waited for, in all, while others need its place. A client sends its hello as soon as it is connected,
     // and strangers who do not would fill the backlog of the kernel while nothing is accepted.
     private const int HelloMs = 100, SlowMs = 2000;
+
+    // The places that each listener has although others have used up the limit: nodes and tools get in beside a crowd of applications.
+    private const int ReservedHandshakes = 64;
 
     // How much is encrypted before it is sent: long enough for few system calls, short enough to remain in the cache.
     internal const int EncryptedBytesAtOnce = 64 * 1024;
@@ -79,9 +82,12 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     /// <summary>A node with certificates speaks both HTTPS and HTTP at its metrics port. The first byte of a connection decides.</summary>
     internal bool IsOfferedAt(Listener listener) => listener.UsesTls || (listener.Kind == LinkKind.Web && _contexts is not null);
 
-    /// <summary>Whether no further connection of a kind can be accepted at the moment.</summary>
-    internal bool IsFull(LinkKind kind, long nowMs) =>
-        Unfinished(kind).Count >= MaxHandshakes && OldestSlow(Unfinished(kind), nowMs) is null;
+    /// <summary>Whether a listener can accept no further connection at the moment.</summary>
+    internal bool IsFull(LinkState listening, long nowMs)
+    {
+        LinkedList<LinkState> unfinished = Unfinished(listening.Listener!.Kind);
+        return listening.HandshakeCount >= ReservedHandshakes && unfinished.Count >= MaxHandshakes && OldestSlow(unfinished, nowMs) is null;
+    }
 
     /// <summary>A connection has been accepted: it takes a free place, or that of a slow peer, and waits for its hello.</summary>
     internal void Expect(LinkState state, StepTime now)
@@ -91,6 +97,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
             Fail(slow, now, $"the peer is slow, and {MaxHandshakes} handshakes are unfinished");
         state.DeadlineMs = now.Monotonic.Value + HandshakeMs;
         state.Handshake = unfinished.AddLast(state);
+        state.AcceptedBy!.HandshakeCount++;
     }
 
     /// <summary>An outgoing connection is open: the handshake begins now.</summary>
@@ -105,7 +112,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         string address = state.Link!.Remote.Address;
         state.Tls = new TlsLink(TlsConnection.Connect(_contexts.Client, IPAddress.TryParse(address, out _) ? null : address), _pool);
         if (state.Link.ChecksHostName) state.Tls.Connection.RequireName(address);
-        _workers.Continue(state, isClient: false);
+        _workers.Continue(state, now.Monotonic.Value);
     }
 
     /// <summary>The socket of an unfinished handshake is ready.</summary>
@@ -113,9 +120,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     {
         if (state.Tls is { IsWithWorker: true })
         {
-            // The socket is asked again when the worker has returned.
-            if ((ready.What & Readiness.Failed) != 0) Fail(state, now, GoneText);
-            else _sockets.Watch(state.Socket, input: false, output: false);
+            WatchForEnd(state, ready, now);
             return;
         }
 
@@ -166,7 +171,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
         state.Tls.Connection.Feed(buffer.AsSpan(0, got));
         state.Tls.GivenToWorkerMs = now.Monotonic.Value;
-        _workers.Continue(state, state.Link!.Kind is LinkKind.Client or LinkKind.Sentinel or LinkKind.Web);
+        _workers.Continue(state, now.Monotonic.Value);
     }
 
     /// <summary>Delivers the results of the workers.</summary>
@@ -291,6 +296,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
             if (length > 0) _sockets.Send(state.Socket, last[..length]);
         }
 
+        _workers.Cancel(state);
         tls.Release();
     }
 
@@ -299,6 +305,14 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     {
         _workers.Dispose();
         Contexts = null;
+    }
+
+    // A peer that ends its input before it has got a reply can never finish. At a later step, requests may precede the end, and must run.
+    // Other input stays in the socket, which is asked again when the worker has returned.
+    private void WatchForEnd(LinkState state, ReadySocket ready, StepTime now)
+    {
+        if ((ready.What & Readiness.Failed) != 0 || (state.IsUnanswered && _sockets.HasPeerEnded(ready))) Fail(state, now, GoneText);
+        else if (!state.IsUnanswered || !_sockets.ReportsInputOnce) _sockets.Watch(state.Socket, input: false, output: false);
     }
 
     // Reads what follows a hello. After a stall, the backlog is full of hellos with the end of their connection behind them.
@@ -420,5 +434,6 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         if (state.Handshake is not { } place) return;
         place.List!.Remove(place);
         state.Handshake = null;
+        state.AcceptedBy!.HandshakeCount--;
     }
 }

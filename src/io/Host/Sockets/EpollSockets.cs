@@ -141,6 +141,9 @@ public sealed unsafe class EpollSockets : SocketLayer
     }
 
     /// <inheritdoc/>
+    public override bool HasPeerEnded(ReadySocket ready) => (ready.What & Readiness.More) != 0;
+
+    /// <inheritdoc/>
     public override int Send(int socket, ReadOnlySpan<byte> bytes)
     {
         fixed (byte* start = bytes)

@@ -145,6 +145,10 @@ public sealed class PortableSockets : SocketLayer
     }
 
     /// <inheritdoc/>
+    public override bool HasPeerEnded(ReadySocket ready) =>
+        SocketOf(ready.Socket).Receive(stackalloc byte[1], SocketFlags.Peek, out SocketError error) == 0 && error != SocketError.WouldBlock;
+
+    /// <inheritdoc/>
     public override int Send(int socket, ReadOnlySpan<byte> bytes)
     {
         int sent = SocketOf(socket).Send(bytes, SocketFlags.None, out SocketError error);

@@ -55,6 +55,11 @@ public abstract class SocketLayer : IDisposable
     /// <summary>Bytes read into <paramref name="buffer"/>, 0 at the end of the stream, or a negative error.</summary>
     public abstract int Receive(int socket, Span<byte> buffer);
 
+    /// <summary>
+    /// Whether the peer of a ready socket is known to send no more, without reading from it. Only for protocols without urgent data.
+    /// </summary>
+    public abstract bool HasPeerEnded(ReadySocket ready);
+
     /// <summary>Bytes taken, at least one, or a negative error.</summary>
     public abstract int Send(int socket, ReadOnlySpan<byte> bytes);
 

@@ -92,6 +92,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>Whether an outgoing connection is accepted, and only its TLS handshake is left. The host limits that time.</summary>
     public bool IsInHandshake { get; set; }
 
+    /// <summary>Whether a relay opens it for one client. There can be thousands, whose handshakes must not delay the bus.</summary>
+    public bool IsForRelayedClient { get; init; }
+
     /// <summary>Whether the certificate of the server must have the host name or IP address in <see cref="Remote"/>.</summary>
     public bool ChecksHostName { get; init; }
 

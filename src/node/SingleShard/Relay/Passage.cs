@@ -182,6 +182,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
             Remote = _upstream!.Remote,
             Local = node.Source,
             UsesTls = _upstream.UsesTls,
+            IsForRelayedClient = true,
             ConnectTimeoutMs = AttemptMs,
             Owner = new BreakReport(node, serving, new Preamble(port.Token, client.Remote, null) { IsBroken = true }),
         });
@@ -243,6 +244,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
             Remote = new Endpoint(primary.Address, primary.Services.PrimaryPort),
             Local = node.Source,
             UsesTls = UpstreamUsesTls,
+            IsForRelayedClient = true,
             KeepAliveSeconds = node.Options.TcpKeepaliveSeconds,
             Owner = this,
         };
