@@ -16,6 +16,7 @@ internal sealed class FiguresText : InfoText
         "slave_repl_offset", "redis_git_sha1", "redis_git_dirty", "main_thread_cpu_percent", "main_thread_busy_percent",
         "io_threads_active", "io_threads", "maxmemory_policy", "mem_not_counted_for_evict", "aof_enabled", "aof_last_write_status",
         "rdb_last_bgsave_status", "aof_load_failed_commands", "available_cpus", "master_host", "master_port",
+        "mem_clients_normal", "used_memory_dataset",
         "txn_committed", "txn_reads", "txn_refused", "txn_unknown", "txn_locked_slots", "txn_lock_waiters", "txn_lock_waits", "txn_intents",
         "txn_decisions", "txn_oldest_record_ms", "txn_held_for_backup",
         "cluster_enabled", "cluster_key_groups", "cluster_key_groups_version", "cluster_key_groups_changing",

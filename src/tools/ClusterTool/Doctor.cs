@@ -77,7 +77,15 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             WriteError = health["health_write_error"] ?? "",
             OtherConnections = health.Number("health_other_connections") ?? 0,
             Users = UsersOf(node),
+            Clients = ClientBuffers.AreLarge(observed) ? ClientsOf(node) : null,
         };
+    }
+
+    private ListedClient[]? ClientsOf(ClusterNode node)
+    {
+        if (node.TryRequest(out Reply list, out string fault, "CLIENT", "LIST")) return ListedClient.AllIn(list.Text);
+        log.Warn($"*** The clients of {node.Address} are not listed: {fault}");
+        return null;
     }
 
     /// <summary>Reads the lines of ACL LIST: <c>user name rule…</c>. Null if the node refuses the command.</summary>

@@ -132,6 +132,14 @@ public sealed class ResizePlanTests
         Assert.Equal((FindingCode.MemoryFilling, Severity.Note, command), (found.Code, found.Severity, found.Remedy.Commands[0].Text));
     }
 
+    [Fact]
+    public void Client_buffers_are_no_reason_to_grow_but_keep_the_memory_from_being_lowered()
+    {
+        ScaleSurvey survey = Survey($"1 used_memory:{820 * Megabyte}", $"1 mem_clients_normal:{700 * Megabyte}");
+        Assert.DoesNotContain(new SizeFindings(survey).All(), static found => found.Code == FindingCode.MemoryFilling);
+        Assert.Contains("Client buffers take 700 MB", RefusalOf(survey, new(512 * Megabyte, null, null))!.Reason);
+    }
+
     [Theory]
     [InlineData("volatile-lru", true)]
     [InlineData("allkeys-lru", false)]

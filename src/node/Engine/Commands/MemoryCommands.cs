@@ -105,7 +105,7 @@ internal static class MemoryCommands
         // Not only above the limit: after a refused write, the node is a little below it again, because that request is gone.
         if (serving.Eviction.WouldExceedLimit((long)(node.Options.MaxMemoryBytes / 10)) && !CanEvict(node))
             text.Append("More than 90% of maxmemory is in use, and maxmemory-policy allows no key to be evicted. At the limit, writes " +
-                "are refused. Delete keys, raise maxmemory, or set another policy.\n");
+                $"are refused. {RoomAdvice(node, serving)}\n");
         if (used < 5 << 20) text.Append("The dataset is too small to analyze its memory usage.\n");
         else
         {
@@ -166,6 +166,14 @@ internal static class MemoryCommands
         "STATS", "    Return details about the memory usage of the server.",
         "USAGE <key> [SAMPLES <count>]", "    Return the number of bytes that <key> and its value use in memory.",
     ]);
+
+    private static string RoomAdvice(NodeState node, ServingModule serving)
+    {
+        long tenthBytes = (long)(node.Options.MaxMemoryBytes / 10), clientBytes = serving.ClientMemory.NormalBytes;
+        return clientBytes > tenthBytes / 2 && !serving.Eviction.WouldExceedLimit(tenthBytes - clientBytes)
+            ? $"Client buffers take {InfoText.Human(clientBytes)}: use CLIENT KILL ID for those with the most tot-mem in CLIENT LIST."
+            : "Delete keys, raise maxmemory, or set another policy.";
+    }
 
     private static bool CanEvict(NodeState node)
     {

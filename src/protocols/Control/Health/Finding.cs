@@ -23,7 +23,7 @@ public enum FindingCode
     NotDurable, NotExamined, NotInSync, NotYetDurable, OneCopy, OpenSlots, OpenTransaction, OptionDiffers, OutageRisk, ReaderAtRisk,
     ReplicaDisconnected, ShardLost, ShardReturned, ShardStopped, SidesDiffer, StampsAhead, StandbyBehind, StandbyStopped, StrayKeys,
     SwitchUnfinished, ThreadSaturated, TooManyThreads, UncoveredSlots, UnevenKeys, UnevenMemory, UnevenPrimaries, UserDiffers,
-    AwaitsFacts, ReaderSilent,
+    AwaitsFacts, ReaderSilent, ClientBuffers,
     ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
     TwoSidesWrite, Importing, KeysApart, RevocationPending, StandbyOwnUsers, RegionAbsent, RegionForgotten,
     NodeRemoved, ManagerFails, RenewalRefused,

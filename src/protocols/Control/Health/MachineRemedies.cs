@@ -16,9 +16,10 @@ internal sealed class MachineRemedies(ObservedCluster cluster, CommandText comma
         FindingCode.ManagerWaits when cluster.Manager!.Reason == WaitReason.Returned => "Wait. By default, that takes ten minutes.",
         FindingCode.OutageRisk when cluster.Manager?.Phase != ManagerPhase.Idle => Wait,
         FindingCode.OutageRisk or FindingCode.FewVoters when found.Remedy.Advises("add-node") => Join,
+        FindingCode.MemoryFull when ClientBuffers.AreOnlyShortage(SubjectOf(found)) => found.Remedy,
         FindingCode.MemoryFull when cluster.IsSingleShard =>
             "Delete keys. Or give each machine more memory, one at a time, and then: " + RaiseLimit,
-        FindingCode.MemoryFull when GroupLoad.FillingMemoryOf(cluster.Nodes.First(node => node.Address == found.Subject)) is { } filling =>
+        FindingCode.MemoryFull when GroupLoad.FillingMemoryOf(SubjectOf(found)) is { } filling =>
             $"{filling.Advice} Or, if the machines have this much for each of their nodes: " + RaiseLimit,
         FindingCode.MemoryFull => Join + ". Or delete keys. Or, if the machines have this much for each of their nodes: " + RaiseLimit,
         FindingCode.NoBackup => commands.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen),
@@ -35,6 +36,8 @@ internal sealed class MachineRemedies(ObservedCluster cluster, CommandText comma
             + commands.ForMachine(MachineVerbs.Manager, "on").If(Precondition.Chosen),
         _ => null,
     };
+
+    private ObservedNode SubjectOf(Finding found) => cluster.Nodes.First(node => node.Address == found.Subject);
 
     private AdvisedCommand RaiseLimit => commands.ForMachine("scale", "--node-memory", Placeholder.Size).If(Precondition.Chosen);
 

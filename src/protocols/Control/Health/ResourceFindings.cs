@@ -7,7 +7,9 @@ namespace Hexad.Control;
 /// <summary>What single nodes run out of or wait for: memory, CPU time, certificates, their data, and transactions.</summary>
 internal sealed class ResourceFindings(ObservedCluster cluster, CommandText commands)
 {
-    private const double Full = 0.995, NearlyFull = 0.9, Roomy = 0.75;
+    internal const double NearlyFull = 0.9;
+
+    private const double Full = 0.995, Roomy = 0.75;
     private const int SaturatedPercent = 90, StarvedPercent = 75;
 
     // Automatic renewals come when a third of the lifetime is left, be that hours or months. At half of that, nobody renews.
@@ -48,37 +50,53 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
         }
     }
 
+    private static double Fill(ObservedNode node, long? bytes) => (double)(bytes ?? 0) / (node.Info.Number("maxmemory") ?? 1);
+
     /// <summary>A node that has just refused a write is a little below its limit again, because that request is gone.</summary>
     private IEnumerable<Finding> Memory(bool isCluster)
     {
-        static double Fill(ObservedNode node) => (double)(node.UsedBytes ?? 0) / (node.Info.Number("maxmemory") ?? 1);
-        ObservedNode[] limited = [.. cluster.Reported.Where(static node => node.Serves && node.Info.Number("maxmemory") > 0)];
-        double average = limited.Select(Fill).DefaultIfEmpty().Average();
-        AdvisedCommand rebalance = commands.ForCluster("rebalance", cluster.Any, commands.Option("by"), "memory");
-        foreach (ObservedNode master in limited.Where(static node => Fill(node) >= NearlyFull))
+        ObservedNode[] limited = [.. cluster.Reported.Where(static node => node.Info.Number("maxmemory") > 0)];
+        double average = limited.Where(static it => it.Serves).Select(static it => Fill(it, it.DataBytes)).DefaultIfEmpty().Average();
+        foreach (ObservedNode node in limited)
         {
-            string policy = master.Info["maxmemory_policy"] ?? "noeviction";
-            string use = $"Master {master.Address} uses {Fill(master) * 100:F0}% of maxmemory";
-            GroupLoad? filling = GroupLoad.FillingMemoryOf(master);
-            if (policy == "noeviction" || (policy.StartsWith("volatile", StringComparison.Ordinal) && !master.Info.HasExpiringKeys))
+            double fill = Fill(node, node.UsedBytes);
+            string policy = node.Info["maxmemory_policy"] ?? "noeviction";
+            string use = $"Master {node.Address} uses {fill * 100:F0}% of maxmemory";
+            bool keepsAll = policy == "noeviction"
+                || (policy.StartsWith("volatile", StringComparison.Ordinal) && !node.Info.HasExpiringKeys);
+            if (node.Serves && fill >= NearlyFull && keepsAll)
             {
-                AdvisedCommand raise = isCluster ? commands.ForCluster("call", cluster.Any, "CONFIG", "SET", "maxmemory", Placeholder.Bytes)
-                    : commands.ForNode(master.Host, master.Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes);
-                yield return new Finding(Fill(master) >= Full ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, master.Address,
-                    $"{use}, and can evict no keys ({policy}).", "At the limit, it refuses writes with the error OOM.",
-                    (filling is null ? $"Delete keys, {(cluster.IsSingleShard ? "" : "add a shard, ")}or raise the limit: "
-                        : $"{filling.Advice} Or raise the limit: ")
-                    + raise.If(Precondition.Chosen)
-                    + ". For a cache, set maxmemory-policy to allkeys-lru, which deletes keys to make room."
-                    + (average < Roomy && filling is null ? " Or move slots to the shards that have room: " + rebalance : ""));
+                bool isByClients = ClientBuffers.AreOnlyShortage(node);
+                yield return new Finding(fill >= Full ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, node.Address,
+                    $"{use}, and can evict no keys ({policy}).",
+                    "At the limit, it refuses writes with the error OOM." + ClientBuffers.Breakdown(node),
+                    isByClients ? ClientBuffers.RemedyFor(node, commands, isCluster) : RoomForData(node, isCluster, average));
+                if (isByClients) continue;
             }
-            else if (average < Roomy)
+            else if (node.Serves && Fill(node, node.DataBytes) >= NearlyFull && average < Roomy)
             {
-                yield return Finding.Note(FindingCode.UnevenMemory, master.Address, $"{use}, and the average is {average * 100:F0}%.",
-                    "It evicts keys while other shards have room.", filling is null ? (Remedy)rebalance : filling.Advice);
+                yield return Finding.Note(FindingCode.UnevenMemory, node.Address, $"{use}, and the average is {average * 100:F0}%.",
+                    "It evicts keys while other shards have room.",
+                    GroupLoad.FillingMemoryOf(node) is { } filling ? filling.Advice : (Remedy)Rebalance());
             }
+
+            if (ClientBuffers.AreLarge(node)) yield return ClientBuffers.Note(node, ClientBuffers.RemedyFor(node, commands, isCluster));
         }
     }
+
+    private Remedy RoomForData(ObservedNode master, bool isCluster, double averageFill)
+    {
+        GroupLoad? filling = GroupLoad.FillingMemoryOf(master);
+        AdvisedCommand raise = isCluster ? commands.ForCluster("call", cluster.Any, "CONFIG", "SET", "maxmemory", Placeholder.Bytes)
+            : commands.ForNode(master.Host, master.Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes);
+        return (filling is null ? $"Delete keys, {(cluster.IsSingleShard ? "" : "add a shard, ")}or raise the limit: "
+                : $"{filling.Advice} Or raise the limit: ")
+            + raise.If(Precondition.Chosen)
+            + ". For a cache, set maxmemory-policy to allkeys-lru, which deletes keys to make room."
+            + (averageFill < Roomy && filling is null ? " Or move slots to the shards that have room: " + Rebalance() : "");
+    }
+
+    private AdvisedCommand Rebalance() => commands.ForCluster("rebalance", cluster.Any, commands.Option("by"), "memory");
 
     private IEnumerable<Finding> Certificates()
     {

@@ -14,8 +14,11 @@ public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, Observ
     /// <summary>What counts against it, on the primaries that respond.</summary>
     public long UsedBytes => Cluster.Nodes.Where(static node => node.Serves).Sum(static node => node.UsedBytes ?? 0);
 
+    /// <summary>The same without client buffers.</summary>
+    public long DataBytes => Cluster.Nodes.Where(static node => node.Serves).Sum(static node => node.DataBytes ?? 0);
+
     /// <summary>The capacity leaves a reserve below <c>maxmemory</c>, which a cache fills too.</summary>
-    public bool IsFull => CapacityBytes > 0 && UsedBytes >= CapacityBytes;
+    public bool IsFull => CapacityBytes > 0 && DataBytes >= CapacityBytes;
 
     /// <summary>The members on a machine that respond.</summary>
     public IEnumerable<ObservedNode> NodesOf(ManagedMachine machine) =>
@@ -55,7 +58,8 @@ public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, Observ
         string flag = commands.IsOnMachine ? "--allow-eviction" : commands.Option("allow-eviction");
         return $"The cluster uses {UsedBytes >> 20} MB, and without {machine.Name} only {room >> 20} MB fit. Let another one join first."
             + (canEvict ? $" Or add {flag}, and lose the keys that do not fit."
-                : allowsEviction ? $" {flag} needs a maxmemory-policy that begins with allkeys." : "");
+                : allowsEviction ? $" {flag} needs a maxmemory-policy that begins with allkeys." : "")
+            + ClientBuffers.Remark(Cluster.Nodes, commands);
     }
 
     // The manager judges each move by itself. This finds a drain that cannot end, however the data is spread.

@@ -26,7 +26,7 @@ internal sealed record GroupLoad(KeyGroup Group, long Keys, long Bytes)
         select new GroupLoad(keyGroup, figures.Number("keys") ?? 0, figures.Number("bytes") ?? 0);
 
     public static GroupLoad? FillingMemoryOf(ObservedNode primary) =>
-        AllOf(primary).FirstOrDefault(load => load.Bytes > FillingShare * primary.UsedBytes);
+        AllOf(primary).FirstOrDefault(load => load.Bytes > FillingShare * primary.DataBytes);
 
     public static GroupLoad? WithMoreKeysThan(double count, ObservedNode primary) =>
         AllOf(primary).FirstOrDefault(load => load.Keys > count && load.Keys > primary.Keys / 2);

@@ -62,6 +62,9 @@ public sealed record ObservedNode
     /// <summary>What counts for <c>maxclients</c> besides its clients and replicas: relays, and clients of the sentinel port.</summary>
     public long OtherConnections { get; init; }
 
+    /// <summary>Null if they have not been listed. An observer does that only if <see cref="ClientBuffers.AreLarge"/>.</summary>
+    public IReadOnlyList<ListedClient>? Clients { get; init; }
+
     /// <summary>The options that it has returned.</summary>
     public IReadOnlyDictionary<string, string> Options { get; init; } = new Dictionary<string, string>();
 
@@ -120,6 +123,9 @@ public sealed record ObservedNode
 
     /// <summary>The memory that counts against <c>maxmemory</c>.</summary>
     public long? UsedBytes => Info.Number("used_memory") - (Info.Number("mem_not_counted_for_evict") ?? 0);
+
+    /// <summary>The same without client buffers. Advice about the size of a cluster goes by this.</summary>
+    public long? DataBytes => UsedBytes - ClientBuffers.BytesOf(this);
 
     /// <summary>The ids of the nodes that vote instead of the primaries, as in small clusters of Hexad nodes; or none.</summary>
     public string[] Voters => Info.List("cluster_voters");

@@ -21,10 +21,12 @@ public sealed class ShardRoom(ObservedCluster cluster, bool allowsEviction)
         // Each member of the shard may become its primary.
         ObservedNode? smallest = cluster.Nodes.Where(node => (node.Self.MasterId ?? node.Id) == primaryId && Limit(node) > 0
             && (!allowsEviction || node.Info["maxmemory_policy"] == "noeviction")).MinBy(Limit);
-        double needed = (cluster.Find(primaryId)!.UsedBytes ?? 0) + addedBytes;
+        ObservedNode primary = cluster.Find(primaryId)!;
+        double needed = (primary.UsedBytes ?? 0) + addedBytes;
         return smallest is null || needed <= Limit(smallest) / 100.0 * FullestPercent ? null
             : $"{smallest.Address} would need about {needed / Megabyte:F1} MB, which is more than {FullestPercent}% of its "
-                + $"maxmemory of {Limit(smallest) / Megabyte:F1} MB (maxmemory-policy {smallest.Info["maxmemory_policy"]})";
+                + $"maxmemory of {Limit(smallest) / Megabyte:F1} MB (maxmemory-policy {smallest.Info["maxmemory_policy"]})"
+                + (ClientBuffers.AreLarge(primary) ? $", including {ClientBuffers.BytesOf(primary) >> 20} MB of client buffers" : "");
     }
 
     /// <summary>A source whose <see cref="ObservedNode.SlotBytes"/> are unknown counts with all its keys.</summary>
@@ -34,7 +36,7 @@ public sealed class ShardRoom(ObservedCluster cluster, bool allowsEviction)
     /// <summary>For a new copy. A node as large as the primary has room for its data, even that of a full cache.</summary>
     public static string? LackForCopy(ObservedNode spare, ObservedNode primary) =>
         Limit(spare) > 0 && (Limit(primary) == 0 || Limit(spare) < Limit(primary))
-            && primary.UsedBytes > Limit(spare) / 100 * FullestPercent
+            && primary.DataBytes > Limit(spare) / 100 * FullestPercent
             ? $"the data of {primary.Address} is more than {FullestPercent}% of the maxmemory of {spare.Address}"
             : LackOfDisk(spare, primary.Info.Number("used_memory_dataset") ?? 0);
 

@@ -64,8 +64,8 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
         }
 
         log.Line($"Replicas for each shard: {state.Goal.Replicas}. Delay: {state.Goal.DelayMs / 1000} s."
-            + (state.IsFull ? $" Data: {state.UsedBytes >> 20} MB, which fills the cluster."
-                : state.CapacityBytes == 0 ? "" : $" Data: {state.UsedBytes >> 20} of {state.CapacityBytes >> 20} MB."));
+            + (state.IsFull ? $" Data: {state.DataBytes >> 20} MB, which fills the cluster."
+                : state.CapacityBytes == 0 ? "" : $" Data: {state.DataBytes >> 20} of {state.CapacityBytes >> 20} MB."));
         log.Line($"{state.Status.Phase}: {state.Status.Text}");
         log.Report.Results.Add([("phase", $"{state.Status.Phase}".ToLowerInvariant()), ("code", state.Status.Code),
             ("text", state.Status.Text)]);

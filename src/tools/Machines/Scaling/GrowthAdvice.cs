@@ -26,7 +26,7 @@ internal sealed class GrowthAdvice(ScaleSurvey survey)
         if (survey.AdvisedNodeBytes is { } bytes && bytes >= _size.NodeMemoryBytes * LeastGain) return UseMemory(bytes);
         ObservedCluster cluster = survey.State.Cluster;
         Remedy larger = LargerMachines + ". Then: " + (Remedy)survey.Scale(ScaleVerb.NodeMemory, Placeholder.Size);
-        if (cluster.Nodes.Where(static node => node.Serves).MaxBy(static node => node.UsedBytes) is { } fullest
+        if (cluster.Nodes.Where(static node => node.Serves).MaxBy(static node => node.DataBytes) is { } fullest
             && ClusterSize.IsFilledByGroup(fullest))
             return "Most of the fullest shard is in one key group, which more shards do not divide. " + larger;
         if (cluster.IsSingleShard) return OfSingleShard(larger);

@@ -26,13 +26,13 @@ internal sealed class SizeFindings(ScaleSurvey survey)
 
     public IEnumerable<Finding> All() => [.. OfChange(), .. OfMemory(), .. OfRegions()];
 
-    /// <summary>Gives a full shard the advice that suits these machines. One that a key group fills keeps its own.</summary>
+    /// <summary>Gives a full shard the advice that suits these machines. One that clients or a key group fill keeps its own.</summary>
     public Finding WithNextStep(Finding found)
     {
         if (found.Code != FindingCode.MemoryFull || IsChanging) return found;
-        bool namesGroup = !State.Cluster.IsSingleShard
-            && Primaries.Any(node => node.Address == found.Subject && ClusterSize.IsFilledByGroup(node));
-        return namesGroup ? found : found with { Remedy = _advice.NextStep() + "\n    Or delete keys." };
+        bool namesCause = Primaries.Any(node => node.Address == found.Subject
+            && (ClientBuffers.AreOnlyShortage(node) || (!State.Cluster.IsSingleShard && ClusterSize.IsFilledByGroup(node))));
+        return namesCause ? found : found with { Remedy = _advice.NextStep() + "\n    Or delete keys." };
     }
 
     public IEnumerable<Finding> OfChange()
@@ -76,18 +76,18 @@ internal sealed class SizeFindings(ScaleSurvey survey)
     private Finding TooSmall(string subject, string standby, long standbyBytes, long sourceBytes, Remedy remedy) =>
         Finding.Note(FindingCode.StandbyTooSmall, subject,
             $"{standby} holds {NewMachine.Size(standbyBytes)}, and its source {NewMachine.Size(sourceBytes)}.",
-            $"It stops when the data outgrows it, which takes {NewMachine.Size(State.UsedBytes)} now.", remedy);
+            $"It stops when the data outgrows it, which takes {NewMachine.Size(State.DataBytes)} now.", remedy);
 
     private IEnumerable<Finding> OfMemory()
     {
         if (IsChanging || _size.NodeMemoryBytes == 0) yield break;
-        ObservedNode? fullest = Primaries.Where(static node => !HasKeysToEvict(node)).MaxBy(static node => node.UsedBytes);
-        double share = (double)(fullest?.UsedBytes ?? 0) / _size.NodeMemoryBytes;
+        ObservedNode? fullest = Primaries.Where(static node => !HasKeysToEvict(node)).MaxBy(static node => node.DataBytes);
+        double share = (double)(fullest?.DataBytes ?? 0) / _size.NodeMemoryBytes;
         if (share >= NearlyFullShare) yield break;
         if (fullest is not null && share >= FillingShare)
         {
             yield return Finding.Note(FindingCode.MemoryFilling, fullest.Address,
-                $"The shard of {fullest.Address} uses {(int)(share * 100)}% of its memory.", "At the limit, it refuses writes.",
+                $"The shard of {fullest.Address} uses {(int)(share * 100)}% of its memory for data.", "At the limit, it refuses writes.",
                 _advice.NextStep());
         }
         else if (survey.AdvisedNodeBytes is { } bytes && bytes >= _size.NodeMemoryBytes * NotedGain

@@ -43,7 +43,7 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
             : "Keep the present size, or delete keys first.";
         yield return Finding.Risk(FindingCode.DataTooLarge, "", $"The data does not fit into {ScaleSurvey.Describe(wanted)}.",
             $"The fullest shard would have {NewMachine.Size(dataBytes + wanted.BacklogBytes)} with its backlog, which is more than "
-            + $"{FullestPercent}%.",
+            + $"{FullestPercent}%." + ClientBuffers.Remark(Cluster.Nodes, survey.Commands),
             remedy + (survey.CanEvict ? $"\n    Or add {ScaleVerb.AllowEviction}, and lose the keys that do not fit."
                 : request.AllowsEviction ? $"\n    {ScaleVerb.AllowEviction} needs a maxmemory-policy that begins with allkeys." : ""));
     }

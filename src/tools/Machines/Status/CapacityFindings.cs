@@ -82,7 +82,8 @@ internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<s
         AdvisedCommand set = commands.ForNode(nodes[0].Host, nodes[0].Port, "CONFIG", "SET", "maxmemory", $"{megabytes}mb");
         if (nodes.Any(ShardRoom.CanEvict))
             return ". That deletes the keys which no longer fit: " + set.If(Precondition.DataUnneeded);
-        string makeRoom = state.Cluster.IsSingleShard ? "Delete keys" : "Let another machine join";
+        string makeRoom = !nodes.Any(node => node.DataBytes > fittingBytes) ? "Close the clients with large buffers"
+            : state.Cluster.IsSingleShard ? "Delete keys" : "Let another machine join";
         return nodes.Any(node => node.UsedBytes > fittingBytes)
             ? $". {makeRoom} first, since shards that have more refuse writes: " + set.If(Precondition.Chosen)
             : ": " + set.If(Precondition.Chosen);

@@ -65,7 +65,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     [
         .. Table([["MACHINE", "STATE", "PRIMARIES", "REPLICAS", "SPARES", "VERSION"], .. State.Goal.Machines.Select(RowOf)]), "",
         .. Table([["PRIMARY", "REPLICAS", "SLOTS", "KEYS", "MEMORY"], .. Primaries.Select(RowOf)]), "",
-        $"Data:     {NewMachine.Size(State.UsedBytes)}"
+        $"Data:     {NewMachine.Size(State.DataBytes)}"
             + (State.IsFull ? ", which fills the cluster"
                 : State.CapacityBytes > 0 ? $" of the {NewMachine.Size(State.CapacityBytes)} that fit" : ", without a limit"),
         .. StandbyStatus.Of(Cluster) is { IsWritable: false } role
