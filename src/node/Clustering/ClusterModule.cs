@@ -94,6 +94,13 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
 
     string IShardMembership.NodeId => Machine.Myself.Id.ToString();
 
+    (int Rank, int MemberCount) IShardMembership.RankInShard()
+    {
+        ClusterNode primary = Machine.Myself.Primary ?? Machine.Myself;
+        ClusterNode[] members = [primary, .. primary.Replicas];
+        return (Array.FindAll(members, member => member.Id.CompareTo(Machine.Myself.Id) < 0).Length, members.Length);
+    }
+
     bool IClusterChannels.IsOfShard(int slot) => Router.IsOfShard(slot);
 
     /// <summary>The port of the cluster bus.</summary>

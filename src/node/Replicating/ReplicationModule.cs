@@ -55,6 +55,8 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     long IMemoryUser.UncountedBytes => Primary.SessionBytes + (Backlog?.ExcessBytes ?? 0);
 
+    (int Rank, int MemberCount) IDataHistory.RankInShard => Member.IsJoined && Shard is { } shard ? shard.RankInShard() : (0, 1);
+
     void IDataHistory.LogAdvanced() => Waits.Acknowledged();
 
     void IDataHistory.Reloading() => Member.LeaveHistory("its data is loaded again");

@@ -15,6 +15,9 @@ public interface IDataHistory
     /// <summary>Where the data is in the history.</summary>
     ReplicationPlace Place { get; }
 
+    /// <summary>This node's rank among the members of its durable shard, from 0. Any other node is the only one.</summary>
+    (int Rank, int MemberCount) RankInShard { get; }
+
     /// <summary>The metadata for an RDB file of the current data.</summary>
     RdbFacts DescribeData();
 

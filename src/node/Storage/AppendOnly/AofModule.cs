@@ -30,6 +30,7 @@ public sealed class AofModule : IModule
     private readonly AofFiles _files;
     private readonly PauseSwitch _pause;
     private readonly NextIncrement _next;
+    private readonly RewriteTurns _turns;
     private AofLoad? _load;
     private SnapshotFile? _rewrite;
     private MonotonicMs _retryAt = new(long.MaxValue);
@@ -54,6 +55,7 @@ public sealed class AofModule : IModule
         Writer = new AofWriter(node, serving, storage, Safer, Failed);
         _files = new AofFiles(node, storage, () => storage.DataHistory.LogAdvanced(), Writer.Fail);
         _next = new NextIncrement(_files, Writer);
+        _turns = new RewriteTurns(node, storage);
         _pause = new PauseSwitch(serving.Pause, "append_only_file");
         serving.Sinks.Add(Writer);
         serving.MemoryUsers.Add(Writer);
@@ -126,7 +128,8 @@ public sealed class AofModule : IModule
     {
         Writer.Tick();
         if (_node.Now.Monotonic >= _retryAt) Retry();
-        else if (!IsRewriting && (State.IsScheduled || HasGrown) && _retryAt.Value == long.MaxValue) TryRewrite();
+        else if (!IsRewriting && (State.IsScheduled || _turns.MayBegin(HasGrown, CurrentBytes)) && _retryAt.Value == long.MaxValue)
+            TryRewrite();
     }
 
     /// <summary>
