@@ -46,6 +46,14 @@ public sealed class StatusPromiseTests
     }
 
     [Fact]
+    public void A_slow_member_is_a_risk_only_for_the_strict_status()
+    {
+        StatusReport report = Report() with { Findings = [Finding.Note(FindingCode.SlowMember, "m1:7001", "It is slow.", "", "Wait.")] };
+        Assert.Equal(Severity.Note, Find(report, FindingCode.SlowMember)?.Severity);
+        Assert.Equal(Severity.Risk, Find(report with { IsStrict = true }, FindingCode.SlowMember)?.Severity);
+    }
+
+    [Fact]
     public void The_missing_report_of_an_older_machine_is_only_a_note()
     {
         Finding found = Assert.Single((WithReport(Report(), null) with { IsStrict = true }).Problems());

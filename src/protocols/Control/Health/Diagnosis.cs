@@ -37,6 +37,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
             .. new ResourceFindings(cluster, commands).Of(isCluster: true), .. new DifferenceFindings(cluster, commands).All(),
             .. ChangeFindings.Of([.. cluster.Reported], commands), .. FactFindings.Of([.. cluster.Reported], commands),
             .. new RelatedKeyFinding(cluster, commands).All(),
+            .. SlowMemberFindings.Of(cluster),
         ]));
     }
 

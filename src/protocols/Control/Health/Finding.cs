@@ -24,6 +24,7 @@ public enum FindingCode
     ReplicaDisconnected, ShardLost, ShardReturned, ShardStopped, SidesDiffer, StampsAhead, StandbyBehind, StandbyStopped, StrayKeys,
     SwitchUnfinished, ThreadSaturated, TooManyThreads, UncoveredSlots, UnevenKeys, UnevenMemory, UnevenPrimaries, UserDiffers,
     AwaitsFacts, ReaderSilent,
+    SlowMember,
     ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
     TwoSidesWrite, Importing, KeysApart, RevocationPending, StandbyOwnUsers, RegionAbsent, RegionForgotten,
     NodeRemoved, ManagerFails, RenewalRefused,

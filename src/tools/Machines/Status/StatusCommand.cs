@@ -18,7 +18,7 @@ internal static class StatusCommand
         "Shows the machines, the shards, the backup and what is wrong. It ends with OK and exit code 0 only if all is well.",
         [
             new("--wait", "[SECONDS]", "Waits up to this long until all is well (default: 600)") { Implied = "600" },
-            new("--strict", "", "Also fails for a weaker setting, such as appendfsync everysec, and without a backup"),
+            new("--strict", "", "Also fails for a weaker setting or a slow member, and without a backup"),
             new("--all", "", "Prints in full the findings that follow from another"),
             VerbRun.Json,
         ], Run)

@@ -18,7 +18,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// <summary>Whether the cluster was set up with <c>--cache</c>.</summary>
     public bool IsCache { get; init; }
 
-    /// <summary>Whether weaker settings and the lack of a backup are risks.</summary>
+    /// <summary>Whether weaker settings, a slow member and the lack of a backup are risks.</summary>
     public bool IsStrict { get; init; }
 
     /// <summary>The address of the machine on which the command runs.</summary>
@@ -129,7 +129,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     };
 
     private Finding WithStrictness(Finding found) =>
-        IsStrict && found.Code is FindingCode.WeakSetting or FindingCode.NoBackup ? found with { Severity = Severity.Risk } : found;
+        IsStrict && found.Code is FindingCode.WeakSetting or FindingCode.NoBackup or FindingCode.SlowMember
+            ? found with { Severity = Severity.Risk } : found;
 
     private Finding ProblemOf(Finding found) => found with { Severity = SeverityOf(found), Remedy = "To mend it: " + found.Remedy };
 
