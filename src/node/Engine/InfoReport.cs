@@ -22,7 +22,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     [
         "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "hotkeys", "modules", "commandstats",
         "errorstats", "latencystats", "cluster", "durability", "transactions", "changes", "standby", "keyspace", "keysizes", "tls",
-        "search", "facts",
+        "search", "facts", "latency",
     ];
 
     private static readonly string[] Default =
@@ -98,6 +98,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "commandstats": CommandStats(text); break;
             case "errorstats": ErrorStats(text); break;
             case "latencystats": LatencyStats(text); break;
+            case "latency": Latency(text); break;
             case "cluster": Cluster(text); break;
             case "durability": node.Durable?.AddSection(text); break;
             case "transactions":
@@ -335,6 +336,13 @@ public sealed class InfoReport(Node node) : IInfoSections
                 parts.Add(string.Create(CultureInfo.InvariantCulture, $"p{percent:R}={latencies.Percentile(percent) / 1000.0:F3}"));
             text.Line("latency_percentiles_usec_" + row.FullName, string.Join(',', parts));
         }
+    }
+
+    private void Latency(InfoText text)
+    {
+        text.Section("Latency");
+        node.State.Statistics.Waits.AddInfo(text, node.State.Now.Monotonic);
+        node.Replication.Confirmations.AddInfo(text);
     }
 
     private void Cluster(InfoText text)

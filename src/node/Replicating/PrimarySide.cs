@@ -245,6 +245,7 @@ public sealed class PrimarySide : IReplicaSessions
     {
         if (!HasNews) return;
         HasNews = false;
+        _replication.Confirmations.Sent(_replication.Offset);
         foreach ((Replica replica, Session session) in _bySession.Values)
             if (replica.Stage == ReplicaStage.Online) Feed(replica, session);
         Trim();

@@ -42,6 +42,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         Primary = new PrimarySide(node, serving, storage, this);
         Replica = new ReplicaSide(node, serving, tls, functions, scripts, storage, this);
         Member = new ShardMember(node, storage, this);
+        Confirmations = new ConfirmationTimes(node, serving);
         Kept = new KeptData(node, functions, storage, this);
         Waits = new WaitTable(node, serving, storage, this);
         Failover = new PlannedFailover(node, serving, this);
@@ -88,6 +89,9 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     /// <summary>This node as a member of a durable shard.</summary>
     public ShardMember Member { get; }
+
+    /// <summary>How long its replicas take to confirm writes.</summary>
+    public ConfirmationTimes Confirmations { get; }
 
     /// <summary>The data that this member gives up after a takeover.</summary>
     public KeptData Kept { get; }

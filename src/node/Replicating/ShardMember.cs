@@ -294,6 +294,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
             || !NumberText.TryInt64(call[at + 3], out long life) || life == 0 || confirmed < 0 || confirmed > replica.Position.Value)
             return;
         var offset = new ReplicationOffset(confirmed);
+        replication.Confirmations.Confirmed(replica, claim.Member.Node, offset);
         _rules!.Confirmed(
             claim.Member with { Life = new Life((ulong)life) }, new Position(offset >= _marker.Offset ? _marker.Term : default, offset));
     }

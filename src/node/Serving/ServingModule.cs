@@ -51,6 +51,9 @@ public sealed class ServingModule : IDisposable
         State.Loaded += Services.KeysLoaded;
     }
 
+    /// <summary>Raised by CONFIG RESETSTAT.</summary>
+    public event Action? StatisticsReset;
+
     /// <summary>Options, time, keys and counters.</summary>
     public NodeState State { get; }
 
@@ -187,6 +190,7 @@ public sealed class ServingModule : IDisposable
         ClientMemory.Measure();
         State.Statistics = new Statistics(State.Commands.Count);
         foreach (IoThreadCounts thread in State.Host.IoThreads) thread.Reads = thread.Writes = 0;
+        StatisticsReset?.Invoke();
     }
 
     /// <summary>Frees the memory of waits, watches and buffers.</summary>

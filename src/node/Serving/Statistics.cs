@@ -86,6 +86,9 @@ public sealed class Statistics(int commandCount)
     /// <summary>Durations of calls, by <see cref="CommandRow.Id"/>; null for a command that has not been called.</summary>
     public readonly LatencyHistogram?[] Latencies = new LatencyHistogram?[commandCount];
 
+    /// <summary>The histograms of INFO latency.</summary>
+    public WaitStatistics Waits { get; } = new();
+
     /// <summary>Number of error replies, by code.</summary>
     public Dictionary<string, long> ErrorsByCode { get; } = [];
 

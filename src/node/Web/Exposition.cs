@@ -40,6 +40,17 @@ internal sealed class Exposition
         Add(name, "summary", "_count", count, [label]);
     }
 
+    /// <summary>Adds the samples of a histogram. Its buckets are cumulative, and lack the one without a bound.</summary>
+    public void AddHistogram(
+        string name, (string Name, string Value)[] labels, IEnumerable<(string Bound, string Count)> buckets, string sum, string count)
+    {
+        name = ValidName(name);
+        foreach ((string bound, string within) in buckets) Add(name, "histogram", "_bucket", within, [.. labels, ("le", bound)]);
+        Add(name, "histogram", "_bucket", count, [.. labels, ("le", "+Inf")]);
+        Add(name, "histogram", "_sum", sum, labels);
+        Add(name, "histogram", "_count", count, labels);
+    }
+
     /// <inheritdoc/>
     public override string ToString()
     {
@@ -65,7 +76,12 @@ internal sealed class Exposition
     private Family? FamilyOf(string name, string type)
     {
         if (_families.TryGetValue(name, out Family? family)) return family.Type == type ? family : null;
-        string[] names = type == "summary" ? [name, name + "_sum", name + "_count"] : [name];
+        string[] names = type switch
+        {
+            "summary" => [name, name + "_sum", name + "_count"],
+            "histogram" => [name, name + "_sum", name + "_count", name + "_bucket"],
+            _ => [name],
+        };
         if (Array.Exists(names, _names.Contains)) return null;
         _families.Add(name, family = new Family(type));
         _names.UnionWith(names);

@@ -22,7 +22,10 @@ internal sealed class FiguresText : InfoText
     ];
 
     private static readonly string[] ShownPrefixes =
-        ["durability_", "copying_script_", "related_keys", "key_group_", "changes_", "standby_", "tls_", "facts_"];
+    [
+        "durability_", "copying_script_", "related_keys", "key_group_", "changes_", "standby_", "tls_", "facts_",
+        "latency_commit", "latency_sync", "latency_confirm",
+    ];
 
     private readonly Dictionary<string, string> _lines = [];
     private readonly List<string> _databases = [];
@@ -32,7 +35,7 @@ internal sealed class FiguresText : InfoText
     public static string[] Sections { get; } =
     [
         "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "transactions", "changes", "standby",
-        "keyspace", "tls", "facts", "cluster",
+        "keyspace", "tls", "facts", "cluster", "latency",
     ];
 
     /// <summary>The names and values of the lines, "keys" and "expires" of all databases, and the "databases" with keys.</summary>

@@ -13,7 +13,7 @@ internal sealed class MetricsPage(NodeState node, ServingModule serving, Cluster
     private static readonly string[] Sections =
     [
         "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "commandstats", "errorstats",
-        "latencystats", "cluster", "durability", "transactions", "changes", "standby", "keyspace", "tls", "search", "facts",
+        "latencystats", "cluster", "durability", "transactions", "changes", "standby", "keyspace", "tls", "search", "facts", "latency",
     ];
 
     /// <summary>The text of the page.</summary>

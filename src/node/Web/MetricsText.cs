@@ -34,6 +34,7 @@ internal sealed class MetricsText : InfoText
         if (After("cmdstat_", name) is { } command) Command(command, Fields(value));
         else if (After("errorstat_", name) is { } code) Add("redis_errors_total", Fields(value)["count"], ("err", code));
         else if (After("latency_percentiles_usec_", name) is { } timed) Latencies(timed, value);
+        else if (After("latency_", name) is { } wait) LatencyMetrics.Add(_page, wait, Fields(value));
         else if (After("durability_", name) is { } field) DurabilityMetrics.Add(_page, field, value);
         else if (After("txn_", name) is { } figure) TransactionMetrics.Add(_page, figure, value);
         else if (After("changes_", name) is { } ofLog) ChangeMetrics.Add(_page, ofLog, value);

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -46,6 +47,7 @@ public static class NodeReport
         json.WriteNumber("webPort", node.Options.MetricsPort);
         json.WriteNumber("clientCommandsPerSecond", node.Statistics.ClientCommandsPerSecond);
         json.WriteNumber("applicationCallsPerSecond", node.Statistics.ApplicationCallsPerSecond);
+        json.WriteNumber("applicationConnections", ApplicationConnections(serving.Sessions));
         web.History.Write(json, RecentSamples);
         Write(json, "slow", withSlowCalls ? SlowCalls(serving) : []);
         Write(json, "hot", HotKeys(serving));
@@ -103,13 +105,17 @@ public static class NodeReport
         json.WriteEndArray();
     }
 
+    // A forwarded client counts on the node to which it has connected, and a relayed one on the primary.
+    private static int ApplicationConnections(SessionTable sessions) =>
+        sessions.All.Count(session => !session.IsForwarded && !session.IsOfNode && !sessions.MayBeMachineTool(session));
+
     private static IEnumerable<(string, object)[]> SlowCalls(ServingModule serving)
     {
         CommandLog log = serving.Observer.SlowLog;
         for (int i = 0, shown = 0; i < Math.Min(log.Count, MaxSearchedSlowCalls) && shown < MaxSlowCalls; i++)
         {
             LoggedCall call = log.Latest(i);
-            if (call.IsReplicated) continue;
+            if (call.IsReplicated || call.IsOfMachineTool) continue;
             string text = Text(call);
             if (Array.Exists(NodeCommands, command => (text + " ").StartsWith(command, StringComparison.OrdinalIgnoreCase))) continue;
             shown++;

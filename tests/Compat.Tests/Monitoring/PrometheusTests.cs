@@ -64,6 +64,7 @@ public sealed class PrometheusTests
     [Theory]
     [InlineData("standby", "4 rules found")]
     [InlineData("changes", "4 rules found")]
+    [InlineData("latency", "5 rules found")]
     public void Promtool_accepts_the_alert_rules(string name, string found)
     {
         Assert.SkipWhen(Promtool is null, "There is no promtool here (scripts/prepare test)");

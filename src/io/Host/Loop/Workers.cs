@@ -105,7 +105,7 @@ internal sealed class Workers(
         if (work is FileWork file) _files.Do(file);
         else if (work is TlsWork tls) _loadTls(tls);
         else ((Computation)work).Run();
-        if (PrecedesSync(work)) ((FileWork)work).EndTicks = _ticks();
+        if (PrecedesSync(work) || work is FileWork { Verb: FileVerb.Sync }) ((FileWork)work).EndTicks = _ticks();
         (work.Worker == Worker.Compute ? _computed : _done).Enqueue(work);
         if (!PrecedesSync(work)) _wake();
     }

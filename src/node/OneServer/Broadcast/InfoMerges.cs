@@ -73,7 +73,7 @@ public static class InfoMerges
     private static readonly HashSet<string> OwnSections =
     [
         "Server", "Clients", "Threads", "Replication", "CPU", "Hotkeys", "Modules", "Commandstats", "Errorstats", "Latencystats",
-        "Cluster", "Durability", "Transactions", "Changes", "Standby", "Facts", "TLS", "Debug",
+        "Cluster", "Durability", "Transactions", "Changes", "Standby", "Facts", "TLS", "Debug", "Latency",
     ];
 
     /// <summary>Whether a section needs the INFO of the other primaries.</summary>

@@ -222,6 +222,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     {
         Invariant.That(_state is State.Alone or State.Blocked);
         if (_alone.WantsReply) Write(reply);
+        CommitPoint.NoteAnswered(_link, openCount: 0);
         MoveTo(State.Open);
     }
 
@@ -419,6 +420,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     // A blocking call that was forwarded ends with its reply. Any other request that runs alone ends itself.
     private void CallHasEnded()
     {
+        if (_state is State.Open or State.Held && !_runs.HasCalls) CommitPoint.NoteAnswered(_link, Calls.Count);
         if (Calls.Count > 0 || Session.IsClosing) return;
         if (_state is State.Alone or State.Blocked && ReferenceEquals(Session.WaitsFor, this)) End();
         else Advance();

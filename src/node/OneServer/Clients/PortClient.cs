@@ -60,6 +60,8 @@ internal sealed class PortClient : IPortClient
 
     public bool IsAnswering => Pipeline.IsAnswering;
 
+    public bool IsIdle => Pipeline.IsIdle;
+
     private bool IsInMulti => (_session.Flags & SessionFlags.Multi) != 0;
 
     // Set if the present request is a script that has begun on this node, and starts again.

@@ -25,12 +25,17 @@ public sealed class CallClock(NodeState node, ServingModule serving)
     private CommandRow? _sharing;
     private int _waiting;
     private long _iterationBegan;
+    private long _iterationBeganAtUs, _iterationEnded;
     private long _lastIterationNs;
     private long _commandsBefore;
     private long _persistenceBeforeNs;
 
     /// <summary>The last reading of the clock, in ns since an arbitrary point.</summary>
     public long LastReading { get; private set; }
+
+    /// <summary>The monotonic time at the last reading of the clock. Unlike that of the step, it includes the calls so far.</summary>
+    public long LatestUs =>
+        Math.Max(node.Now.MonotonicUs, _iterationBeganAtUs + ((Math.Max(LastReading, _iterationEnded) - _iterationBegan) / 1000));
 
     /// <summary>
     /// The output for a link that is fed once in an iteration: 256 KB for each millisecond of the last one, up to 4 MB.
@@ -52,7 +57,8 @@ public sealed class CallClock(NodeState node, ServingModule serving)
     /// <summary>An iteration of the event loop begins: time before it belongs to no command.</summary>
     public void StartIteration()
     {
-        _iterationBegan = LastReading = node.Host.Ticks();
+        _iterationBegan = _iterationEnded = LastReading = node.Host.Ticks();
+        _iterationBeganAtUs = node.Now.MonotonicUs;
         _commandsBefore = node.Statistics.CommandsProcessed;
         _persistenceBeforeNs = PersistenceNs;
     }
@@ -62,7 +68,8 @@ public sealed class CallClock(NodeState node, ServingModule serving)
     {
         if (_waiting > 0) Settle();
         Statistics statistics = node.Statistics;
-        long took = _lastIterationNs = node.Host.Ticks() - _iterationBegan;
+        _iterationEnded = node.Host.Ticks();
+        long took = _lastIterationNs = _iterationEnded - _iterationBegan;
         statistics.EventLoopCycles++;
         statistics.EventLoopNs += took;
         statistics.MaxEventLoopNs = Math.Max(statistics.MaxEventLoopNs, took);

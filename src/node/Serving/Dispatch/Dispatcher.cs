@@ -348,7 +348,9 @@ public sealed class Dispatcher
     private bool CountIfFinished(Session session, CommandRow row, bool isRefused = false)
     {
         if ((session.Flags & SessionFlags.Unfinished) != 0) return false;
-        if (!isRefused && row.IsWorkload && session is { IsClient: true, Link.Carrier: null }) _node.Statistics.ApplicationCalls++;
+        if (isRefused || !row.IsWorkload || session is not { IsClient: true, Link: { Carrier: null } link }) return true;
+        _node.Statistics.ApplicationCalls++;
+        link.Timer.Add(session, link, row);
         return true;
     }
 

@@ -23,6 +23,9 @@ public interface IPortClient
     /// <summary>Whether replies are on their way that wait for no other client.</summary>
     bool IsAnswering { get; }
 
+    /// <summary>Whether all requests that the port has taken have their replies.</summary>
+    bool IsIdle { get; }
+
     /// <summary>Decides about a request before any check. <paramref name="key"/> is the hash of its first key, if that is known.</summary>
     PortVerdict Take(CommandRow row, in Arguments call, KeyHash key);
 

@@ -36,6 +36,13 @@ public sealed class LatencyHistogram
         for (int i = 0; i < _counts.Length; i++) _counts[i] = unchecked((uint)(_counts[i] + (times * other._counts[i])));
     }
 
+    /// <summary>Forgets all durations.</summary>
+    public void Clear()
+    {
+        Count = 0;
+        Array.Clear(_counts);
+    }
+
     /// <summary>The given percentile of the recorded durations, in nanoseconds; 0 without any.</summary>
     public long Percentile(double percent)
     {

@@ -93,6 +93,9 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     public static bool HoldsWrites(Link link) =>
         (link.Commit.HasWrites && link.Commit.IsOpen) || link.Commit.WritesTo > link.Commit.ClearTo;
 
+    /// <summary>The calls of a link that did not reply at once have now done so, except the last <paramref name="openCount"/>.</summary>
+    public static void NoteAnswered(Link link, int openCount) => link.Timer.Answered(openCount);
+
     /// <summary>
     /// The host has discarded the output of a session that goes on. Its later calls still wait for its writes, so the positions of the
     /// holds must stay valid. One more byte stands for the output that was not sealed.
@@ -178,11 +181,13 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         if (serving.Services.Propagation.Count == 0) _changesAtRelease = serving.Services.Changes;
         if (HasDue) EndHolds();
         if (_held.Count > 0 && Gate.CommitLimit is { } limit) FailBeyond(limit);
+        long nowUs = serving.Dispatcher.Clock.LatestUs;
         for (int i = 0; i < _clear.Count; i++)
         {
             Link link = _clear[i];
             Invariant.That(link.Commit.IsClear && (link.Commit.IsListed || !link.Commit.IsHeld));
             link.Commit.IsClear = false;
+            link.Timer.Released(link, link.Commit.ClearTo, node, nowUs);
             Release(link, link.Commit.ClearTo);
         }
 

@@ -35,6 +35,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
 
     private readonly PauseSwitch _pause = new(serving.Pause, "failover_in_progress");
     private readonly List<int> _openSlots = [];
+    private readonly OffsetTimer _commitTimer = new();
     private long[] _writtenBySlot = [];
     private long _writtenAnywhere;
     private ITermCommit? _term;
@@ -77,6 +78,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     {
         Invariant.That(_term is null && serving.Dispatcher.Depth == 0);
         _term = term;
+        _commitTimer.Clear();
         if (_writtenBySlot.Length == 0) _writtenBySlot = new long[SlotIndex.Count];
         Array.Fill(_writtenBySlot, Nothing);
         (_writtenAnywhere, _writtenToSlots, _areSlotsCommitted) = (Nothing, Nothing, true);
@@ -161,6 +163,8 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     {
         _end = _term!.StreamEnd.Value;
         _forReads = null;
+        bool hasWrites = _openSlots.Count > 0 || _writtenAnywhere == Open;
+        if (hasWrites && _end > Committed) _commitTimer.Start(_term.StreamEnd, serving.Dispatcher.Clock.LatestUs);
         if (_writtenAnywhere == Open) _writtenAnywhere = _end;
         for (int i = 0; i < _openSlots.Count; i++) _writtenBySlot[_openSlots[i]] = _writtenToSlots = _end;
         _openSlots.Clear();
@@ -180,7 +184,11 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     }
 
     /// <summary>Updates <see cref="Committed"/> with this node's own progress.</summary>
-    internal void Refresh() => _term?.Refresh();
+    internal void Refresh()
+    {
+        _term?.Refresh();
+        if (_term is not null) _commitTimer.Stop(_term.Committed, node.Now, node.Statistics.Waits.Commits);
+    }
 
     // SORT reads keys that follow from the data, and the cursor of CLUSTERSCAN only routes.
     private static bool NamesKeys(KeySpec spec) => spec.Begin != KeyBegin.Unknown && (spec.Flags & KeyFlags.NotKey) == 0;

@@ -62,6 +62,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>What the output waits for.</summary>
     internal LinkCommit Commit;
 
+    /// <summary>Times the calls of its client.</summary>
+    internal CallTimer Timer;
+
     private ReadingStop _stops;
     private bool _isRelayedFromAfar;
 

@@ -310,6 +310,7 @@ public sealed class Session : ILinkOwner
         LastActive = _node.Now.Monotonic;
         BytesIn += bytes.Length;
         ReadCount++;
+        Link?.Timer.Received(_node.Now.MonotonicUs);
         // A long argument gets just its rest, so that the requests behind it need not be copied.
         long missing = _parser.AwaitedLength >= LongArgumentBytes && !_consuming ? _parser.MissingBytes(PendingBytes) : 0;
         if (missing > 0 && missing < bytes.Length)

@@ -547,7 +547,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         string path = Path;
         PendingSyncs++;
         _isSyncingInBackground |= worker == Worker.Sync;
-        long began = node.Host.Ticks();
+        (long began, long beganAtUs) = (node.Host.Ticks(), serving.Dispatcher.Clock.LatestUs);
         node.Host.Submit(new FileWork
         {
             Worker = worker,
@@ -562,6 +562,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
                 _isSyncingInBackground &= worker != Worker.Sync;
                 // With the other policies, nobody waits for it.
                 if (SyncsAlways) serving.Latency.Add("aof-fsync-always", node.Host.Ticks() - Math.Max(began, _appendEndTicks));
+                // The worker's own time keeps a busy event loop from looking like a slow disk.
+                long tookUs = ((FileWork)work).EndTicks is { } ended ? (ended - began) / 1000 : node.Now.MonotonicUs - beganAtUs;
+                node.Statistics.Waits.Syncs.Record(node.Now.Monotonic, tookUs);
                 SyncEnded((FileWork)work, end, place);
             },
         });

@@ -11,6 +11,7 @@ internal sealed class CallTotals
     {
         (At, Source) = (node.Now.Monotonic, node.Statistics);
         (Commands, Hits, Misses) = (Source.ApplicationCalls, serving.Services.KeyspaceHits, serving.Services.KeyspaceMisses);
+        (ReadsUs, WritesUs) = (Source.Waits.Reads.Snapshot(), Source.Waits.Writes.Snapshot());
         foreach (CommandRow row in node.Commands.All)
         {
             if (row.IsWorkload && Source.Latencies[row.Id] is { } latencies) Latencies.Add(latencies, times: 1);
@@ -29,4 +30,9 @@ internal sealed class CallTotals
     public long Misses { get; }
 
     public LatencyHistogram Latencies { get; } = new();
+
+    /// <summary>What clients have waited for reads. <see cref="Latencies"/> has only the execution.</summary>
+    public LatencyHistogram ReadsUs { get; }
+
+    public LatencyHistogram WritesUs { get; }
 }

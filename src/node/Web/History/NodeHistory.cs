@@ -1,4 +1,4 @@
-// The figures of the last hour, for the charts of the dashboard: a sample every five seconds, in a ring of 720. It takes 64 KB, and exists
+// The figures of the last hour, for the charts of the dashboard: a sample every five seconds, in a ring of 720. It takes 85 KB, and exists
 // only while metrics-port is set.
 //
 // Samples end at multiples of five seconds of the wall clock, so that the page can add up those of different nodes.
@@ -74,27 +74,38 @@ internal sealed class NodeHistory(NodeState node, ServingModule serving, Func<II
     private Sample Measure(CallTotals before, CallTotals now, long endsAtMs)
     {
         int earlier = ReferenceEquals(before.Source, now.Source) ? -1 : 0;
-        var latencies = new LatencyHistogram();
-        latencies.Add(now.Latencies, times: 1);
-        latencies.Add(before.Latencies, earlier);
         Gauges gauges = Gauges.Of(info());
         return new Sample(
             endsAtMs, now.At - before.At, now.Commands + (earlier * before.Commands),
-            latencies.Count > 0 ? latencies.Percentile(50) : -1, latencies.Count > 0 ? latencies.Percentile(99) : -1,
+            Between(before.Latencies, now.Latencies),
             now.Hits + (earlier * before.Hits), now.Misses + (earlier * before.Misses),
-            gauges.UsedBytes, gauges.MaxBytes, gauges.LagBytes, gauges.CommitLagMs);
+            gauges.UsedBytes, gauges.MaxBytes, gauges.LagBytes, gauges.CommitLagMs,
+            Between(before.ReadsUs, now.ReadsUs), Between(before.WritesUs, now.WritesUs));
+
+        Percentiles Between(LatencyHistogram first, LatencyHistogram last)
+        {
+            var added = new LatencyHistogram();
+            added.Add(last, times: 1);
+            added.Add(first, earlier);
+            return added.Count > 0 ? new Percentiles(added.Percentile(50), added.Percentile(99)) : new Percentiles(-1, -1);
+        }
     }
+
+    private readonly record struct Percentiles(long Median, long Tail);
 
     // The page reads the numbers in this order. -1 means that there is none.
     private readonly record struct Sample(
-        long EndsAtMs, long DurationMs, long Commands, long MedianNs, long TailNs, long Hits, long Misses, long UsedBytes, long MaxBytes,
-        long LagBytes, long CommitLagMs)
+        long EndsAtMs, long DurationMs, long Commands, Percentiles ExecutionNs, long Hits, long Misses, long UsedBytes, long MaxBytes,
+        long LagBytes, long CommitLagMs, Percentiles ReadUs, Percentiles WriteUs)
     {
         public void Write(Utf8JsonWriter json)
         {
             json.WriteStartArray();
             ReadOnlySpan<long> numbers =
-                [EndsAtMs, DurationMs, Commands, MedianNs, TailNs, Hits, Misses, UsedBytes, MaxBytes, LagBytes, CommitLagMs];
+            [
+                EndsAtMs, DurationMs, Commands, ExecutionNs.Median, ExecutionNs.Tail, Hits, Misses, UsedBytes, MaxBytes, LagBytes,
+                CommitLagMs, ReadUs.Median, ReadUs.Tail, WriteUs.Median, WriteUs.Tail,
+            ];
             foreach (long number in numbers) json.WriteNumberValue(number);
             json.WriteEndArray();
         }

@@ -3,7 +3,7 @@ import { Chart } from './chart.js';
 import { cluster } from './cluster.js';
 import { byId, options, show } from './dom.js';
 import { bytes, duration, rate } from './format.js';
-import { hourMs, nodesWithoutHistory, samplesOf, stepMs } from './history.js';
+import { hourMs, nodesWithoutHistory, nodesWithoutLatency, samplesOf, stepMs } from './history.js';
 
 const minSpanMs = 60_000;
 const sum = (samples, valueOf) => samples.reduce((total, sample) => total + valueOf(sample), 0);
@@ -26,6 +26,8 @@ function fullest(samples) {
   return [usedBytes, maxBytes > 0 ? maxBytes : null];
 }
 
+const percentiles = [{ name: 'median', style: 'first' }, { name: '99 %', style: 'second' }];
+
 // `ofAll` says how the figures of several nodes become one.
 const kinds = [
   {
@@ -33,7 +35,15 @@ const kinds = [
     valuesOf: samples => [sum(samples, sample => 1000 * sample.commands / Math.max(1, sample.durationMs))],
   },
   {
-    id: 'latency', title: 'Latency', ofAll: 'slowest node', lines: [{ name: 'median', style: 'first' }, { name: '99 %', style: 'second' }],
+    id: 'writes', title: 'Write latency', ofAll: 'slowest node', lines: percentiles, format: duration, least: 10,
+    valuesOf: samples => [highest(samples, 'writeMedianUs'), highest(samples, 'writeTailUs')],
+  },
+  {
+    id: 'reads', title: 'Read latency', ofAll: 'slowest node', lines: percentiles, format: duration, least: 10,
+    valuesOf: samples => [highest(samples, 'readMedianUs'), highest(samples, 'readTailUs')],
+  },
+  {
+    id: 'execution', title: 'Execution time', ofAll: 'slowest node', lines: percentiles,
     format: ns => duration(ns / 1000), least: 1000, valuesOf: samples => [highest(samples, 'medianNs'), highest(samples, 'tailNs')],
   },
   {
@@ -79,10 +89,18 @@ export function showCharts() {
     chart.draw(ofAll && id === '' && cluster.isCluster ? `${title}, ${ofAll}` : title, points, from, to, 2 * stepMs);
   }
   point(pointedAt);
-  const lacking = nodesWithoutHistory().filter(node => (id === '' || node.id === id) && (node.hasFigures || node.report));
-  const names = lacking.length > 3 ? `${lacking.length} nodes` : lacking.map(node => node.title).join(', ');
-  byId('chart-note').hidden = lacking.length === 0;
-  show(byId('chart-note'), `Not in the charts: ${names}. A node has a history if it answers and has a metrics-port.`, 'warn');
+  showMissing(node => id === '' || node.id === id);
+}
+
+function showMissing(isChosen) {
+  const names = nodes => nodes.length > 3 ? `${nodes.length} nodes` : nodes.map(node => node.title).join(', ');
+  const lacking = nodesWithoutHistory().filter(node => isChosen(node) && (node.hasFigures || node.report));
+  const older = nodesWithoutLatency().filter(isChosen);
+  const notes = [];
+  if (lacking.length > 0) notes.push(`Not in the charts: ${names(lacking)}. A node has a history if it answers and has a metrics-port.`);
+  if (older.length > 0) notes.push(`Not in the latency charts: ${names(older)}. Older releases report only the execution time.`);
+  byId('chart-note').hidden = notes.length === 0;
+  show(byId('chart-note'), notes.join(' '), 'warn');
 }
 
 byId('chart-list').append(...charts.map(chart => chart.element));

@@ -121,7 +121,7 @@ function isReadable(report) {
   };
   try {
     return Object.values(report?.figures ?? {}).every(isText) && areNumbers(report?.at, report?.webPort, report?.clientCommandsPerSecond)
-      && areNumbers(report?.applicationCallsPerSecond)
+      && areNumbers(report?.applicationCallsPerSecond, report?.applicationConnections)
       && Object.entries(lists).every(([name, isItem]) => (report?.[name] ?? []).every(isItem));
   } catch {
     return false;
@@ -187,6 +187,9 @@ export function commandsOf(node) {
 
 // The requests of its own clients, wherever they run.
 export const callsOf = node => node.hasFigures ? node.report.applicationCallsPerSecond ?? commandsOf(node) : undefined;
+
+// The connections of applications. Older releases and other servers report only the number of all clients.
+export const connectionsOf = node => node.hasFigures ? node.report.applicationConnections ?? node.figures.connected_clients : undefined;
 
 // In what a node differs from most nodes of its version: 'users', 'options', both, or ''.
 export function driftOf(node) {

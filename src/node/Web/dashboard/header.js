@@ -1,5 +1,5 @@
 // The state of the whole cluster in a sentence, and its totals.
-import { callsOf, cluster, isSilent, servingShards } from './cluster.js';
+import { callsOf, cluster, connectionsOf, isSilent, servingShards } from './cluster.js';
 import { byId, facts, fill, show } from './dom.js';
 import { bytes, count, counted, durationOfMs } from './format.js';
 import { lacksBackup, logFigures } from './log-findings.js';
@@ -46,7 +46,7 @@ function showTotals() {
     total('Keys', servingShards().map(shard => shard.find(node => node.hasFigures && follows(node))?.figures.keys), 'shards', count),
     total('Memory', nodes.map(node => node.figures.used_memory), 'nodes', bytes),
     total('Calls/s', nodes.map(callsOf), 'nodes', count),
-    total('Connections', nodes.map(node => node.figures.connected_clients), 'nodes', count),
+    total('Connections', nodes.map(connectionsOf), 'nodes', count),
     ...log ? [['History', durationOfMs(log.changes_history_ms), lacksBackup(log) ? 'no backup' : '']] : [],
     ...lagFact(),
   ]);

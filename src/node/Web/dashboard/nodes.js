@@ -1,5 +1,5 @@
 // The table of the nodes, machine by machine.
-import { cluster, commandsOf, driftOf, isAlive, isMissing, slotsIn } from './cluster.js';
+import { cluster, commandsOf, connectionsOf, driftOf, isAlive, isMissing, slotsIn } from './cluster.js';
 import { byId, cells, fill, make, show } from './dom.js';
 import { bytes, count, counted } from './format.js';
 import { damageOf, lacksReplica } from './shard-findings.js';
@@ -43,7 +43,7 @@ function showNode(row, node, namesShard) {
     count(figures.keys),
     bytes(figures.used_memory) + (Number(figures.maxmemory) > 0 ? ` of ${bytes(figures.maxmemory)}` : ''),
     count(commandsOf(node) ?? figures.instantaneous_ops_per_sec), cpu(node),
-    count(figures.connected_clients), replication(node),
+    count(connectionsOf(node)), replication(node),
   ]);
   const shard = namesShard && cluster.shards[node.shard][0].slots ? `shard ${node.shard + 1}` : '';
   const name = [shard, node.name, zoneOf(node), node.isMyself ? 'this node' : '', version(figures)].filter(Boolean).join(', ');

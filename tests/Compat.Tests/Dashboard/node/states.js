@@ -19,14 +19,16 @@ function healthyNodes() {
 }
 
 const hourOf = n => Array.from({ length: 720 }, (_, i) =>
-  [now - (719 - i) * 5000, 5000, n < 2 ? 500 : 0, 2000, 9000 + n * 1000, 3, 1, (n + 1) << 20, 8 << 20, n < 2 ? 2048 : -1, -1]);
+  [now - (719 - i) * 5000, 5000, n < 2 ? 500 : 0, 2000, 9000 + n * 1000, 3, 1, (n + 1) << 20, 8 << 20, n < 2 ? 2048 : -1, -1,
+    ...n < 2 ? [40, 90, 4900, 30_000 + n * 1000] : []]);
 
 async function charts(page) {
   await page.locator('#chart-commands dd', { hasText: '200' }).waitFor();
   await page.locator('#chart-memory dd', { hasText: '4.0 MB' }).waitFor();
   const legends = await page.locator('.chart:visible dl').allTextContents();
   assert.deepEqual(legends,
-    ['per second200', 'median2 µs99 %12 µs', 'keys found75 %', 'used4.0 MBmaxmemory8.0 MB', 'not acknowledged2.0 KB']);
+    ['per second200', 'median4.9 ms99 %31 ms', 'median40 µs99 %90 µs', 'median2 µs99 %12 µs',
+      'keys found75 %', 'used4.0 MBmaxmemory8.0 MB', 'not acknowledged2.0 KB']);
   assert.equal((await page.locator('#chart-commands path.first').getAttribute('d')).split('L').length, 720);
   await page.locator('#chart-commands .plot').press('Home');
   const oldest = await page.evaluate(at => new Date(at).toLocaleTimeString(), now - 719 * 5000);
