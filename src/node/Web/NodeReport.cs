@@ -115,7 +115,7 @@ public static class NodeReport
         for (int i = 0, shown = 0; i < Math.Min(log.Count, MaxSearchedSlowCalls) && shown < MaxSlowCalls; i++)
         {
             LoggedCall call = log.Latest(i);
-            if (call.IsReplicated || call.IsOfMachineTool) continue;
+            if (call.IsInternal) continue;
             string text = Text(call);
             if (Array.Exists(NodeCommands, command => (text + " ").StartsWith(command, StringComparison.OrdinalIgnoreCase))) continue;
             shown++;

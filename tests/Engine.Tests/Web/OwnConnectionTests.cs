@@ -45,6 +45,26 @@ public sealed class OwnConnectionTests
         Assert.Contains("by-service", service.Run("SLOWLOG GET -1"));
     }
 
+    [Fact]
+    public void What_a_node_asks_for_itself_is_no_slow_command_but_what_it_asks_for_a_client_is()
+    {
+        ShardedCluster cluster = PortScene.Start(change: WebScene.Monitored);
+        cluster.Ask(cluster[0], "CONFIG SET slowlog-log-slower-than 0");
+        // A new node copies the functions.
+        NetHost added = cluster.Net.Add(7004, cluster.Configure);
+        cluster.Net.Run(100);
+        cluster.Ask(added, "CLUSTER MEET 127.0.0.1 7001");
+        cluster.Net.Run(5000);
+        cluster.Ask(cluster.Port(1), "SET {b} forwarded");
+        cluster.Ask(cluster.Port(1), "MSET {b} across {c} shards");
+        cluster.Ask(cluster.Port(1), "KEYS everywhere");
+
+        string shown = Report(new WebScene(cluster.Net, cluster[0]), cluster[0]).GetProperty("slow").ToString();
+        Assert.Matches("everywhere.*across.*forwarded.*slowlog-log-slower-than", shown);
+        Assert.DoesNotContain("DUMP", shown);
+        Assert.Contains("DUMP", cluster.Ask(cluster[0], "SLOWLOG GET -1"));
+    }
+
     private static JsonElement Report(WebScene page, NetHost host) => page.StatusOf(host).GetProperty("report");
 
     private static int Connections(WebScene page, NetHost host) => Report(page, host).GetProperty("applicationConnections").GetInt32();

@@ -17,8 +17,8 @@ public readonly record struct LoggedCall(long Id, long UnixSeconds, long Amount,
     /// <summary>Whether it came from the primary of this node.</summary>
     public bool IsReplicated { get; init; }
 
-    /// <summary>Whether it came from the service of a machine, or from a command such as <c>hexad status</c>.</summary>
-    public bool IsOfMachineTool { get; init; }
+    /// <summary>Whether Hexad has made it: a node, the service of a machine, or a command such as <c>hexad status</c>.</summary>
+    public bool IsInternal { get; init; }
 }
 
 /// <summary>
@@ -77,7 +77,7 @@ public sealed class CommandLog(NodeState node, ServingModule serving)
                 client.Name)
         {
             IsReplicated = (client.Flags & SessionFlags.Primary) != 0,
-            IsOfMachineTool = serving.Sessions.MayBeMachineTool(client),
+            IsInternal = client.IsOfNode || serving.Sessions.MayBeMachineTool(client),
         };
         if (Latest(0).IsReplicated) ReplicatedCount++;
     }
