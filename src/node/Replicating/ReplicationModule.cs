@@ -42,6 +42,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         Primary = new PrimarySide(node, serving, storage, this);
         Replica = new ReplicaSide(node, serving, tls, functions, scripts, storage, this);
         Member = new ShardMember(node, storage, this);
+        Confirmations = new ConfirmationTimes(node, serving);
         Kept = new KeptData(node, functions, storage, this);
         Waits = new WaitTable(node, serving, storage, this);
         Failover = new PlannedFailover(node, serving, this);
@@ -54,6 +55,8 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     long IMemoryUser.MemoryBytes => Backlog?.Capacity ?? 0;
 
     long IMemoryUser.UncountedBytes => Primary.SessionBytes + (Backlog?.ExcessBytes ?? 0);
+
+    (int Rank, int MemberCount) IDataHistory.RankInShard => Member.IsJoined && Shard is { } shard ? shard.RankInShard() : (0, 1);
 
     void IDataHistory.LogAdvanced() => Waits.Acknowledged();
 
@@ -86,6 +89,9 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     /// <summary>This node as a member of a durable shard.</summary>
     public ShardMember Member { get; }
+
+    /// <summary>How long its replicas take to confirm writes.</summary>
+    public ConfirmationTimes Confirmations { get; }
 
     /// <summary>The data that this member gives up after a takeover.</summary>
     public KeptData Kept { get; }
