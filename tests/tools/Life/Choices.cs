@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 
@@ -9,22 +10,23 @@ internal sealed class Choices
 {
     public const string Usage = """
         usage: life [OPTION...]
-               life regressions [by-hand | managed | NAME] [OPTION...]   plays the named lives of CI
+               life regressions [short | long | NAME] [OPTION...]        plays the named lives
                life sim ARGUMENT...                                      plays schedules, for scripts/sim
           --simulated       in the simulator; otherwise on real processes of the program in HEXAD_BINARY, with TLS
           --seed N          of the first life (default: a random one)
           --lives N         how many (default: 1)
-          --minutes N       begins lives for that long instead
+          --minutes N       begins lives for that long instead; in the simulator, these are minutes of CPU time
           --jobs N          in the simulator, plays this many at once (default: 1)
           --episodes N      of each life (default: 12)
           --operations A,B  draws only these
-          --in-order        plays them in that order
           --faults A,B      draws only these, or none
+          --play A+F+G,5:B  draws nothing, and plays operation A with faults F and G, and then B as episode 5; or none
+          --coverage FILE   keeps count of the played combinations across runs; the least played are drawn first
           --managed         the machines of "hexad init" (default in the simulator: three seeds in four)
           --by-hand         a cluster that is run with "hexad cli --cluster"; a named operation or fault can decide that too
-          --shape SHAPE     of a managed cluster: Sharded or SingleShard (default: each for half of the seeds)
+          --shape SHAPE     Sharded or SingleShard (default: drawn)
           --with FEATURES   None, Standby, Backup or All, besides what the named operations and faults need (default: drawn)
-          --only 3,5,5.1    keeps only these episodes and faults of those that are drawn, or none
+          --everysec        gives a hand-run cluster "appendfsync everysec" (default: one in four)
           --thorough        restores the backup after each episode, and not only after the last
           --plant NAME      puts a fault into Hexad, which must break a rule
           --unfenced        the same as --plant UnfencedManager
@@ -36,20 +38,18 @@ internal sealed class Choices
           --twice           in the simulator, plays each life twice and compares
         """;
 
-    /// <summary>The options that decide what a seed draws.</summary>
-    private static readonly string[] DrawingOptions =
-    [
-        "--simulated", "--episodes", "--operations", "--in-order", "--faults", "--managed", "--by-hand", "--with", "--thorough", "--plant",
-        "--unfenced", "--group-keys", "--twice", "--shape",
-    ];
+    /// <summary>The options that the command for repeating a life takes over.</summary>
+    private static readonly string[] RepeatedOptions =
+        ["--simulated", "--everysec", "--thorough", "--plant", "--unfenced", "--group-keys", "--twice"];
 
-    private readonly string[]? _operations, _faults, _parts;
+    private readonly string[]? _operations, _faults;
+    private readonly NamedEpisode[]? _named;
     private readonly Features? _features;
     private readonly Shape? _shape;
     private readonly Plant _plant;
     private readonly int _episodes = 12, _groupKeys = 30;
-    private readonly bool _isInOrder, _isThorough;
-    private readonly string _drawing = "";
+    private readonly bool _isThorough, _syncsEverySecond;
+    private readonly string _repeated = "";
 
     /// <exception cref="FormatException">An argument is wrong.</exception>
     public Choices(string[] arguments)
@@ -67,12 +67,13 @@ internal sealed class Choices
                 case "--episodes": _episodes = Number(); break;
                 case "--operations": _operations = Value().Split(','); break;
                 case "--faults": _faults = List(); break;
-                case "--only": _parts = List(); break;
-                case "--in-order": _isInOrder = true; break;
+                case "--play": _named = NamedEpisode.ParseAll(List()); break;
+                case "--coverage": CoverageFile = Path.GetFullPath(Value()); break;
                 case "--managed": Kinds = [LifeKind.Managed]; break;
                 case "--by-hand": Kinds = [LifeKind.ByHand]; break;
                 case "--with": _features = Named<Features>(Value()); break;
-                case "--shape": (_shape, Kinds) = (Named<Shape>(Value()), [LifeKind.Managed]); break;
+                case "--shape": _shape = Named<Shape>(Value()); break;
+                case "--everysec": _syncsEverySecond = true; break;
                 case "--thorough": _isThorough = true; break;
                 case "--plant": (_plant, Kinds) = (Named<Plant>(Value()), [LifeKind.Managed]); break;
                 case "--unfenced": (_plant, Kinds) = (Plant.UnfencedManager, [LifeKind.Managed]); break;
@@ -85,7 +86,7 @@ internal sealed class Choices
                 default: throw new FormatException(Usage);
             }
 
-            if (DrawingOptions.Contains(option)) _drawing += $" {string.Join(' ', arguments[first..(at + 1)])}";
+            if (RepeatedOptions.Contains(option)) _repeated += $" {string.Join(' ', arguments[first..(at + 1)])}";
 
             string[] List() => Value() is not "none" and var names ? names.Split(',') : [];
             string Value() => ++at < arguments.Length ? arguments[at] : throw new FormatException($"{option} needs a value.");
@@ -93,10 +94,17 @@ internal sealed class Choices
                 int.TryParse(Value(), out int number) && number >= 0 ? number : throw new FormatException($"{option} needs a number.");
         }
 
+        if (_named is [_, ..])
+        {
+            _operations = [.. _named.Select(static episode => episode.Operation)];
+            _faults = [.. _named.SelectMany(static episode => episode.Faults)];
+        }
+
         foreach (string name in _operations ?? []) Kinds = KindsWith(name, static kind => kind.Operations);
         foreach (string name in _faults ?? []) Kinds = KindsWith(name, static kind => kind.Faults);
         if (!IsSimulated) (Kinds, Jobs) = (Kinds[..1], 1);
-        Shrinks &= IsSimulated && _parts is null && !IsVerbose;
+        Shrinks &= IsSimulated && !IsVerbose;
+        Coverage = Coverage.Load(CoverageFile);
     }
 
     public bool IsSimulated { get; }
@@ -116,7 +124,11 @@ internal sealed class Choices
 
     /// <summary>Whether the lives can reach all that their kinds count.</summary>
     public bool DrawsEverything =>
-        IsSimulated && _shape is null && _operations is null && _faults is null && _features is null && _parts is null;
+        IsSimulated && _shape is null && _operations is null && _faults is null && _features is null && _named is null;
+
+    public Coverage Coverage { get; }
+
+    public string? CoverageFile { get; }
 
     public string? Stories { get; }
 
@@ -126,39 +138,52 @@ internal sealed class Choices
 
     public bool PlaysTwice { get; }
 
-    public LifePlan PlanOf(ulong seed)
+    /// <summary>Draws the next life, and reserves its episodes in the coverage. So the result also depends on earlier calls.</summary>
+    public LifePlan Draw(ulong seed)
     {
         var dice = new Dice(seed);
         LifeKind kind = seed % 4 == 0 ? Kinds[0] : Kinds[^1];
-        Features drawn = DrawFeatures(dice), features = _features ?? drawn;
-        Operation[]? operations = Rows(kind.Operations, _operations);
-        Fault[]? faults = Rows(kind.Faults, _faults);
-        foreach (Drawable named in (Drawable[])[.. operations ?? [], .. faults ?? []]) features |= named.Needs;
-        operations ??= Array.FindAll(kind.Operations, IsPossible);
-        faults ??= Array.FindAll(kind.Faults, IsPossible);
-        ulong creationSeed = dice.NextSeed();
-        PlannedEpisode[] episodes = [.. Enumerable.Range(1, _episodes).Select(number => DrawEpisode(number, dice, operations, faults))];
-        var plan = new LifePlan(seed, kind, features, creationSeed, episodes)
+        Combination[] all = CombinationsOf(kind);
+        Combination rarest = Coverage.LeastPlayed(all, dice);
+        Features features = (_features ?? (DrawFeatures(dice) | rarest.Needs)) | NamedNeeds(kind);
+        Combination[] possible = Array.FindAll(all, each => each.Shape == rarest.Shape && features.HasFlag(each.Needs));
+        var episodes = new PlannedEpisode[_named?.Length ?? _episodes];
+        for (int index = 0; index < episodes.Length; index++)
         {
-            // The seed modulo 4 has chosen the kind.
-            Shape = _shape ?? ((seed + (seed / 4)) % 2 == 0 ? Shape.Sharded : Shape.SingleShard),
+            episodes[index] = _named?[index].Plan(seed, kind) ?? DrawEpisode(seed, index + 1, possible, dice);
+            Coverage.Reserve(kind, rarest.Shape, episodes[index]);
+        }
+
+        return new LifePlan(seed, kind, features, episodes)
+        {
+            Shape = rarest.Shape,
             Plant = _plant,
             IsThorough = _isThorough,
+            SyncsEverySecond = _syncsEverySecond,
             GroupKeys = _groupKeys,
         };
-        return plan.Only(part => _parts?.Contains(part) ?? true);
-
-        bool IsPossible(Drawable row) => row.Weight > 0 && features.HasFlag(row.Needs);
     }
 
-    /// <summary>The arguments that play a life of this run again.</summary>
-    public string ArgumentsOf(LifePlan plan)
+    /// <summary>Those that this run can draw.</summary>
+    public Combination[] CombinationsOf(LifeKind kind)
     {
-        bool isWhole = _parts is null && plan.Parts.Length == PlanOf(plan.Seed).Parts.Length;
-        return $"--seed {plan.Seed}{_drawing}{(isWhole ? "" : $" --only {string.Join(',', plan.Parts.DefaultIfEmpty("none"))}")}";
+        Features allowed = (_features ?? Features.All) | NamedNeeds(kind);
+        Shape[] shapes = _shape is { } only ? [only] : Enum.GetValues<Shape>();
+        Fault?[] faults = [null, .. Rows(kind.Faults, _faults)];
+        IEnumerable<Combination> all =
+            from shape in shapes
+            from operation in Rows(kind.Operations, _operations)
+            from fault in faults
+            select new Combination(kind, shape, operation, fault);
+        return [.. all.Where(combination => allowed.HasFlag(combination.Needs))];
     }
 
-    // A third of the lives have each feature, and a tenth have both.
+    /// <summary>The arguments that play a life again. They name all that was drawn.</summary>
+    public string ArgumentsOf(LifePlan plan) =>
+        $"--seed {plan.Seed}{_repeated} {(plan.Kind == LifeKind.Managed ? "--managed" : "--by-hand")} "
+        + $"--shape {plan.Shape} --with {plan.Features} --play {NamedEpisode.TextOf(plan.Episodes)}";
+
+    // Operations that need no feature must meet them too: a third of the lives get each, and a tenth both.
     private static Features DrawFeatures(Dice dice) => dice.Below(30) switch
     {
         < 3 => Features.All,
@@ -167,19 +192,22 @@ internal sealed class Choices
         _ => Features.None,
     };
 
-    private PlannedEpisode DrawEpisode(int number, Dice dice, Operation[] operations, Fault[] faults)
+    private PlannedEpisode DrawEpisode(ulong seed, int number, Combination[] possible, Dice dice)
     {
-        Operation operation = _isInOrder ? operations[(number - 1) % operations.Length] : dice.Weighted(operations, WeightOf);
-        int faultCount = faults.Length == 0 ? 0 : dice.Of(0, 1, 1, 2, 2, 3);
-        Fault[] drawn = [.. Enumerable.Range(0, faultCount).Select(_ => dice.Weighted(faults, WeightOf)).Distinct()];
-        return new PlannedEpisode(number, dice.NextSeed(), operation,
-            [.. drawn.Select((fault, index) => new PlannedFault($"{number}.{index + 1}", dice.NextSeed(), fault))]);
-
-        static int WeightOf(Drawable row) => Math.Max(1, row.Weight);
+        Combination first = Coverage.LeastPlayed(possible, dice);
+        if (first.Fault is null) return PlannedEpisode.Of(seed, number, first.Operation, []);
+        Combination[] withFaults = Array.FindAll(possible, each => each.Operation == first.Operation && each.Fault is not null);
+        int faultCount = Math.Min(withFaults.Length, dice.Of(1, 1, 2, 2, 3));
+        List<Combination> drawn = [first];
+        while (drawn.Count < faultCount) drawn.Add(Coverage.LeastPlayed(withFaults.Except(drawn), dice));
+        return PlannedEpisode.Of(seed, number, first.Operation, drawn.Select(static each => each.Fault!));
     }
 
-    private static T[]? Rows<T>(T[] table, string[]? names) where T : Drawable =>
-        names?.Select(name => table.First(row => row.Name == name)).ToArray();
+    private Features NamedNeeds(LifeKind kind) => Rows<Drawable>(kind.Operations, _operations ?? [])
+        .Concat(Rows(kind.Faults, _faults ?? [])).Aggregate(Features.None, static (needs, row) => needs | row.Needs);
+
+    private static T[] Rows<T>(T[] table, string[]? names) where T : Drawable =>
+        Array.FindAll(table, row => names?.Contains(row.Name) ?? row.IsDrawn);
 
     private LifeKind[] KindsWith(string name, Func<LifeKind, Drawable[]> table) =>
         Array.FindAll(Kinds, kind => table(kind).Any(row => row.Name == name)) is [_, ..] kinds ? kinds

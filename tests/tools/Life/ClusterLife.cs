@@ -184,7 +184,7 @@ internal abstract class ClusterLife
             (Fault, Strike)[] strikes = Array.ConvertAll(planned.Faults, each => (each.Fault, Aim(each.Fault, new Dice(each.Seed))));
             foreach ((Fault fault, Strike strike) in strikes) Episode.StartFault(() => Inflict(fault, strike));
             Ambient.Sleep(Strike.LeadMs);
-            using (Watch(new Dice(~planned.Seed))) planned.Operation.Play(this);
+            using (planned.Operation.IsWatched ? Watch(new Dice(~planned.Seed)) : null) planned.Operation.Play(this);
             _story.Count(planned.Operation);
             Episode.AwaitFaults();
         }

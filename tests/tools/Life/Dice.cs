@@ -10,6 +10,10 @@ internal sealed class Dice(ulong seed)
 {
     private readonly SeededRandom _random = new(seed);
 
+    /// <summary>A seed for a named part of a life, which does not depend on the other parts.</summary>
+    public static ulong SeedOf(ulong lifeSeed, string part) =>
+        part.Aggregate(lifeSeed, static (mixed, letter) => new SeededRandom(mixed).Next() + letter);
+
     public ulong NextSeed() => _random.Next();
 
     public Dice Split() => new(NextSeed());

@@ -4,14 +4,14 @@ using Hexad.Client;
 namespace Hexad.Life;
 
 /// <summary>Something that happens during an operation, on another thread. It is over when its method returns.</summary>
-internal abstract record Fault(string Name, int Weight, Impact Impact, Harm Harm, Features Needs) : Drawable(Name, Weight, Needs)
+internal abstract record Fault(string Name, Impact Impact, Harm Harm, Features Needs) : Drawable(Name, Needs)
 {
     public abstract void Play(Strike strike);
 }
 
 internal sealed record Fault<TStrike>(
-    int Weight, Action<TStrike> Run, Impact Impact = Impact.None, Harm Harm = Harm.None, Features Needs = Features.None)
-    : Fault(Run.Method.Name, Weight, Impact, Harm, Needs) where TStrike : Strike
+    Action<TStrike> Run, Impact Impact = Impact.None, Harm Harm = Harm.None, Features Needs = Features.None)
+    : Fault(Run.Method.Name, Impact, Harm, Needs) where TStrike : Strike
 {
     public override void Play(Strike strike) => Run((TStrike)strike);
 }

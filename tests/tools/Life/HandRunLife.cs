@@ -8,7 +8,10 @@ internal enum HandRunEvent
     SingleShard,
     ToolKilled,
     AdviceFollowed,
+    OrdinaryPortAdvised,
     LossConfirmed,
+    LostSlotsRestored,
+    LaggingBackupAwaited,
     RestoredToLatest,
     RestoredToTime,
 }
@@ -23,7 +26,7 @@ internal sealed class HandRunLife : ClusterLife
 
     public HandRunLife(IWorld world, LifePlan plan, Story story) : base(world, plan, story)
     {
-        Settings = new Settings(Dice);
+        Settings = new Settings(Dice, plan);
         (_source, Standby, Rehearsal) = (new Side(this, 1), new Side(this, 2), new Side(this, 3));
         (Operator, Backup, Hazards) = (new Operator(this), new BackupService(this), new Hazards(this));
     }
@@ -74,7 +77,9 @@ internal sealed class HandRunLife : ClusterLife
         HealthChecks.Run(this);
 
         // The next episode may destroy a shard, and counts on the backup for all earlier writes.
-        if (IsRestoreDue || Episode.Faults.Any(static fault => fault.Harm == Harm.BackupLag)) BackupChecks.Run(this);
+        bool mayLag = Episode.Faults.Any(static fault => fault.Harm == Harm.BackupLag);
+        if (IsRestoreDue || mayLag) BackupChecks.Run(this);
+        if (mayLag) Count(HandRunEvent.LaggingBackupAwaited);
         Hazards.Clear();
     }
 

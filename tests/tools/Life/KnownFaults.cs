@@ -7,4 +7,16 @@ namespace Hexad.Life;
 internal enum KnownFault
 {
     None,
+
+    /// <summary>A restore has lost its terminal. Some keys are back and others are not, and <c>status</c> says OK.</summary>
+    HalfRestoreIsOk,
+
+    /// <summary><c>rotate secrets</c> closes the connections of a running restore, which fails instead of logging in again.</summary>
+    RotationEndsRestore,
+
+    /// <summary><c>rotate secrets</c> has lost its terminal. Nobody finishes it, and <c>status</c> has only a note.</summary>
+    AbandonedRotationStaysOpen,
+
+    /// <summary>A switch has lost its terminal. <c>status</c> reports the sealed source, but nobody finishes the switch.</summary>
+    AbandonedSwitchStaysSealed,
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 
 namespace Hexad.Life;
 
@@ -13,6 +14,10 @@ internal sealed record LifeKind(
     /// <summary>The life of three seeds in four, of <c>--managed</c>, and of <c>--plant</c>.</summary>
     public static readonly LifeKind Managed = new("managed", ManagedOperations.All, ServerFaults.All, [.. Enum.GetValues<ManagedEvent>()],
         static (world, plan, story) => new ManagedLife(world, plan, story));
+
+    public Operation OperationNamed(string name) => Operations.First(operation => operation.Name == name);
+
+    public Fault FaultNamed(string name) => Faults.First(fault => fault.Name == name);
 }
 
 /// <summary>What lives of each kind count.</summary>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 
 namespace Hexad.Life;
@@ -13,7 +14,7 @@ internal enum Features
     All = Standby | Backup,
 }
 
-/// <summary>What <c>hexad init</c> makes of a managed cluster.</summary>
+/// <summary>How a cluster is created.</summary>
 internal enum Shape
 {
     Sharded,
@@ -30,8 +31,10 @@ internal enum Plant
 }
 
 /// <summary>A life as data. Each episode and fault has its own seed, so it makes the same choices when others are left out.</summary>
-internal sealed record LifePlan(ulong Seed, LifeKind Kind, Features Features, ulong CreationSeed, PlannedEpisode[] Episodes)
+internal sealed record LifePlan(ulong Seed, LifeKind Kind, Features Features, PlannedEpisode[] Episodes)
 {
+    public ulong CreationSeed => Dice.SeedOf(Seed, "creation");
+
     public Shape Shape { get; init; }
 
     public Plant Plant { get; init; }
@@ -39,10 +42,13 @@ internal sealed record LifePlan(ulong Seed, LifeKind Kind, Features Features, ul
     /// <summary>Whether the backup is restored after each episode, and not only after the last.</summary>
     public bool IsThorough { get; init; }
 
+    /// <summary>Whether a hand-run cluster has <c>appendfsync everysec</c> in any case. Otherwise that is drawn.</summary>
+    public bool SyncsEverySecond { get; init; }
+
     /// <summary>The size of a key group that is moved.</summary>
     public int GroupKeys { get; init; }
 
-    /// <summary>Its episodes and faults, such as <c>3</c> for an episode and <c>3.1</c> for the first fault in it.</summary>
+    /// <summary>Its episodes and faults, such as <c>3</c> for an episode and <c>3.Crash</c> for a fault in it.</summary>
     public string[] Parts =>
         [.. Episodes.SelectMany(static episode => episode.Faults.Select(static fault => fault.Part).Prepend(episode.Part))];
 
@@ -58,7 +64,22 @@ internal sealed record PlannedEpisode(int Number, ulong Seed, Operation Operatio
 {
     public string Part => $"{Number}";
 
-    public override string ToString() => string.Join(" + ", [Operation.Name, .. Faults.Select(static each => each.Fault.Name)]);
+    /// <summary>Those of the operation and the faults.</summary>
+    public string[] Names => [Operation.Name, .. Faults.Select(static each => each.Fault.Name)];
+
+    /// <summary>Its seeds follow from its number and names, so new rows in the tables do not change it.</summary>
+    public static PlannedEpisode Of(ulong lifeSeed, int number, Operation operation, IEnumerable<Fault> faults)
+    {
+        return new PlannedEpisode(number, Dice.SeedOf(lifeSeed, $"{number}"), operation, [.. faults.Select(Plan)]);
+
+        PlannedFault Plan(Fault fault)
+        {
+            string part = $"{number}.{fault.Name}";
+            return new PlannedFault(part, Dice.SeedOf(lifeSeed, part), fault);
+        }
+    }
+
+    public override string ToString() => string.Join(" + ", Names);
 }
 
 internal sealed record PlannedFault(string Part, ulong Seed, Fault Fault);

@@ -104,14 +104,16 @@ internal sealed class Operator(HandRunLife life)
             life.Count(HandRunEvent.AdviceFollowed);
             Result result = RunAndAmend(arguments);
             if (restoresSlots) restoreOfSlots = result;
+            if (restoresSlots && result.IsOk) life.Count(HandRunEvent.LostSlotsRestored);
             if (!result.IsOk || arguments is [.., "recover", _]) Follow(_advice.SideOf(arguments) ?? side, result.Output, depth - 1);
         }
     }
 
-    private Result Doctor(Side side)
+    public Result Doctor(Side side, Endpoint? address = null)
     {
-        Result result = Type($"doctor {side.Any} --cluster-json");
+        Result result = Type($"doctor {address ?? side.Any} --cluster-json");
         bool needsOrdinaryPort = !result.IsOk && result.Output.Contains("name a node by its ordinary port", StringComparison.Ordinal);
+        if (needsOrdinaryPort) life.Count(HandRunEvent.OrdinaryPortAdvised);
         return needsOrdinaryPort ? Type($"doctor {side.AnyOrdinaryPort} --cluster-json") : result;
     }
 

@@ -69,15 +69,15 @@ internal static class Program
         Regression[] chosen = name switch
         {
             null => Regressions.All,
-            "by-hand" => Regressions.ByHand,
-            "managed" => Regressions.Managed,
+            "short" => Regressions.Short,
+            "long" => Regressions.Long,
             _ => [Array.Find(Regressions.All, each => each.Name == name)
                 ?? throw new FormatException($"{name} is none of {string.Join(", ", Regressions.All.Select(static each => each.Name))}.")],
         };
         int failed = 0;
         foreach (Regression regression in chosen)
         {
-            var choices = new Choices(["--simulated", "--seed", "1", .. regression.Arguments.Split(' '), .. options]);
+            var choices = new Choices([.. regression.CommandLine, .. options]);
             bool hasPassed = new LifeCampaign(choices, Console.Out, regression).Play() == 0;
             Console.WriteLine($"{regression.Name}: {(hasPassed ? "passed" : "FAILED")}");
             if (!hasPassed) failed++;

@@ -1,55 +1,72 @@
+using System;
+using System.Linq;
+
 namespace Hexad.Life;
 
-/// <summary>Simulated lives with a name, given by their command line. Unless it says otherwise, they must break no rule.</summary>
-internal sealed record Regression(string Name, string Arguments)
+/// <summary>
+/// A simulated life with a name, given by its command line. Timing decides whether a life reaches what it is about, so further seeds are
+/// played until one does. None of them may break a rule, unless a fault is planted.
+/// </summary>
+/// <param name="Requires">What one life must reach: events, a known fault, or the rule that a planted fault breaks.</param>
+internal sealed record Regression(string Name, string Arguments, params Enum[] Requires)
 {
-    /// <summary>The known fault that one of the lives must meet.</summary>
-    public KnownFault Expects { get; init; }
+    private const int MostLives = 12;
 
-    /// <summary>The rule that one of the lives must break, because of a planted fault.</summary>
-    public Rule? Breaks { get; init; }
+    public string[] CommandLine => ["--simulated", "--seed", "1", "--lives", $"{MostLives}", "--with", "None", .. Arguments.Split(' ')];
+
+    public bool BreaksRule => Requires.Any(static required => required is Rule);
+
+    public bool IsReachedIn(Story story) => Requires.All(required => required is Rule rule
+        ? story.Violations.Exists(violation => violation.Rule == rule)
+        : story.Counts.ContainsKey(required));
 }
 
-/// <summary>The lives that CI plays. The hand-run ones may take one minute together, and the managed ones four.</summary>
+/// <summary>The named lives.</summary>
 internal static class Regressions
 {
-    public static readonly Regression[] ByHand =
+    /// <summary>CI plays these. They may take two minutes of CPU time together.</summary>
+    public static readonly Regression[] Short =
     [
-        new("hand-run-repeats", "--by-hand --seed 2 --episodes 1 --with All --twice"),
-        new("backup-without-settings", "--by-hand --seed 2 --episodes 1 --operations BackUpSettings --faults none"),
-        new("stopped-single-shard", "--by-hand --seed 11 --episodes 2 --with None --operations ChangeLimits --faults ShardCrash"),
-        new("silent-primary-port", "--seed 820012 --only 12,12.1"),
-        new("restore-of-a-lost-shard", "--by-hand --seed 80 --lives 3 --episodes 1 --with None --operations LoseShard --faults none"),
-        new("shard-lost-after-backup-pause", "--seed 980004 --only 9,10,10.1,11"),
-        new("hand-run-seeds", "--by-hand --seed 30 --lives 2"),
+        new("hand-run-repeats", Sharded("Reshard+Crash --with All --twice"), LifeEvent.StandbyCompared, HandRunEvent.RestoredToLatest),
+        new("backup-without-settings", Sharded("BackUpSettings"), HandRunEvent.RestoredToLatest),
+        new("stopped-single-shard", SingleShard("ChangeLimits+ShardCrash --everysec"), HandRunEvent.LossConfirmed),
+        new("silent-primary-port", SingleShard("ExamineAtBalancer+ShardCrash --everysec"), HandRunEvent.OrdinaryPortAdvised),
+        new("restore-of-a-lost-shard", Sharded("LoseShard"), HandRunEvent.LostSlotsRestored),
+        new("shard-lost-after-backup-pause", Sharded("LoadLibrary+BackupDown,LoseShard"),
+            HandRunEvent.LaggingBackupAwaited, HandRunEvent.LostSlotsRestored),
+        new("relay-to-rebooted-primary", SingleShard("RebootPrimary"), ManagedEvent.RelayedToRebootedPrimary),
+        new("standby-drain-called-off", Sharded("CancelStandbyDrain"), ManagedEvent.EmptiedShardRefilled),
+        new("join-during-restore", Sharded("JoinDuringRestore"), ManagedEvent.CommandsOverlapped),
+        new("rotation-without-one", Sharded("RotateWithoutOne"), ManagedEvent.RotationMissed),
+        new("lost-expirations", SingleShard("RestoreAfterFlush --plant RestoreWithoutExpirations"), Rule.NoFalseOk),
+        new("abandoned-restore", SingleShard("AbandonRestore"), KnownFault.HalfRestoreIsOk),
+        new("abandoned-rotation", SingleShard("AbandonRotation"), KnownFault.AbandonedRotationStaysOpen),
+        new("abandoned-switch", SingleShard("AbandonSwitch"), KnownFault.AbandonedSwitchStaysSealed),
+        new("rotation-during-restore", SingleShard("RotationDuringRestore"), KnownFault.RotationEndsRestore),
     ];
 
-    public static readonly Regression[] Managed =
+    /// <summary><c>make soak</c> plays these.</summary>
+    public static readonly Regression[] Long =
     [
-        new("managed-repeats",
-            "--shape Sharded --seed 1 --episodes 2 --with Backup --operations RotateAuthority,MoveBackup --in-order --twice"),
-        new("relay-to-rebooted-primary", "--seed 830017 --only 2,2.1,3,3.1,3.3"),
-        new("standby-drain-called-off", "--seed 950010 --episodes 4"),
-        new("crash-loop", Alone("CrashLoop")),
-        new("join-during-restore", Alone("JoinDuringRestore")),
-        new("late-steps", Alone("TwoManagers")),
-        new("unsent-history", Alone("LeaveFailingBucket")),
-        new("stuck-backup", Alone("CutOffFromBucket")),
-        new("rotation-without-one", Alone("RotateWithoutOne")),
-        new("unfenced-manager", $"{Alone("TwoManagers")} --plant UnfencedManager --lives 5") { Breaks = Rule.NoDestruction },
-        new("unsynced-secret",
-            "--shape Sharded --with None --operations RotateSecrets --faults PowerFailure --plant UnsyncedSecret --lives 5")
-        {
-            Breaks = Rule.NoDeadEnd,
-        },
-        new("lost-expirations", $"{Alone("RestoreAfterFlush")} --plant RestoreWithoutExpirations --lives 5") { Breaks = Rule.NoFalseOk },
-        new("managed-seeds", "--shape Sharded --seed 22 --lives 2"),
-        new("single-shard", "--shape SingleShard --with All --episodes 7 --in-order --operations "
-            + "RotateSecrets,LongOutage,JoinOrDrain,LoseFiles,LeakConnections,SwitchRegions,RestoreDeletedKey"),
-        new("two-regions", "--shape Sharded --with All --episodes 3 --operations SwitchRegions,RotateSecrets,JoinOrDrain --in-order"),
+        new("managed-repeats", Sharded("RotateAuthority+PowerFailure,MoveBackup+BucketFailure --twice"), ManagedEvent.OperationWatched),
+        new("crash-loop", Sharded("CrashLoop"), ManagedEvent.Repaired),
+        new("late-steps", Sharded("TwoManagers"), ManagedEvent.LateStepRefused),
+        new("unsent-history", Sharded("LeaveFailingBucket"), ManagedEvent.UnsentHistoryKept),
+        new("stuck-backup", Sharded("CutOffFromBucket"), ManagedEvent.BackupTakenOver),
+        new("abandoned-drain", SingleShard("AbandonDrain"), ManagedEvent.CommandAbandoned, ManagedEvent.Drained),
+        new("unfenced-manager", Sharded("TwoManagers --plant UnfencedManager"), Rule.NoDestruction),
+        new("unsynced-secret", Sharded("RotateSecrets,RotateSecrets+Blackout --plant UnsyncedSecret"), Rule.NoDeadEnd),
+        new("single-shard",
+            SingleShard("RotateSecrets+ServerHang,LongOutage,JoinOrDrain+ManagerKill,LoseFiles,LeakConnections,"
+                + "SwitchRegions+PowerFailure,RestoreDeletedKey+BucketFailure"),
+            ManagedEvent.Repaired, ManagedEvent.Drained, ManagedEvent.RestoredUnderFault),
+        new("two-regions", Sharded("SwitchRegions+RegionsApart,RotateSecrets+ServerCrash,JoinOrDrain+ServerIsolation --with All"),
+            LifeEvent.StandbyCompared),
     ];
 
-    public static Regression[] All => [.. ByHand, .. Managed];
+    public static Regression[] All => [.. Short, .. Long];
 
-    private static string Alone(string operation) => $"--shape Sharded --with None --episodes 1 --operations {operation} --faults none";
+    private static string Sharded(string episodes) => $"--shape Sharded --play {episodes}";
+
+    private static string SingleShard(string episodes) => $"--shape SingleShard --play {episodes}";
 }

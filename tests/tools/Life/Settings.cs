@@ -7,9 +7,9 @@ internal sealed class Settings
 
     private readonly string[] _drawn;
 
-    public Settings(Dice dice)
+    public Settings(Dice dice, LifePlan plan)
     {
-        (IsSingleShard, SyncsAlways) = (dice.OneIn(5), !dice.OneIn(4));
+        (IsSingleShard, SyncsAlways) = (plan.Shape == Shape.SingleShard, !dice.OneIn(4) && !plan.SyncsEverySecond);
         _drawn =
         [
             IsSingleShard ? "cluster-single-shard yes" : "cluster-databases 2",

@@ -46,6 +46,7 @@ internal static class BackupChanges
         ClusterLife.Require(Restores(next, laterMs), Rule.NoFalseOk, "the new bucket cannot be restored");
         ManagedLife.AwaitRepair(() => writer.Hardware.Disk.HasFolder($"{Server.Root}/backup/{old.Number}") ? "its rest stays local" : null);
         ClusterLife.Require(Restores(old.Target, betweenMs), Rule.NoDestruction, "history that was not uploaded is gone");
+        life.Count(ManagedEvent.UnsentHistoryKept);
 
         bool Restores(string target, long untilMs) =>
             life.Operator.Type(writer, $"restore {target} --until {untilMs} --only-missing --dry-run").IsOk;

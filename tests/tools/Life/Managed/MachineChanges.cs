@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.Life;
@@ -7,6 +8,8 @@ namespace Hexad.Life;
 /// <summary>Operations that add machines to a managed cluster, and take them out.</summary>
 internal static class MachineChanges
 {
+    private const int PollMs = 20;
+
     public static void JoinOrDrain(ManagedLife life) => JoinOrDrainIn(life, life.AnyRegion);
 
     public static void JoinOrDrainIn(ManagedLife life, Region region)
@@ -25,18 +28,29 @@ internal static class MachineChanges
     /// <summary>The operator interrupts a drain, and takes it back unless it is too late.</summary>
     public static void CancelDrain(ManagedLife life)
     {
-        Region region = WithSpareServer(life);
+        Region region = WithSpareServer(life, life.AnyRegion);
         Server server = life.Dice.Of(region.Members);
         BeginLeaving(life, server);
         life.Operator.Type(region.Any, $"drain {server}", killAfterMs: life.Dice.Between(200, 5000));
-        if (!life.Operator.Type(region.Any, $"drain {server} --cancel").IsOk)
-        {
-            Drain(life, server);
-            return;
-        }
+        CancelOrFinishDrain(life, server);
+    }
 
-        server.Standing = Standing.Member;
-        life.Count(ManagedEvent.DrainCanceled);
+    /// <summary>The same in a standby, just when a shard has given up its last slot. That shard refuses writes of the manager.</summary>
+    public static void CancelStandbyDrain(ManagedLife life)
+    {
+        life.ComeToRest();
+        Region region = WithSpareServer(life, life.Standby!);
+        string[] Owners() => [.. region.Views().Where(static view => view.Slots.Count > 0).Select(static view => view.Id)];
+        Server server = region.Members[^1];
+        BeginLeaving(life, server);
+        string[] before = Owners();
+        VirtualTool drain = life.Operator.Begin(region.Any, ["drain", server.Address]);
+        while (!drain.HasEnded && Owners().Length >= before.Length) Ambient.Sleep(PollMs);
+        string[] emptied = [.. before.Except(Owners())];
+        life.Operator.Await(drain, killAfterMs: 1);
+        CancelOrFinishDrain(life, server);
+        life.Mend();
+        if (emptied.Intersect(Owners()).Any()) life.Count(ManagedEvent.EmptiedShardRefilled);
     }
 
     /// <summary>A dead server is replaced. Sometimes it returns afterwards, and must retire.</summary>
@@ -56,7 +70,7 @@ internal static class MachineChanges
     /// <summary>Of four servers, two are lost one after the other. Nobody declares that until another has joined.</summary>
     public static void LoseTwoServers(ManagedLife life)
     {
-        Region region = WithSpareServer(life);
+        Region region = WithSpareServer(life, life.AnyRegion);
         life.ComeToRest();
         Server first = region.Leader;
         Lose(life, first);
@@ -80,16 +94,15 @@ internal static class MachineChanges
         life.Count(ManagedEvent.Drained);
     }
 
-    private static Region WithSpareServer(ManagedLife life)
+    public static Region WithSpareServer(ManagedLife life, Region region)
     {
-        Region region = life.AnyRegion;
         if (region.Members.Length > ClusterGoal.FewestMachines) return region;
         Enter(life, region.Add());
         life.Mend();
         return region;
     }
 
-    private static void BeginLeaving(ManagedLife life, Server server)
+    public static void BeginLeaving(ManagedLife life, Server server)
     {
         server.Standing = Standing.Leaving;
         life.Backups.MoveOff(server);
@@ -107,6 +120,18 @@ internal static class MachineChanges
     {
         TakeOut(life, server, $"drain {server} --lost");
         life.Backups.MoveOff(server);
+    }
+
+    private static void CancelOrFinishDrain(ManagedLife life, Server server)
+    {
+        if (!life.Operator.Type(server.Region.Any, $"drain {server} --cancel").IsOk)
+        {
+            Drain(life, server);
+            return;
+        }
+
+        server.Standing = Standing.Member;
+        life.Count(ManagedEvent.DrainCanceled);
     }
 
     // The manager finishes a drain whose command was killed.

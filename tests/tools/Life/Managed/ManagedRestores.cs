@@ -83,6 +83,7 @@ internal static class ManagedRestores
             };
             Ambient.Host!.Wait(() => restore.BeforeSend is null || restore.HasEnded, Timeout.Infinite);
             ClusterLife.Require(!restore.HasEnded, Rule.NoDeadEnd, $"the restore ends before it copies keys: {restore.Output}");
+            life.Count(ManagedEvent.CommandsOverlapped);
             MachineChanges.Enter(life, region.Add());
             Result result = life.Operator.Await(restore);
             ClusterLife.Require(result.IsOk, Rule.NoDeadEnd, $"a restore fails beside a join: {result.Error}");
@@ -90,7 +91,7 @@ internal static class ManagedRestores
     }
 
     // The accident gets the data, and a time at which the backup has it. A gap in the history would be another accident.
-    private static void Undoing(ManagedLife life, Action<Contents, long> accident)
+    public static void Undoing(ManagedLife life, Action<Contents, long> accident)
     {
         life.ComeToRest();
         using IDisposable phase = life.Measure(Phase.Restores);

@@ -10,10 +10,14 @@ internal static class Rotations
 {
     private static readonly string[] Internal = [MachineSecrets.ServiceKey, MachineSecrets.NodePassword, MachineSecrets.BusSecret];
 
-    public static void RotateSecrets(ManagedLife life)
+    public static void RotateSecrets(ManagedLife life) =>
+        ReplacingSecrets(life, () => life.Operator.Achieve(life.AnyRegion, "rotate secrets"));
+
+    /// <summary>After the action, the present secrets between nodes and between machines must be gone.</summary>
+    public static void ReplacingSecrets(ManagedLife life, Action rotate)
     {
         string[] old = [.. Internal.Select(name => SecretOf(life.Members[0], name)!)];
-        life.Operator.Achieve(life.AnyRegion, "rotate secrets");
+        rotate();
         RequireGone(life, old);
         life.RequireRefused(life.Members, MachineDirectory.User, old[1]);
     }
@@ -56,6 +60,7 @@ internal static class Rotations
             bool isNamed = life.Operator.Examine(region, followsAdvice: false)
                 .Any(found => found.Code == FindingCode.SecretsUnconfirmed && found.Problem.Contains(absent.Address));
             ClusterLife.Require(isNamed, Rule.NoFalseOk, $"status does not say that {absent} lacks the new {name}");
+            life.Count(ManagedEvent.RotationMissed);
         }
 
         life.ComeToRest();
@@ -96,7 +101,7 @@ internal static class Rotations
         }
     }
 
-    private static string? SecretOf(Server server, string name) => server.Read($"secrets/{name}")?.TrimEnd();
+    public static string? SecretOf(Server server, string name) => server.Read($"secrets/{name}")?.TrimEnd();
 
     private static string InTwoSteps(ManagedLife life, string name)
     {

@@ -28,30 +28,30 @@ internal static class ServerFaults
     /// <summary>Those that can also strike while a cluster forms, or is restored.</summary>
     public static readonly Fault<ServerStrike>[] OfMachines =
     [
-        new(4, PowerFailure, Impact.Failover, Harm.Crash),
-        new(2, ServerCrash, Impact.Failover, Harm.Crash),
-        new(1, Blackout, Impact.Outage, Harm.Crash),
-        new(3, ServerHang, Impact.Failover, Harm.Absence),
-        new(3, ServerIsolation, Impact.Failover, Harm.Absence),
-        new(1, ClosedBusPort, Impact.Failover, Harm.Absence),
-        new(2, ServerDiskFull, Impact.Failover, Harm.History),
-        new(2, SlowServers),
-        new(3, ManagerKill),
+        new(PowerFailure, Impact.Failover, Harm.Crash),
+        new(ServerCrash, Impact.Failover, Harm.Crash),
+        new(Blackout, Impact.Outage, Harm.Crash),
+        new(ServerHang, Impact.Failover, Harm.Absence),
+        new(ServerIsolation, Impact.Failover, Harm.Absence),
+        new(ClosedBusPort, Impact.Failover, Harm.Absence),
+        new(ServerDiskFull, Impact.Failover, Harm.History),
+        new(SlowServers),
+        new(ManagerKill),
     ];
 
     public static readonly Fault[] All =
     [
         .. OfMachines,
-        new Fault<ServerStrike>(2, LateAddress, Impact.Failover, Harm.Crash),
-        new Fault<ServerStrike>(2, ManagerPause),
-        new Fault<ServerStrike>(3, NodeFailures.FailingNode, Impact.Failover, Harm.Crash),
-        new Fault<ServerStrike>(2, NodeFailures.NodeShutdown, Impact.Failover, Harm.Absence),
-        new Fault<ServerStrike>(1, ServerClockSkew, Harm: Harm.Clock),
-        new Fault<ServerStrike>(1, BadConnections),
-        new Fault<ServerStrike>(2, AccessChanges.ClosedConnections, Impact.Failover, Harm.Absence),
-        new Fault<ServerStrike>(1, ServerRewrite),
-        new Fault<ServerStrike>(2, RegionsApart, Needs: Features.Standby),
-        new Fault<ServerStrike>(4, BucketFailure, Needs: Features.Backup),
+        new Fault<ServerStrike>(LateAddress, Impact.Failover, Harm.Crash),
+        new Fault<ServerStrike>(ManagerPause),
+        new Fault<ServerStrike>(NodeFailures.FailingNode, Impact.Failover, Harm.Crash),
+        new Fault<ServerStrike>(NodeFailures.NodeShutdown, Impact.Failover, Harm.Absence),
+        new Fault<ServerStrike>(ServerClockSkew, Harm: Harm.Clock),
+        new Fault<ServerStrike>(BadConnections),
+        new Fault<ServerStrike>(AccessChanges.ClosedConnections, Impact.Failover, Harm.Absence),
+        new Fault<ServerStrike>(ServerRewrite),
+        new Fault<ServerStrike>(RegionsApart, Needs: Features.Standby),
+        new Fault<ServerStrike>(BucketFailure, Needs: Features.Backup),
     ];
 
     private static readonly string[] BadRequests =

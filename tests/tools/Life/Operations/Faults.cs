@@ -42,21 +42,21 @@ internal static class Faults
 
     public static readonly Fault<NodeStrike>[] All =
     [
-        new(4, Crash, Impact.Failover, Harm.Crash),
-        new(1, ShardCrash, Impact.Outage, Harm.Crash),
-        new(2, Hang, Impact.Failover, Harm.Absence),
-        new(2, Isolation, Impact.Failover, Harm.Absence),
-        new(2, BrokenLine, Needs: Features.Standby),
-        new(2, FullDisk, Impact.Failover, Harm.History),
-        new(1, ClockSkew, Harm: Harm.Clock),
-        new(1, ClockJump, Harm: Harm.Clock),
-        new(4, BackupDown, Harm: Harm.BackupLag, Needs: Features.Backup),
-        new(1, FullBackupDisk, Harm: Harm.BackupLag, Needs: Features.Backup),
-        new(1, ReaderDown),
-        new(2, Rewrite),
-        new(2, DamagedHistory, Harm: Harm.History),
-        new(1, Burst),
-        new(1, SecondOperator),
+        new(Crash, Impact.Failover, Harm.Crash),
+        new(ShardCrash, Impact.Outage, Harm.Crash),
+        new(Hang, Impact.Failover, Harm.Absence),
+        new(Isolation, Impact.Failover, Harm.Absence),
+        new(BrokenLine, Needs: Features.Standby),
+        new(FullDisk, Impact.Failover, Harm.History),
+        new(ClockSkew, Harm: Harm.Clock),
+        new(ClockJump, Harm: Harm.Clock),
+        new(BackupDown, Harm: Harm.BackupLag, Needs: Features.Backup),
+        new(FullBackupDisk, Harm: Harm.BackupLag, Needs: Features.Backup),
+        new(ReaderDown),
+        new(Rewrite),
+        new(DamagedHistory, Harm: Harm.History),
+        new(Burst),
+        new(SecondOperator),
     ];
 
     public static byte[] WithFlippedBit(Dice dice, byte[] content)

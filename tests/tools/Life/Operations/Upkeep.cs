@@ -70,6 +70,14 @@ internal static class Upkeep
             () => life.Source.Info("changes", "changes_max_age_ms") == $"{days * 86_400_000L}" ? null : "the log has its old limits");
     }
 
+    /// <summary>After the faults, the operator runs <c>doctor</c> with the address that the applications have.</summary>
+    public static void ExamineAtBalancer(HandRunLife life)
+    {
+        life.Episode.AwaitFaults();
+        Ambient.Sleep(Outages.RecoveryMs);
+        life.Operator.Doctor(life.Source, life.Source.Balancer);
+    }
+
     /// <summary>While the log is off, as version 0.5.0 needed it.</summary>
     public static void AddKeyGroup(HandRunLife life)
     {

@@ -14,27 +14,33 @@ internal sealed record LifeResult(LifePlan Plan, Story Story, string Text)
     public Violation? FirstViolation => Story.Violations.FirstOrDefault();
 }
 
-/// <summary>The lives of consecutive seeds. For a regression, it ends when it has found what that expects.</summary>
+/// <summary>The lives of consecutive seeds. For a regression, it ends when a life has reached what that requires.</summary>
 internal sealed class LifeCampaign(Choices choices, TextWriter output, Regression? regression = null)
-    : Campaign<LifeResult>(new Budget(choices.Seed, choices.Lives, choices.Minutes, choices.Jobs))
+    : Campaign<LifeResult>(new Budget(choices.Seed, choices.Lives, Minutes: int.MaxValue, choices.Jobs))
 {
     private const long MaxEvents = 500_000_000;
 
     private readonly Totals _totals = new(choices.Kinds);
-    private readonly List<(LifePlan Plan, Violation[] Violations)> _failed = [];
     private readonly HashSet<(Rule, Operation?)> _shrunkKinds = [];
-    private int _running;
+    private int _running, _failedCount;
+    private bool _hasReachedRequired;
 
-    protected override bool HasFound => regression switch
-    {
-        { Breaks: { } rule } => _failed.Exists(failed => failed.Violations.Any(violation => violation.Rule == rule)),
-        { Expects: not KnownFault.None and var known } => _totals[known] > 0,
-        _ => false,
-    };
+    protected override bool HasFound => _hasReachedRequired || IsTimeSpent;
+
+    // The CPU time of real processes is not this program's, and they mostly wait.
+    private bool IsTimeSpent => (choices.IsSimulated ? Cpu : Elapsed).TotalMinutes >= choices.Minutes;
 
     protected override LifeResult PlaySeed(ulong seed)
     {
-        LifeResult result = Live(choices.PlanOf(seed));
+        LifePlan plan;
+        lock (choices.Coverage) plan = choices.Draw(seed);
+        LifeResult result = Live(plan);
+        lock (choices.Coverage)
+        {
+            choices.Coverage.Record(plan, result.Story.Episodes);
+            if (choices.CoverageFile is { } path) choices.Coverage.Save(path);
+        }
+
         if (choices.PlaysTwice && Live(result.Plan).Text != result.Text)
             result.Story.Report(new ViolationException(Rule.Repeatable, "the second run of this seed differs"));
         return result;
@@ -47,16 +53,18 @@ internal sealed class LifeCampaign(Choices choices, TextWriter output, Regressio
         // A frequent bug would take the whole budget.
         lock (_shrunkKinds)
             if (!_shrunkKinds.Add(first.Kind)) return result;
-        return LifeShrinker.Shrink(result, plan => IsOutOfTime ? null : Live(plan));
+        return LifeShrinker.Shrink(result, plan => IsTimeSpent ? null : Live(plan));
     }
 
     protected override void Report(LifeResult result, LifeResult shrunk)
     {
         (LifePlan plan, Story story, _) = result;
         _totals.Add(plan.Kind, story);
-        output.WriteLine($"seed {plan.Seed}: {plan.Kind.Name}, with {plan.Features}, {story.Episodes} episodes in {story.LastMs / 1000} s");
+        _hasReachedRequired |= regression?.IsReachedIn(story) == true;
+        output.WriteLine($"seed {plan.Seed}: {plan.Kind.Name}, {plan.Shape}, with {plan.Features}, "
+            + $"{story.Episodes} episodes in {story.LastMs / 1000} s");
         if (result.FirstViolation is null) return;
-        _failed.Add((shrunk.Plan, [.. story.Violations]));
+        _failedCount++;
         foreach (Violation violation in story.Violations) output.WriteLine($"seed {plan.Seed}: {$"{violation}".Split('\n')[0]}");
         output.WriteLine($"again: {CommandOf(shrunk.Plan)}");
         if (choices.Stories is { } folder) File.WriteAllText($"{Directory.CreateDirectory(folder).FullName}/{plan.Seed}.txt", shrunk.Text);
@@ -66,20 +74,24 @@ internal sealed class LifeCampaign(Choices choices, TextWriter output, Regressio
     {
         if (regression is null && Done > 1) _totals.WriteCounts(output);
         if (regression is null && choices.IsSimulated) _totals.WriteCosts(output);
+        foreach (LifeKind kind in regression is null ? choices.Kinds : [])
+            output.WriteLine($"coverage of {kind.Name} lives: {choices.Coverage.Summary(choices.CombinationsOf(kind))}");
         foreach (KnownFault known in Enum.GetValues<KnownFault>().Where(known => _totals[known] > 0))
             output.WriteLine($"known, {_totals[known]} times: {known}");
         output.WriteLine($"{Done} lives from seed {choices.Seed} on, with {_totals.Episodes} episodes in {Elapsed.TotalSeconds:F0} s and "
-            + $"{Cpu.TotalSeconds:F0} s of CPU: {_failed.Count} failed; {_totals.Episodes / Elapsed.TotalHours:F0} episodes an hour, "
-            + $"{_totals.Episodes / Cpu.TotalHours:F0} for an hour of CPU");
-        string? gap = regression switch
-        {
-            { Breaks: { } rule } => HasFound ? null : $"no life has broken the rule {rule}",
-            { Expects: not KnownFault.None } => HasFound ? null : $"{regression.Expects} no longer occurs: if mended, remove its code",
-            _ => choices.DrawsEverything ? _totals.WhyIncomplete() : null,
-        };
+            + $"{Cpu.TotalSeconds:F0} s of CPU: {_failedCount} failed");
+        string? gap = WhyIncomplete();
         if (gap is not null) output.WriteLine(gap);
-        return gap is null && (_failed.Count == 0 || regression?.Breaks is not null);
+        return gap is null && (_failedCount == 0 || regression is { BreaksRule: true });
     }
+
+    private string? WhyIncomplete() => regression switch
+    {
+        null => choices.DrawsEverything ? _totals.WhyIncomplete() : null,
+        _ when _hasReachedRequired => null,
+        { Requires: [KnownFault known] } => $"{known} no longer occurs: if it is mended, remove its code, and require an event instead",
+        _ => $"no life has reached {string.Join<Enum>(" and ", regression.Requires)}",
+    };
 
     private string CommandOf(LifePlan plan) => $"scripts/life {choices.ArgumentsOf(plan)} --verbose";
 

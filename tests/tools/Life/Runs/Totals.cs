@@ -9,7 +9,7 @@ namespace Hexad.Life;
 internal sealed class Totals(LifeKind[] kinds)
 {
     /// <summary>From this many episodes of a kind on, its lives have to reach all that they count.</summary>
-    /// <remarks>The rarest operation is drawn in one episode of about 120.</remarks>
+    /// <remarks>By then each operation has been drawn about ten times.</remarks>
     public const int EpisodesForCoverage = 1000;
 
     private readonly Dictionary<object, long> _counts = [];
@@ -67,7 +67,7 @@ internal sealed class Totals(LifeKind[] kinds)
     }
 
     private static object[] CountedBy(LifeKind kind) =>
-        [.. kind.Operations.Concat<Drawable>(kind.Faults).Where(static row => row.Weight > 0), .. kind.Events];
+        [.. kind.Operations.Concat<Drawable>(kind.Faults).Where(static row => row.IsDrawn), .. kind.Events];
 
     private static string NameOf(object counted) => counted is Drawable row ? row.Name : $"{counted}";
 }

@@ -1,0 +1,116 @@
+// Each Around method prepares the cluster, passes the command to a caller that runs and completes it, and then checks the goal.
+using System;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Life;
+
+internal sealed class LongDrain(ManagedLife life, Server server) : LongCommand(life)
+{
+    private int? _stepsBefore;
+
+    protected override Server Terminal => server.Region.Any;
+
+    protected override string Text => $"drain {server}";
+
+    public static void Around(ManagedLife life, Action<LongCommand> play)
+    {
+        Server server = life.Dice.Of(MachineChanges.WithSpareServer(life, life.Source).Members);
+        MachineChanges.BeginLeaving(life, server);
+        play(new LongDrain(life, server));
+    }
+
+    public override void CheckAbandoned() => ManagedLife.AwaitRepair(() =>
+        server.Region.Goal.Find(server.Address)?.State == MachineState.Draining ? $"the drain of {server} stops with its command" : null);
+
+    public override void Complete(Result result)
+    {
+        ClusterLife.Require(!result.IsOk || !server.Region.IsInGoal(server), Rule.NoFalseOk, $"{server} is drained, and still in the goal");
+        MachineChanges.Drain(Life, server);
+    }
+
+    protected override bool IsUnderWay(string request) => Life.Steps.SentCount > (_stepsBefore ??= Life.Steps.SentCount);
+}
+
+internal sealed class LongRotation(ManagedLife life) : LongCommand(life)
+{
+    private readonly string? _oldKey = Rotations.SecretOf(life.Members[0], MachineSecrets.ServiceKey);
+
+    protected override Server Terminal => Life.Source.Any;
+
+    protected override string Text => "rotate secrets";
+
+    public static void Around(ManagedLife life, Action<LongCommand> play) =>
+        Rotations.ReplacingSecrets(life, () => play(new LongRotation(life)));
+
+    public override void CheckAbandoned()
+    {
+        Life.Mend();
+        PrintedFinding? open = Array.Find(PrintedFinding.AllIn(Life.Operator.Type(Terminal, "status --json").Output),
+            static found => found.Commands.Any(static command => command is { Verb: "rotate", Arguments: ["secrets", ..] }));
+        ClusterLife.Require(open is null, Rule.NoFalseOk, $"status says OK in half a rotation: {open?.Problem}",
+            KnownFault.AbandonedRotationStaysOpen);
+    }
+
+    protected override bool IsUnderWay(string request) =>
+        Life.Members.Any(server => Rotations.SecretOf(server, MachineSecrets.ServiceKey) != _oldKey);
+}
+
+internal sealed class LongSwitch(ManagedLife life, Region from, Region to) : LongCommand(life)
+{
+    protected override Server Terminal => from.Any;
+
+    protected override string Text => $"switch {to.Any} --yes";
+
+    public static void Around(ManagedLife life, Action<LongCommand> play)
+    {
+        (Region from, Region to) = (life.Source, life.Standby!);
+        using IDisposable allowance = life.Outages.Allow(Impact.Outage);
+        life.Writers.Targets = [from, to];
+        play(new LongSwitch(life, from, to));
+        DataChecks.RefusesWrites(life, from);
+    }
+
+    public override void CheckAbandoned()
+    {
+        if (Life.Insist(from.Balancer, "CLUSTER", "STANDBY", "STATUS").Find("state")!.Text != "sealed") return;
+        bool isReported = Life.Operator.Examine(from, followsAdvice: false).Any(static found => found.Code == FindingCode.SwitchUnfinished);
+        ClusterLife.Require(isReported, Rule.NoFalseOk, "status does not report an unfinished switch");
+        throw new ViolationException(Rule.NoOutage, $"{from} stays sealed", KnownFault.AbandonedSwitchStaysSealed);
+    }
+
+    public override void Complete(Result result)
+    {
+        base.Complete(result);
+        Life.ExchangeRoles();
+    }
+
+    protected override bool IsUnderWay(string request) => request.Contains("\nSEAL\r");
+}
+
+internal sealed class LongRestore(ManagedLife life, Contents before, long beforeMs) : LongCommand(life)
+{
+    protected override Server Terminal => ManagedRestores.ServerFor(Life);
+
+    protected override string Text => $"restore --until {beforeMs} --only-missing";
+
+    public static void Around(ManagedLife life, Action<LongCommand> play) => ManagedRestores.Undoing(life, (before, beforeMs) =>
+    {
+        life.Insist(life.Source.Balancer, "FLUSHALL");
+        play(new LongRestore(life, before, beforeMs));
+    });
+
+    public override void CheckAbandoned()
+    {
+        Life.Mend();
+        int count = Contents.Of(Life, Life.Source.Balancer).Cells.Count;
+        ClusterLife.Require(count == 0 || count >= before.Cells.Count, Rule.NoFalseOk,
+            $"status says OK after a restore of {count} of {before.Cells.Count} keys", KnownFault.HalfRestoreIsOk);
+    }
+
+    public override KnownFault ExplainFailure(Result result, LongCommand other) =>
+        other is LongRotation && result.Output.Contains("Server closed the connection") ? KnownFault.RotationEndsRestore : KnownFault.None;
+
+    protected override bool IsUnderWay(string request) => request.Contains("\nRESTORE\r") && !request.Contains("\nFUNCTION\r");
+}
