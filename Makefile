@@ -19,7 +19,7 @@
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one
 # make chaos      counts the writes that real clusters of Hexad and Redis lose in faults; CHAOS="--help" lists the options
 # make life       operates real or simulated clusters through faults; LIFE="--help" lists the options
-# make soak       plays simulated lives for MINUTES=60, and records the result; TRIALS="lives schedules" shares the time
+# make soak       plays lives and stories for MINUTES=60 of CPU time, and the tests that CI leaves out; TRIALS chooses others
 
 PREFIX ?= /usr/local
 INSTRUCTION_SET ?=
@@ -32,7 +32,7 @@ CASE ?=
 RELEASE ?=
 SECONDS ?= 60
 MINUTES ?= 60
-TRIALS ?= lives
+TRIALS ?= lives stories tests
 
 export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = 1
 export DOTNET_CLI_TELEMETRY_OPTOUT = 1

@@ -74,7 +74,7 @@ public sealed class BackupPowerFailureTests
     [Fact]
     public void The_plan_of_a_command_is_neither_lost_nor_brought_back()
     {
-        using var world = new VirtualWorld(seed: 1, log: null);
+        using var world = new VirtualWorld(StorySeed.Of(1), log: null);
         world.Desk.Disk.Reorders = true;
         world.Run(() =>
         {

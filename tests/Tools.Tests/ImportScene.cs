@@ -30,7 +30,7 @@ internal sealed class ImportScene(VirtualWorld world)
 
     public static void Play(Action<ImportScene> test, int replicas = 0, bool isSingleShard = false)
     {
-        using var world = new VirtualWorld(seed: 1, log: null);
+        using var world = new VirtualWorld(StorySeed.Of(1), log: null);
         world.Run(() =>
         {
             var scene = new ImportScene(world);

@@ -29,7 +29,7 @@ internal sealed class SimulatedMachines(VirtualWorld world)
 
     public static void Play(Action<SimulatedMachines> story, ulong seed = 1)
     {
-        using var world = new VirtualWorld(seed, null);
+        using var world = new VirtualWorld(StorySeed.Of(seed), null);
         world.Run(() => story(new SimulatedMachines(world)));
     }
 

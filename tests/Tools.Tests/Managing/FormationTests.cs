@@ -94,7 +94,7 @@ public sealed partial class FormationTests
     // The nodes take turns on three machines.
     private static void Play(int nodeCount, Action<VirtualWorld, Machine[]> test)
     {
-        using var world = new VirtualWorld(seed: 1, log: null);
+        using var world = new VirtualWorld(StorySeed.Of(1), log: null);
         world.Run(() =>
         {
             var scene = new ImportScene(world);
