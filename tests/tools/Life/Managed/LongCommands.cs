@@ -10,6 +10,8 @@ internal sealed class LongDrain(ManagedLife life, Server server) : LongCommand(l
 {
     private int? _stepsBefore;
 
+    public Server Leaving => server;
+
     protected override Server Terminal => server.Region.Any;
 
     protected override string Text => $"drain {server}";
@@ -53,6 +55,10 @@ internal sealed class LongRotation(ManagedLife life) : LongCommand(life)
             KnownFault.AbandonedRotationStaysOpen);
     }
 
+    public override KnownFault ExplainFailure(Result result, LongCommand other) =>
+        other is LongDrain drain && result.Output.Contains($"The service of the machine {drain.Leaving} does not answer")
+            ? KnownFault.DrainEndsRotation : KnownFault.None;
+
     protected override bool IsUnderWay(string request) =>
         Life.Members.Any(server => Rotations.SecretOf(server, MachineSecrets.ServiceKey) != _oldKey);
 }
@@ -69,7 +75,7 @@ internal sealed class LongSwitch(ManagedLife life, Region from, Region to) : Lon
         using IDisposable allowance = life.Outages.Allow(Impact.Outage);
         life.Writers.Targets = [from, to];
         play(new LongSwitch(life, from, to));
-        DataChecks.RefusesWrites(life, from);
+        DataChecks.RefusesWrites(life, life.Standby!);
     }
 
     public override void CheckAbandoned()
@@ -86,11 +92,16 @@ internal sealed class LongSwitch(ManagedLife life, Region from, Region to) : Lon
         Life.ExchangeRoles();
     }
 
+    public override KnownFault ExplainFailure(Result result, LongCommand other) =>
+        other is LongRotation && result.Error.Contains(": it does not respond") ? KnownFault.RotationEndsSwitch : KnownFault.None;
+
     protected override bool IsUnderWay(string request) => request.Contains("\nSEAL\r");
 }
 
 internal sealed class LongRestore(ManagedLife life, Contents before, long beforeMs) : LongCommand(life)
 {
+    private readonly Region _region = life.Source;
+
     protected override Server Terminal => ManagedRestores.ServerFor(Life);
 
     protected override string Text => $"restore --until {beforeMs} --only-missing";
@@ -109,8 +120,19 @@ internal sealed class LongRestore(ManagedLife life, Contents before, long before
             $"status says OK after a restore of {count} of {before.Cells.Count} keys", KnownFault.HalfRestoreIsOk);
     }
 
-    public override KnownFault ExplainFailure(Result result, LongCommand other) =>
-        other is LongRotation && result.Output.Contains("Server closed the connection") ? KnownFault.RotationEndsRestore : KnownFault.None;
+    public override void Complete(Result result)
+    {
+        // The backup of the other region lacks the time in which that was the standby.
+        if (!result.IsOk && Life.Source != _region) ManagedOperations.SwitchRegions(Life);
+        base.Complete(result);
+    }
+
+    public override KnownFault ExplainFailure(Result result, LongCommand other) => other switch
+    {
+        LongRotation when result.Output.Contains("Server closed the connection") => KnownFault.RotationEndsRestore,
+        LongSwitch when result.Output.Contains("READONLY") => KnownFault.SwitchEndsRestore,
+        _ => KnownFault.None,
+    };
 
     protected override bool IsUnderWay(string request) => request.Contains("\nRESTORE\r") && !request.Contains("\nFUNCTION\r");
 }

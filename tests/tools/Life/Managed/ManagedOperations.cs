@@ -134,7 +134,7 @@ internal static class ManagedOperations
         }
     }
 
-    private static void SwitchRegions(ManagedLife life)
+    public static void SwitchRegions(ManagedLife life)
     {
         (Region from, Region to) = (life.Source, life.Standby!);
         using var allowance = life.Outages.Allow(Impact.Outage);
