@@ -107,6 +107,8 @@ internal sealed class NodeSockets(SocketLayer system, Switchboard switchboard, i
 
     public override int Receive(int socket, Span<byte> buffer) => IsCut(socket) ? WouldBlock : system.Receive(socket, buffer);
 
+    public override int Peek(int socket, Span<byte> buffer) => IsCut(socket) ? WouldBlock : system.Peek(socket, buffer);
+
     public override int Send(int socket, ReadOnlySpan<byte> bytes) => IsCut(socket) ? WouldBlock : system.Send(socket, bytes);
 
     public override int Send(int socket, ReadOnlySpan<OutputPart> parts) => IsCut(socket) ? WouldBlock : system.Send(socket, parts);

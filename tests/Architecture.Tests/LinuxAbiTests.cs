@@ -29,6 +29,7 @@ public sealed class LinuxAbiTests
             OptionReuseAddress=SO_REUSEADDR OptionError=SO_ERROR OptionSendBuffer=SO_SNDBUF OptionKeepAlive=SO_KEEPALIVE
             OptionReusePort=SO_REUSEPORT
             TcpNoDelay=TCP_NODELAY TcpKeepIdle=TCP_KEEPIDLE TcpKeepInterval=TCP_KEEPINTVL TcpKeepCount=TCP_KEEPCNT
+            MessagePeek=MSG_PEEK
             TcpUserTimeout=TCP_USER_TIMEOUT IPv6Only=IPV6_V6ONLY MessageNoSignal=MSG_NOSIGNAL EpollIn=EPOLLIN EpollUrgent=EPOLLPRI
             EpollOut=EPOLLOUT EpollError=EPOLLERR EpollHangUp=EPOLLHUP EpollPeerEnded=EPOLLRDHUP EpollEdge=EPOLLET EpollAdd=EPOLL_CTL_ADD
             EpollDelete=EPOLL_CTL_DEL EpollModify=EPOLL_CTL_MOD EpollCloseOnExec=EPOLL_CLOEXEC EventCloseOnExec=EFD_CLOEXEC

@@ -28,6 +28,14 @@ internal sealed class ScriptedShards : IShardDecisions
 
     public void PeersChanged() => PeerChanges++;
 
+    public void PeerIsBusy(NodeId peer)
+    {
+    }
+
+    public void WasBusy(long durationMs)
+    {
+    }
+
     public void AddSlots(SlotRanges slots, Action<string?> done)
     {
         Added = slots;

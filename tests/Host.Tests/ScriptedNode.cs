@@ -57,6 +57,8 @@ internal sealed class ScriptedNode : INode, IDisposable
     /// <summary>The same, and epoll with I/O threads.</summary>
     internal static TheoryData<string> GroundsOfClients => Platform.IsNative ? ["epoll", "threads", "portable"] : ["portable"];
 
+    public BusyPlan? BusyPlan { get; init; }
+
     internal SegmentPool Pool { get; } = new();
     internal IHost Host => _loop;
     internal int ExitCode => _exitCode;
@@ -67,6 +69,7 @@ internal sealed class ScriptedNode : INode, IDisposable
     internal Action<ScriptedNode, Link>? OnOpened { get; set; }
     internal Action<ScriptedNode, Link>? OnDrained { get; set; }
     internal Action<ScriptedNode>? OnTick { get; set; }
+    internal Action<ScriptedNode>? OnWasBusy { get; set; }
     internal Action<ScriptedNode>? OnEndBatch { get; set; }
     internal Action<ScriptedNode, int>? OnForesee { get; set; }
     internal int FailedHandshakes { get; private set; }
@@ -217,6 +220,8 @@ internal sealed class ScriptedNode : INode, IDisposable
     }
 
     void INode.HandshakeFailed() => FailedHandshakes++;
+
+    void INode.WasBusy(StepTime now, long durationMs) => OnWasBusy?.Invoke(this);
 
     MonotonicMs INode.NextWake => Wake;
 

@@ -93,7 +93,8 @@ public sealed partial class NodeOptions
 
     [Option("cluster-durable-script-timeout", 30_000, Live = true, Min = 0,
         Help = "Hexad only. Milliseconds after which the primary of a durable shard gives way to an in-sync replica if a script, or the "
-            + "transaction around it, has not ended. The script is ended, and none of its writes is kept. 0 means never.")]
+            + "transaction around it, has not ended. The script is ended, and none of its writes is kept. A node that is busy with "
+            + "any other command counts as alive for as long. 0 means no limit.")]
     public partial int ClusterDurableScriptTimeoutMs { get; set; }
 
     [Option("cluster-durable-timeout", 2000, Live = true, Min = 100, Max = 3_600_000,

@@ -38,6 +38,7 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
 
     private Stage _stage = link.Kind == LinkKind.BusOutbound ? Stage.Connecting : Stage.Greeting;
     private BusKeys? _keys;
+    private SignsOfLife? _signs;
     private int _packetsSinceTick;
 
     private enum Stage
@@ -184,6 +185,12 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
 
     private bool HandOver(ReadOnlySpan<byte> packet)
     {
+        if (SignsOfLife.IsSign(packet))
+        {
+            part.Machine.PeerIsBusy(node.Now, Id);
+            return true;
+        }
+
         if (part.Unwanted.Type >= 0 && (int)PacketTypes.Of(packet) == part.Unwanted.Type)
         {
             node.Host.Log(LogLevel.Warning, $"Dropping a packet that matches the debug filter ({PacketTypes.Of(packet)})");
@@ -202,8 +209,12 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
 
         bool goesOn = part.Machine.Receive(node.Now, Id, packet);
         HasSpoken |= goesOn;
+        if (Link.SignOfLife is null && part.Machine.FindLink(Id) is { ReadsSignsOfLife: true }) Link.SignOfLife = _signs!.Next;
         return goesOn;
     }
+
+    private bool TryVerify(ReadOnlySpan<byte> packet, ReadOnlySpan<byte> code) =>
+        SignsOfLife.IsSign(packet) ? _signs!.TryReceive(code) : _keys?.TryReceive(packet, code) != false;
 
     /// <summary>Whether the link was closed because the packet that has begun is longer than a stranger needs.</summary>
     private bool IsRefused(int length)
@@ -250,6 +261,7 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
     {
         Invariant.That(_stage == Stage.Greeting);
         _stage = Stage.Greeted;
+        _signs = new SignsOfLife(_greeting);
         if (_greeting.Secret is { } secret) _keys = new BusKeys(node.Options, _greeting, secret, Send);
         // The secret may have changed during the greeting.
         _keys?.RequestCurrent();
@@ -275,7 +287,7 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
             bool isWhole = fault == PacketFault.None && rest.Length >= total;
             if (!isWhole && (IsRefused(length) || fault is PacketFault.None or PacketFault.Incomplete)) break;
 
-            if (isWhole && _keys?.TryReceive(rest[..length], rest[length..total]) == false)
+            if (isWhole && !TryVerify(rest[..length], rest[length..total]))
             {
                 effects.Strangers.Warn($"A packet from {Address} has a wrong signature: the connection is closed");
                 Refuse();

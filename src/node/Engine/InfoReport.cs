@@ -275,6 +275,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     {
         text.Section("Stats");
         node.State.Statistics.AddInfo(text);
+        node.State.Statistics.LongCommands.AddInfo(text, node.State.Now.Monotonic);
         node.Serving.Services.AddInfo(text);
         node.Serving.Eviction.AddInfo(text);
         node.Serving.Cron.AddInfo(text);

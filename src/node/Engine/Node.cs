@@ -434,6 +434,17 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     }
 
     /// <inheritdoc/>
+    public void WasBusy(StepTime now, long durationMs)
+    {
+        Begin(now);
+        State.BusyMs += durationMs;
+        if (Cluster is { IsStarted: true }) Cluster.Machine.WasBusy(now, durationMs);
+    }
+
+    /// <inheritdoc/>
+    public BusyPlan? BusyPlan => Cluster is null ? null : SignsOfLife.PlanFor(State.Options, Web.Pages.ProbesWhileBusy());
+
+    /// <inheritdoc/>
     public void HandshakeFailed() => State.Statistics.FailedTlsHandshakes++;
 
     private void Stop(StopReason reason)

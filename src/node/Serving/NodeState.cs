@@ -77,6 +77,9 @@ public sealed class NodeState
     /// <summary>How long DEBUG SLEEP has slept in this step: clients that are served afterwards see a later time.</summary>
     public long SleptMs { get; set; }
 
+    /// <summary>The total duration of the iterations in which the node was busy: see <see cref="INode.WasBusy"/>.</summary>
+    public long BusyMs { get; set; }
+
     /// <summary>Whether RESTORE verifies checksums (DEBUG SET-SKIP-CHECKSUM-VALIDATION).</summary>
     public bool ChecksPayloads { get; set; } = true;
 

@@ -77,6 +77,9 @@ public sealed class Statistics(int commandCount)
     public long SlowCallUs;
     public long MaxSlowCallUs;
 
+    /// <summary>The commands that have taken over a second.</summary>
+    public LongCommands LongCommands { get; } = new();
+
     /// <summary>Number of denied calls and logins, by <see cref="Denial"/>.</summary>
     public readonly long[] DeniedAccesses = new long[7];
 

@@ -1,6 +1,6 @@
 // What monitoring tools find at metrics-port:
 //
-//   /health/live     200 as long as the node works, also while it loads its data or runs a long script
+//   /health/live     200 as long as the node works, also while it loads its data or runs a long script or command
 //   /health/ready    200 while it serves clients and has the data of its shard, else 503 with the reason
 //   /health/member   the same, and in cluster mode only while it is in a cluster that has slots
 //   /health/machine  200 while its machine can serve clients at primary-port; with ?writable, only if its region takes writes
@@ -11,6 +11,7 @@
 // The probes need no login and reveal nothing else. The rest is for users who may run INFO, and for the dashboard CLUSTER REPORT
 // (WebAccess).
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Access;
@@ -35,6 +36,8 @@ public sealed class WebPages(
     private readonly WebAccess _access = new(node, users, permissions);
     private readonly NodeQuestions _questions = new(node, cluster, web);
 
+    private static WebResponse Live => new("200 OK", "live\n");
+
     private bool IsPrimary => cluster?.IsServingPrimary ?? !replication.IsReplica;
 
     private bool IsMember => cluster is null or { IsStarted: true, Machine.Slots.Assigned: > 0 };
@@ -52,6 +55,23 @@ public sealed class WebPages(
         else _questions.Keys(request, viewer!, request.Path == "/keys.json" ? KeyQuestion.Keys : KeyQuestion.Value, respond);
     }
 
+    /// <summary>The probes that the node passes now, and that a slow command does not change. A busy node is not ready.</summary>
+    public Dictionary<string, string> ProbesWhileBusy()
+    {
+        Dictionary<string, string> passed = [];
+        if (node.Options.MetricsPort == 0) return passed;
+        Add("/health/live", Live);
+        Add("/health/primary", Primary());
+        Add("/health/machine", Machine(""));
+        Add("/health/machine?writable", Machine("writable"));
+        return passed;
+
+        void Add(string target, WebResponse response)
+        {
+            if (response.Status == Live.Status) passed[target] = response.Body;
+        }
+    }
+
     private static WebResponse? Unsupported(HttpRequest request)
     {
         const string Methods = "Only GET and HEAD are supported.\n";
@@ -63,16 +83,14 @@ public sealed class WebPages(
 
     private WebResponse Page(HttpRequest request, Link link) => request.Path switch
     {
-        "/health/live" => new WebResponse("200 OK", "live\n"),
+        "/health/live" => Live,
         "/health/ready" => WhyNotReady() is { } reason
             ? new WebResponse("503 Service Unavailable", reason + "\n")
             : new WebResponse("200 OK", "ready\n"),
         "/health/member" => (WhyNotReady() ?? (IsMember ? null : "not in a cluster")) is { } lack
             ? new WebResponse("503 Service Unavailable", lack + "\n")
             : new WebResponse("200 OK", "member\n"),
-        "/health/primary" => (WhyNotReady() ?? (!IsPrimary ? "not the primary" : node.ReportsStandby ? "standby" : null)) is { } why
-            ? new WebResponse("503 Service Unavailable", why + "\n")
-            : new WebResponse("200 OK", "primary\n"),
+        "/health/primary" => Primary(),
         "/health/machine" => Machine(request.Query),
         "/metrics" => _access.Refusal(request, link, WebAccess.Metrics, out _)
             ?? new WebResponse("200 OK", web.Metrics(), "text/plain; version=0.0.4; charset=utf-8"),
@@ -81,6 +99,11 @@ public sealed class WebPages(
         _ => new WebResponse("404 Not Found",
             "There are /, /metrics, /health/live, /health/ready, /health/member, /health/machine and /health/primary.\n"),
     };
+
+    private WebResponse Primary() =>
+        (WhyNotReady() ?? (!IsPrimary ? "not the primary" : node.ReportsStandby ? "standby" : null)) is { } why
+            ? new WebResponse("503 Service Unavailable", why + "\n")
+            : new WebResponse("200 OK", "primary\n");
 
     private WebResponse Machine(string query)
     {

@@ -53,6 +53,9 @@ public sealed class ClusterLink
     /// <summary>Whether the other end reads short packets. Each connection has to say so: the node may have been downgraded.</summary>
     internal bool ReadsShortPackets => HeardDescription is not null;
 
+    /// <summary>Whether the other end has said on this connection that it reads signs of life.</summary>
+    public bool ReadsSignsOfLife { get; internal set; }
+
     /// <summary>The description in the last full packet that has left on it, and its sequence number; null before the first.</summary>
     internal byte[]? SentDescription { get; set; }
     internal ulong SentDescriptionIn { get; set; }

@@ -329,9 +329,28 @@ public sealed class ClusterMachine
         else if (PacketTypes.IsGossip(packet.Type))
         {
             link.HeardDescription = SelfDescription.Of(packet);
+            link.ReadsSignsOfLife = ((packet.Badge?.HexadFlags ?? 0) & HexadFlags.ReadsSignsOfLife) != 0;
         }
 
         return true;
+    }
+
+    /// <summary>A sign of life came on a link: the node at its other end works on a slow command.</summary>
+    public void PeerIsBusy(StepTime time, long link)
+    {
+        // Until it has been answered, a link that this node has opened may lead to any other.
+        if (_state.Links.Find(link) is not ({ Node: { InHandshake: false } peer } and ({ Inbound: true } or { IsAnswered: true }))) return;
+        _state.Begin(time);
+        BusyNodes.PeerIsBusy(_state, peer);
+        _state.Shards?.PeerIsBusy(peer.Id);
+    }
+
+    /// <summary>This node has worked on a slow command until now. To be called before any other input with the new time.</summary>
+    public void WasBusy(StepTime time, long durationMs)
+    {
+        _state.Begin(time);
+        BusyNodes.WasBusy(_state, durationMs);
+        _state.Shards?.WasBusy(durationMs);
     }
 
     /// <summary>Counts a packet that the host has dropped on purpose.</summary>

@@ -52,7 +52,7 @@ public sealed class ClusterNode
     public ClusterLink? Link { get; internal set; }
     public ClusterLink? InboundLink { get; internal set; }
 
-    /// <summary>When the ping that has no answer yet was sent; zero if all are answered.</summary>
+    /// <summary>When the ping that has no answer yet was sent, moved by <see cref="BusyNodes"/>; zero if all are answered.</summary>
     public MonotonicMs PingSent { get; internal set; }
     public MonotonicMs PongReceived { get; internal set; }
 
@@ -90,6 +90,12 @@ public sealed class ClusterNode
 
     /// <summary>When something last came from it on the bus.</summary>
     public MonotonicMs HeardAt => DataReceived;
+
+    /// <summary>When its host has last reported it as busy; null if the node itself has been heard since.</summary>
+    internal MonotonicMs? BusyAt { get; set; }
+
+    /// <summary>Whether it works on a slow command, and will answer afterwards.</summary>
+    public bool IsBusy(MonotonicMs now) => BusyAt is { } at && now - at < BusyNodes.SignLastsMs && !IsFailed;
 
     /// <summary>Whether it has failed because its process has ended, and not because it is silent.</summary>
     public bool HasEnded => IsFailed && FailedFast;

@@ -163,6 +163,7 @@ internal sealed class FailureDetector(ClusterState state)
     public void Heard(ClusterNode node)
     {
         node.DataReceived = state.Now;
+        node.BusyAt = null;
         node.LinkLostAt = default;
         state.Records.SetRefuses(node, false);
         node.ForgetRefusals();

@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Text;
 using Hexad.Core;
 using Hexad.Wire.Bus;
@@ -23,6 +24,8 @@ internal static class InfoText
         VoterList voters = state.Voters.List;
         if (voters.Members.Length > 0) Line(text, "cluster_voters", string.Join(',', voters.Members));
         if (voters.Former is { Length: > 0 } former) Line(text, "cluster_former_voters", string.Join(',', former));
+        NodeId[] busy = [.. state.Nodes.All.Where(node => node.IsBusy(state.Now)).Select(static node => node.Id)];
+        if (busy.Length > 0) Line(text, "cluster_busy_nodes", string.Join(',', busy));
         Line(text, "cluster_current_epoch", state.CurrentEpoch);
         Line(text, "cluster_my_epoch", myEpoch);
         Messages(text, "sent", sent);

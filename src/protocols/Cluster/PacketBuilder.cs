@@ -223,7 +223,7 @@ internal sealed class PacketBuilder(ClusterState state)
     public HexadFlags MyStanding()
     {
         HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts
-            | HexadFlags.TakesCalls | HexadFlags.HasVersion05Features | HexadFlags.HasVersion06Features;
+            | HexadFlags.TakesCalls | HexadFlags.HasVersion05Features | HexadFlags.HasVersion06Features | HexadFlags.ReadsSignsOfLife;
         if (state.Stopping) standing |= HexadFlags.Stopping;
         if (state.KeepsFacts) standing |= HexadFlags.KeepsFacts;
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;

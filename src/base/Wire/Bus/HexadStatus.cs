@@ -92,6 +92,9 @@ public enum HexadFlags : uint
     /// <summary>It reads values in parts. Without this, a node has the features of version 0.3.0 at most.</summary>
     ReadsValueParts = 1 << 26,
 
+    /// <summary>It reads the signs of life that the host of a busy node sends.</summary>
+    ReadsSignsOfLife = 1 << 27,
+
     /// <summary>It takes calls from other nodes (CLUSTER CALLS).</summary>
     TakesCalls = 1 << 28,
 

@@ -85,22 +85,29 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
                 return;
             }
 
-            var link = new Link(listener.Kind, pool)
-            {
-                Number = links.NextNumber(),
-                Listener = listener,
-                Remote = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(peer),
-                Local = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(sockets.Local(socket)),
-                Descriptor = socket,
-                UsesTls = listener.UsesTls,
-            };
-            var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = links.Waits, Phase = LinkPhase.Handshake };
-            link.HostState = state;
-            state.InheritedKeepAlive = listening.InheritedKeepAlive;
-            links.Place(state);
-            if (links.Tls.IsOfferedAt(listener)) links.Tls.Expect(state, now);
-            else links.Opened(state, now);
+            Adopt(listening, socket, peer, now);
         }
+    }
+
+    /// <summary>Makes a connection of a socket that a listener has accepted.</summary>
+    internal void Adopt(LinkState listening, int socket, SocketAddress peer, StepTime now)
+    {
+        Listener listener = listening.Listener!;
+        var link = new Link(listener.Kind, pool)
+        {
+            Number = links.NextNumber(),
+            Listener = listener,
+            Remote = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(peer),
+            Local = listener.IsUnix ? listener.At : LinkAddresses.EndpointOf(sockets.Local(socket)),
+            Descriptor = socket,
+            UsesTls = listener.UsesTls,
+        };
+        var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = links.Waits, Phase = LinkPhase.Handshake };
+        link.HostState = state;
+        state.InheritedKeepAlive = listening.InheritedKeepAlive;
+        links.Place(state);
+        if (links.Tls.IsOfferedAt(listener)) links.Tls.Expect(state, now);
+        else links.Opened(state, now);
     }
 
     /// <summary>

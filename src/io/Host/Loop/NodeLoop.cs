@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Threading;
 
 using Hexad.Core;
+using Hexad.Host.Busy;
 using Hexad.Host.Encryption;
 using Hexad.Host.Files;
 using Hexad.Host.Log;
@@ -40,6 +41,10 @@ public sealed class NodeLoop : IHost, IDisposable
     private readonly ConcurrentQueue<Action<INode, StepTime>> _posted = [];
     private readonly HostFacts _facts;
     private readonly Action<Exception> _crashed;
+
+    // Held by the loop, except while a watched node has an input. An effect that uses sockets takes it back.
+    private readonly Lock _socketLock = new();
+    private BusyWatch? _watch;
     private Connector? _connector;
     private Links? _links;
     private INode? _node;
@@ -91,8 +96,10 @@ public sealed class NodeLoop : IHost, IDisposable
     /// </summary>
     public int Run(INode node, SegmentPool pool)
     {
-        _node = node;
-        _links = new Links(_sockets, node, pool, _files.Absolute, this, _handshakes);
+        using Lock.Scope held = _socketLock.EnterScope();
+        using BusyWatch? watch = node.BusyPlan is null ? null : new BusyWatch(node, _sockets, _socketLock, Clock, _crashed);
+        (_watch, _node) = (watch, watch is null ? node : new WatchedNode(node, watch, _socketLock));
+        _links = new Links(_sockets, _node, pool, _files.Absolute, this, _handshakes);
         _connector = new Connector(_links, Resolver, Post);
         if (ThreadCount > 1) StartThreads();
         ReadClocks();
@@ -132,12 +139,14 @@ public sealed class NodeLoop : IHost, IDisposable
     public void Pump()
     {
         if (_depth + 1 >= MaxDepth) return;
+        using Lock.Scope held = _socketLock.EnterScope();
         _depth++;
         _pumps++;
         _links!.Flush(isIterationOver: false, _workers);
         _links.Serve(_ready[0], _now, _depth);
         _links.Wait(_ready[_depth], 0);
         ReadClocks();
+        _watch?.BeginIteration(_now, _links.Listeners);
         if (_sockets.WasWoken) DeliverPosted();
         if (_mayHaveFinishedWork) DeliverFinishedWork();
         _links.Handle(_ready[_depth], _now, _depth);
@@ -151,13 +160,22 @@ public sealed class NodeLoop : IHost, IDisposable
         _log.Write(level, _node is { IsReplica: true } ? LogRole.Replica : LogRole.Primary, text);
 
     /// <inheritdoc/>
-    public void Listen(Listener listener) => _links!.Listeners.Listen(listener);
+    public void Listen(Listener listener)
+    {
+        lock (_socketLock) _links!.Listeners.Listen(listener);
+    }
 
     /// <inheritdoc/>
-    public void StopListening(Listener listener) => _links!.Listeners.StopListening(listener);
+    public void StopListening(Listener listener)
+    {
+        lock (_socketLock) _links!.Listeners.StopListening(listener);
+    }
 
     /// <inheritdoc/>
-    public void Connect(Link link) => _connector!.Connect(link, _now.Monotonic.Value);
+    public void Connect(Link link)
+    {
+        lock (_socketLock) _connector!.Connect(link, _now.Monotonic.Value);
+    }
 
     /// <inheritdoc/>
     public void Flush(Link link) => _links!.QueueFlush(link);
@@ -167,13 +185,22 @@ public sealed class NodeLoop : IHost, IDisposable
         _links!.SendNow(link, head, body, tail);
 
     /// <inheritdoc/>
-    public void Close(Link link, CloseMode mode) => _links!.Close(link, mode, _now.Monotonic.Value);
+    public void Close(Link link, CloseMode mode)
+    {
+        lock (_socketLock) _links!.Close(link, mode, _now.Monotonic.Value);
+    }
 
     /// <inheritdoc/>
-    public void SetReading(Link link, bool reading) => _links!.SetReading(link, reading);
+    public void SetReading(Link link, bool reading)
+    {
+        lock (_socketLock) _links!.SetReading(link, reading);
+    }
 
     /// <inheritdoc/>
-    public void SetAckTimeout(Link link, int timeoutMs) => _links!.SetAckTimeout(link, timeoutMs);
+    public void SetAckTimeout(Link link, int timeoutMs)
+    {
+        lock (_socketLock) _links!.SetAckTimeout(link, timeoutMs);
+    }
 
     /// <inheritdoc/>
     public void Submit(Work work) => _mayHaveFinishedWork |= _workers.Submit(work);
@@ -219,6 +246,7 @@ public sealed class NodeLoop : IHost, IDisposable
         _links!.Wait(_ready[0], timeoutMs);
         ReadClocks();
         if (timeoutMs > 0) _idleNs += _readAtNs - waitsSinceNs;
+        _watch?.BeginIteration(_now, _links.Listeners);
         if (_sockets.WasWoken) DeliverPosted();
         if (_links.HasReports) _links.DeliverReports(_now);
         if (_mayHaveFinishedWork) DeliverFinishedWork();
@@ -251,7 +279,7 @@ public sealed class NodeLoop : IHost, IDisposable
     {
         _mayHaveFinishedWork = true;
         _links!.Tls.TakeResults(_now);
-        while (_posted.TryDequeue(out Action<INode, StepTime>? input)) input(_node!, _now);
+        while (_posted.TryDequeue(out Action<INode, StepTime>? input)) input(_watch?.Node ?? _node!, _now);
         DeliverComputed();
     }
 

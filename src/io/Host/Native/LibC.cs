@@ -17,7 +17,7 @@ internal static unsafe partial class LibC
     internal const int TcpNoDelay = 1, TcpKeepIdle = 4, TcpKeepInterval = 5, TcpKeepCount = 6, TcpUserTimeout = 18;
     internal const int IPv6Only = 26;
     internal const int LevelIP = 0, IPBindAddressNoPort = 24;
-    internal const int MessageNoSignal = 0x4000;
+    internal const int MessageNoSignal = 0x4000, MessagePeek = 2;
 
     internal const uint EpollIn = 0x1, EpollUrgent = 0x2, EpollOut = 0x4, EpollError = 0x8, EpollHangUp = 0x10, EpollPeerEnded = 0x2000;
     internal const uint EpollEdge = 1u << 31;
@@ -210,6 +210,9 @@ internal static unsafe partial class LibC
 
     [LibraryImport("libc", EntryPoint = "clock_gettime", SetLastError = true)]
     internal static partial int ClockTime(int clock, TimeSpec* time);
+
+    [LibraryImport("libc", EntryPoint = "pthread_self")]
+    internal static partial nuint CurrentThread();
 
     [LibraryImport("libc", EntryPoint = "getrusage", SetLastError = true)]
     internal static partial int GetUsage(int who, ResourceUsage* usage);

@@ -40,11 +40,20 @@ internal static unsafe class LinuxProcess
     }
 
     /// <summary>The CPU time that this thread has used, in nanoseconds.</summary>
-    internal static long ThreadCpuNs()
+    internal static long ThreadCpuNs(int clock = LibC.ClockThreadCpu)
     {
         LibC.TimeSpec time;
-        LibC.ClockTime(LibC.ClockThreadCpu, &time);
+        LibC.ClockTime(clock, &time);
         return (time.Seconds * 1_000_000_000) + time.Nanoseconds;
+    }
+
+    /// <summary>The clock with which other threads read the CPU time of this one, while it lives; null if the system has none.</summary>
+    internal static int? ThreadCpuClock()
+    {
+        // Before glibc 2.34, this function is in another library than the rest.
+        if (!NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "pthread_getcpuclockid", out nint function)) return null;
+        int clock;
+        return ((delegate* unmanaged<nuint, int*, int>)function)(LibC.CurrentThread(), &clock) == 0 ? clock : null;
     }
 
     /// <summary>

@@ -141,6 +141,16 @@ public sealed unsafe class EpollSockets : SocketLayer
     }
 
     /// <inheritdoc/>
+    public override int Peek(int socket, Span<byte> buffer)
+    {
+        fixed (byte* start = buffer)
+        {
+            nint got = LibC.Receive(socket, start, (nuint)buffer.Length, LibC.MessagePeek);
+            return got >= 0 ? (int)got : Failure();
+        }
+    }
+
+    /// <inheritdoc/>
     public override int Send(int socket, ReadOnlySpan<byte> bytes)
     {
         fixed (byte* start = bytes)

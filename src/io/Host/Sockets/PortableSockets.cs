@@ -145,6 +145,13 @@ public sealed class PortableSockets : SocketLayer
     }
 
     /// <inheritdoc/>
+    public override int Peek(int socket, Span<byte> buffer)
+    {
+        int got = SocketOf(socket).Receive(buffer, SocketFlags.Peek, out SocketError error);
+        return error == SocketError.Success ? got : -(int)ErrorOf(error);
+    }
+
+    /// <inheritdoc/>
     public override int Send(int socket, ReadOnlySpan<byte> bytes)
     {
         int sent = SocketOf(socket).Send(bytes, SocketFlags.None, out SocketError error);

@@ -12,7 +12,7 @@ namespace Hexad.Host.Sockets;
 /// <para>A socket is a small number, given out anew after <see cref="Close"/>, so that the loop keeps its links in an
 /// array. No call blocks but <see cref="Wait"/>. Calls that give a number give a negative
 /// <see cref="SystemError"/> where they fail, as the kernel does, so that nothing is allocated on the way.
-/// All but <see cref="Wake"/> belong to the loop's own thread.</para>
+/// All but <see cref="Wake"/> belong to the loop's own thread, which lends them to <see cref="Busy.BusyWatch"/>.</para>
 /// </summary>
 public abstract class SocketLayer : IDisposable
 {
@@ -54,6 +54,9 @@ public abstract class SocketLayer : IDisposable
 
     /// <summary>Bytes read into <paramref name="buffer"/>, 0 at the end of the stream, or a negative error.</summary>
     public abstract int Receive(int socket, Span<byte> buffer);
+
+    /// <summary>The same, but the bytes stay in the socket.</summary>
+    public abstract int Peek(int socket, Span<byte> buffer);
 
     /// <summary>Bytes taken, at least one, or a negative error.</summary>
     public abstract int Send(int socket, ReadOnlySpan<byte> bytes);

@@ -202,7 +202,9 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     private void CountSilence(Connection connection)
     {
-        connection.SilentMs = connection.IsInUse ? connection.SilentMs + CheckEveryMs : 0;
+        bool isReplaced = connection is Outbound { HadSlots: true, Peer.ServesSlots: false };
+        if (!connection.IsInUse) connection.SilentMs = 0;
+        else if (isReplaced || !connection.Peer.IsBusy(node.Now.Monotonic)) connection.SilentMs += CheckEveryMs;
         if (connection.IsInUse) StartSilenceChecks();
     }
 

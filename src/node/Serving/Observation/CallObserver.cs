@@ -31,7 +31,7 @@ public sealed class CallObserver(NodeState node, ServingModule serving)
     /// <summary>The keys that cause most load.</summary>
     public HotKeys HotKeys { get; } = new(node, serving);
 
-    /// <summary>Calls that take at least this long are observed; <see cref="long.MaxValue"/> if none is.</summary>
+    /// <summary>Calls that take at least this long are observed.</summary>
     public long FromNs { get; private set; } = long.MaxValue;
 
     /// <summary>Calls whose request or reply has at least this many bytes are observed.</summary>
@@ -52,7 +52,7 @@ public sealed class CallObserver(NodeState node, ServingModule serving)
         long slowNs = slowUs < 0 || slowUs > long.MaxValue / 1000 ? long.MaxValue : slowUs * 1000;
         long spikeNs = spikeMs <= 0 || spikeMs > long.MaxValue / 1_000_000 ? long.MaxValue : spikeMs * 1_000_000;
         HotKeys.OptionsChanged();
-        FromNs = serving.Monitors.Any || HotKeys.IsOn ? long.MinValue : Math.Min(slowNs, spikeNs);
+        FromNs = serving.Monitors.Any || HotKeys.IsOn ? long.MinValue : Math.Min(Math.Min(slowNs, spikeNs), LongCommands.FromNs);
         FromBytes = Math.Min(Threshold(options.LargeRequestBytes), Threshold(options.LargeReplyBytes));
         MayShareTime = FromNs >= CallClock.MinObservedNs && FromBytes > CallClock.MaxShortBytes && !options.ClusterSlotStats;
     }
@@ -68,6 +68,8 @@ public sealed class CallObserver(NodeState node, ServingModule serving)
         if (serving.Monitors.Any && isMonitored && !serving.Dispatcher.IsRunningAgain) serving.Monitors.Feed(session, row, call, hidden);
         if (HotKeys.IsOn) HotKeys.Add(session, row, call, cost);
         if (serving.Latency.IsOn) serving.Latency.Add((row.Flags & Flags.Fast) != 0 ? "fast-command" : "command", cost.Nanoseconds);
+        if (cost.Nanoseconds >= LongCommands.FromNs && serving.Dispatcher.Depth == 0 && session.IsClient)
+            node.Statistics.LongCommands.Add(session, row, cost.Nanoseconds, serving.Dispatcher.Clock.FreshTime);
         // Slots arrive in a hidden database, by commands that no client has sent.
         if ((row.Flags & Flags.SkipSlowlog) != 0 || session.Db.Index >= node.Databases.VisibleCount) return;
         NodeOptions options = node.Options;

@@ -17,6 +17,9 @@ public sealed class RecentCalls
     private readonly (long Session, int Row)[] _calls = new (long, int)[Kept];
     private long _count;
 
+    /// <summary>The number of calls that have begun, and the id of the last one's command.</summary>
+    internal (long Count, int Row) Latest => (_count, _calls[(int)(_count - 1) & (Kept - 1)].Row);
+
     /// <summary>A call begins.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Note(CommandRow row, long session)

@@ -158,6 +158,14 @@ public interface INode
     {
     }
 
+    /// <summary>The first input after an iteration in which the node was busy. It has read and sent nothing for this long.</summary>
+    void WasBusy(StepTime now, long durationMs)
+    {
+    }
+
+    /// <summary>What the host is to do if the node becomes busy now. Null from the start if no other node watches this one.</summary>
+    BusyPlan? BusyPlan => null;
+
     /// <summary>The latest time for the next <see cref="Tick"/>.</summary>
     MonotonicMs NextWake { get; }
 

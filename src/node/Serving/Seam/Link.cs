@@ -154,6 +154,12 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>Whether it carries the output of such links, which has passed the commit point. It is also read during a script.</summary>
     public bool CarriesCalls { get; set; }
 
+    /// <summary>
+    /// Returns the next packet that tells the peer that the node is busy; null if the peer knows none. The host calls it on any thread, and
+    /// sends the packet ahead of <see cref="Output"/>, provided that its last flush has sent everything.
+    /// </summary>
+    public Func<byte[]>? SignOfLife { get; set; }
+
     /// <summary>The state of the host for the connection.</summary>
     public object? HostState { get; set; }
 

@@ -41,7 +41,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     private const int AttemptMs = 2000;
     private const int MinPatienceMs = 10_000;
     private readonly InputBuffer _kept = new();
-    private readonly MonotonicMs _acceptedAt = node.Now.Monotonic;
+    private readonly MonotonicMs _acceptedAt = port.WaitClock;
     private Stage _stage;
     private Link? _upstream;
     private string? _primaryRun;
@@ -116,10 +116,10 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     public void Continue()
     {
         bool hasPreamble = _kept.Waiting is [Preamble.FirstByte, ..];
-        long ageMs = node.Now.Monotonic - _acceptedAt;
+        long ageMs = port.WaitClock - _acceptedAt;
         if (_stage == Stage.Unknown && !hasPreamble && (HasFirstRequest() || ageMs >= FirstBytesMs)) _stage = Stage.Waiting;
-        if (_upstream is { IsInHandshake: true }) _attemptEnds = node.Now.Monotonic + AttemptMs;
-        if (_stage == Stage.Connecting && node.Now.Monotonic >= _attemptEnds) GiveUpAttempt();
+        if (_upstream is { IsInHandshake: true }) _attemptEnds = port.WaitClock + AttemptMs;
+        if (_stage == Stage.Connecting && port.WaitClock >= _attemptEnds) GiveUpAttempt();
         if (ageMs >= PatienceMs) Refuse("MASTERDOWN The shard has no primary that this node can reach");
         else if (_stage == Stage.Unknown && hasPreamble) ReadPreamble();
         else if (_stage == Stage.Waiting && port.HasLeftShard) Refuse("MASTERDOWN This node has been removed from its shard");
@@ -237,7 +237,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         }
 
         Invariant.That(_upstream is null);
-        (_stage, _primaryRun, _attemptEnds) = (Stage.Connecting, port.TargetRun, node.Now.Monotonic + AttemptMs);
+        (_stage, _primaryRun, _attemptEnds) = (Stage.Connecting, port.TargetRun, port.WaitClock + AttemptMs);
         _upstream = new Link(LinkKind.AsClient, node.Segments)
         {
             Remote = new Endpoint(primary.Address, primary.Services.PrimaryPort),

@@ -22,9 +22,14 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
     private (string? PrimaryRun, bool IsServing) _seen;
     private MonotonicMs _nextLook;
     private long _lastId;
+    private long _busyPrimaryMs;
+    private MonotonicMs _tickedAt;
 
     /// <summary>When a connection that waits has to be looked at.</summary>
     public MonotonicMs NextWake => _waiting.Count == 0 ? new MonotonicMs(long.MaxValue) : _nextLook;
+
+    /// <summary>The clock for the timeouts of waiting connections. It stands still while this node or the primary is busy.</summary>
+    internal MonotonicMs WaitClock => new(node.Now.Monotonic.Value - node.BusyMs - _busyPrimaryMs);
 
     /// <summary>Whether this node takes the connections itself.</summary>
     internal bool IsServing => shard.IsServing;
@@ -78,6 +83,8 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
 
     internal void Tick()
     {
+        if (Target?.IsBusy(node.Now.Monotonic) == true) _busyPrimaryMs += WaitClock - _tickedAt;
+        _tickedAt = WaitClock;
         if (_waiting.Count == 0 || node.Now.Monotonic < _nextLook) return;
         _nextLook = node.Now.Monotonic + LookEveryMs;
         foreach (long id in _waiting.ToList()) _passages.GetValueOrDefault(id)?.Continue();

@@ -124,6 +124,12 @@ public interface IShardDecisions
     /// <summary>A node is gone or reachable again, or this node has another id or primary.</summary>
     void PeersChanged();
 
+    /// <summary>The host of a known node reports that it works on a slow command.</summary>
+    void PeerIsBusy(NodeId peer);
+
+    /// <summary>This node has worked on a slow command until now, and has yet to read what has arrived meanwhile.</summary>
+    void WasBusy(long durationMs);
+
     /// <summary>CLUSTER FAILOVER on a member. Returns an error, or null if it has begun.</summary>
     string? Failover(FailoverKind kind);
 

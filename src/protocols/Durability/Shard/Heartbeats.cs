@@ -23,6 +23,9 @@ internal sealed class Contact(MonotonicMs since)
     /// <summary>Until when its answers may be old ones, which have waited in the network during a long silence.</summary>
     public MonotonicMs DoubtfulUntil { get; set; }
 
+    /// <summary>When its host has last reported it as busy; null if it has answered since.</summary>
+    public MonotonicMs? BusyAt { get; set; }
+
     /// <summary>For how long it has left heartbeats unanswered.</summary>
     public long SilentMs => SentAt - (HeardAt > AskedAt ? HeardAt : AskedAt);
 }
@@ -68,6 +71,16 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     public bool HasMajority(ShardRecord record, long maxAgeMs) =>
         record.HasMajority(voter => Recent(voter, maxAgeMs) is { } answer && answer.Term == tenure.Term);
 
+    /// <summary>Whether a node works on a slow command, and will answer afterwards.</summary>
+    public bool IsBusy(NodeId node) => Find(node)?.BusyAt is { } at && host.Now - at < host.TimeoutMs;
+
+    /// <summary>Whether no record can be decided until busy voters answer again, as while all replicas apply a slow write.</summary>
+    public bool AwaitsBusyVoters()
+    {
+        bool Answers(NodeId voter) => !IsBusy(voter) && Recent(voter, host.TimeoutMs / 2) is not null;
+        return !tenure.Proposed.HasMajority(Answers) && tenure.Proposed.HasMajority(voter => Answers(voter) || IsBusy(voter));
+    }
+
     /// <summary>Whether a majority has confirmed the term with answers that are recent, and do not only look so.</summary>
     public bool IsConfirmed(ShardRecord record) => !WasStalled
         && record.HasMajority(voter => Recent(voter, host.TimeoutMs / 2)?.Term == tenure.Term && host.Now >= Find(voter)!.DoubtfulUntil);
@@ -80,7 +93,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
         if (Find(sender) is not { } contact) return;
         bool isLate = contact.HeardAt <= contact.AskedAt && host.Now - contact.AskedAt > host.TimeoutMs / 2;
         if (isLate) contact.DoubtfulUntil = host.Now + (host.TimeoutMs * 3L / 4);
-        (contact.Answer, contact.HeardAt) = (answer, host.Now);
+        (contact.Answer, contact.HeardAt, contact.BusyAt) = (answer, host.Now, null);
     }
 
     /// <summary>Sends heartbeats if they are due, or if there is news.</summary>

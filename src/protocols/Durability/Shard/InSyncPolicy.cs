@@ -34,10 +34,10 @@ internal sealed class InSyncPolicy(
 
     private readonly Dictionary<NodeId, Replica> _replicas = [];
 
-    // The clock of the lags. No confirmation is read during a script, so the time of one counts for little.
+    // The clock of the lags. No confirmation is read during a script or a slow command, so the time of one counts for little.
     private MonotonicMs _lagNow;
     private MonotonicMs _steppedAt = host.Now;
-    private bool _hasRunScript;
+    private bool _wasBusy;
 
     public long Removals { get; private set; }
 
@@ -53,12 +53,12 @@ internal sealed class InSyncPolicy(
         foreach (Replica replica in _replicas.Values) replica.Lag = default;
     }
 
-    public void ScriptRuns() => _hasRunScript = true;
+    public void PrimaryWasBusy() => _wasBusy = true;
 
     public void Step()
     {
-        _lagNow += Math.Min(host.Now - _steppedAt, _hasRunScript ? host.TimeoutMs / 16 : long.MaxValue);
-        (_steppedAt, _hasRunScript) = (host.Now, false);
+        _lagNow += Math.Min(host.Now - _steppedAt, _wasBusy ? host.TimeoutMs / 16 : long.MaxValue);
+        (_steppedAt, _wasBusy) = (host.Now, false);
         IsUrgent = false;
         foreach (Member member in tenure.Proposed.InSync)
             if (member.Node != local.Myself) Watch(member);
@@ -79,6 +79,8 @@ internal sealed class InSyncPolicy(
             data.Probe();
         }
 
+        // Its removal would free no write, and would take effect just when it has caught up.
+        if (beats.IsBusy(member.Node) && beats.AwaitsBusyVoters()) replica.Lag = default;
         replica.Lag.Update(confirmed, data.Position.Offset, _lagNow);
         IsUrgent |= isGone;
         // One that cannot store stays while it keeps up from memory: it is still a copy.

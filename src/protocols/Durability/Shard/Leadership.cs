@@ -170,6 +170,13 @@ internal sealed class Leadership : ITermCommit
         return true;
     }
 
+    /// <summary>This node has read no answer for a time, so little of that counts against its replicas and voters.</summary>
+    public void WasBusy(long durationMs)
+    {
+        InSync.PrimaryWasBusy();
+        _settledAt += Math.Clamp(durationMs - (_host.TimeoutMs / 16), 0, _host.Now - _settledAt);
+    }
+
     /// <summary>Proposes to release a replica. Returns why not, or null. Only copies that answer and can store count.</summary>
     public string? Release(NodeId replica, int copies)
     {
@@ -215,7 +222,7 @@ internal sealed class Leadership : ITermCommit
     public Resignation? WhyToEnd()
     {
         long timeoutMs = _host.TimeoutMs;
-        if (Tenure.IsSettled) _settledAt = _host.Now;
+        if (Tenure.IsSettled || Beats.AwaitsBusyVoters()) _settledAt = _host.Now;
         if (HasLostData) return new Resignation("this node has lost data", BestSuccessor(), IsUnfit: true);
         if (Beats.IsReplaced) return new Resignation("a later term has claimed the record");
         bool isUndecided = _host.Now - _settledAt > 2 * timeoutMs;

@@ -181,7 +181,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
 
         if (leadership.GivenUp is not null) RepeatHandOver();
         leadership.Beats.Step(leadership.HasBegun);
-        leadership.InSync.ScriptRuns();
+        leadership.InSync.PrimaryWasBusy();
     }
 
     /// <summary>Ends the membership; <paramref name="last"/> is the decided end of the shard, if that is the reason.</summary>

@@ -26,6 +26,9 @@ internal sealed class ShardState(ShardId shard, Register disk)
     /// <summary>From when on this node would promise another node, unless it hears <see cref="Leader"/> again.</summary>
     public MonotonicMs SilentAt { get; set; }
 
+    /// <summary>The last heartbeat or sign of life of <see cref="Leader"/>; null if that is not known to have a term.</summary>
+    public MonotonicMs? TermHeardAt { get; set; }
+
     /// <summary>When a witness that hears nothing next asks what has become of the shard.</summary>
     public MonotonicMs InquireAt { get; set; }
 

@@ -117,6 +117,18 @@ public sealed class ShardMachine : IShardDecisions
 
     public void PeersChanged() => _tickAt = _file.Shards.Count > 0 ? default : _tickAt;
 
+    public void PeerIsBusy(NodeId peer)
+    {
+        _witness.PeerIsBusy(peer);
+        _member?.Leadership?.Beats.Find(peer)?.BusyAt = _host.Now;
+    }
+
+    public void WasBusy(long durationMs)
+    {
+        _witness.WasBusy(durationMs);
+        _member?.Leadership?.WasBusy(durationMs);
+    }
+
     public void Receive(NodeId sender, ReadOnlySpan<byte> message)
     {
         if (!ShardMessage.TryParse(message, out ShardMessage? parsed)) return;

@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Hexad.Core;
 
@@ -27,7 +28,7 @@ internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host,
         }
 
         if (beat.Record is not null) state.Voter.Store(beat.Record);
-        if (beat.Term >= state.Voter.Memory.Stamp.Term) (state.Leader, state.SilentAt) = (sender, host.Now + host.TimeoutMs);
+        if (beat.Term >= state.Voter.Memory.Stamp.Term) Hear(state, sender);
         // A primary that is its only voter would elect itself again and again, unless it learns what has replaced it.
         if (state.Voter.Answer is { Record: { } later } disk && later.Term > beat.Term)
             local.Send(sender, new(MessageKind.Report, beat.Shard) { Term = disk.Promised, Stamp = disk.Stamp, Record = later });
@@ -38,7 +39,7 @@ internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host,
     {
         ShardState? state = file.Find(inquiry.Shard);
         // A node that asks has no term.
-        if (state is not null && state.Leader == sender) state.SilentAt = host.Now;
+        if (state is not null && state.Leader == sender) (state.SilentAt, state.TermHeardAt) = (host.Now, null);
         Register disk = state?.Voter.Answer ?? default;
         local.Send(sender, new ShardMessage(MessageKind.Report, inquiry.Shard)
         {
@@ -57,10 +58,28 @@ internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host,
             && IsWilling(state, sender, request))
         {
             state.Voter.Promise(request.Term);
-            (state.Leader, state.SilentAt) = (sender, host.Now + (host.TimeoutMs / 2));
+            (state.Leader, state.SilentAt, state.TermHeardAt) = (sender, host.Now + (host.TimeoutMs / 2), null);
         }
 
         AnswerWhenSaved(state, sender, MessageKind.Promise);
+    }
+
+    /// <summary>A busy primary is not silent. A candidate, or a node whose term has ended, gets no more time.</summary>
+    public void PeerIsBusy(NodeId peer)
+    {
+        foreach (ShardState state in file.Shards)
+            if (state.Leader == peer && state.TermHeardAt is not null) Hear(state, peer);
+    }
+
+    /// <summary>This node has not listened. A primary that it heard until then gets the time for another heartbeat.</summary>
+    public void WasBusy(long durationMs)
+    {
+        foreach (ShardState state in file.Shards)
+        {
+            if (state.TermHeardAt is not { } heardAt || host.Now - heardAt >= durationMs + host.TimeoutMs) continue;
+            long missingMs = host.Now + (host.TimeoutMs / 2) - state.SilentAt;
+            state.SilentAt += Math.Clamp(missingMs, 0, durationMs);
+        }
     }
 
     /// <summary>Whether the primary or candidate of a shard has not been heard for too long, or its process is gone.</summary>
@@ -104,6 +123,9 @@ internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host,
     public bool IsAlive(ShardState state) =>
         state is { IsLastSaved: false, Record: { } record } && (state.Shard == file.Membership
             || (record is not { Mode: ShardMode.Off, Slots.IsEmpty: true } && record.InSync.Any(m => routing.Find(m.Node) is not null)));
+
+    private void Hear(ShardState state, NodeId primary) =>
+        (state.Leader, state.SilentAt, state.TermHeardAt) = (primary, host.Now + host.TimeoutMs, host.Now);
 
     private bool IsWilling(ShardState state, NodeId candidate, ShardMessage request) =>
         request.Has(MessageTraits.Forced) || state.Leader == candidate || IsLeaderLost(state);
