@@ -6,7 +6,8 @@ namespace Hexad.Control;
 /// <summary>One finding for each node or machine that cannot be observed, which also says what follows from that.</summary>
 internal sealed class AbsenceFindings(ObservedCluster cluster, CommandText commands)
 {
-    private readonly NodeView[] _silent = [.. cluster.Missing.Where(view => cluster.WhyAbsent(view) == Absence.NoReply)];
+    private readonly NodeView[] _silent =
+        [.. cluster.Missing.Where(view => cluster.WhyAbsent(view) == Absence.NoReply && !cluster.IsReportedBusy(view.Id))];
 
     /// <summary>Whether a risk may end when the silent nodes are back. If they are removed instead, it becomes a finding.</summary>
     public bool Explains(Finding risk) => _silent.Length > 0 && risk.Code
@@ -31,6 +32,7 @@ internal sealed class AbsenceFindings(ObservedCluster cluster, CommandText comma
 
     private Finding? Refusal(NodeView node) => cluster.WhyAbsent(node) switch
     {
+        Absence.NoReply or Absence.LeftOut when cluster.IsReportedBusy(node.Id) => BusyFindings.Running(node),
         Absence.LoginRefused => NodeFindings.Locked(node, cluster.Any, commands),
         Absence.LeftOut when node.IsGone => Finding.Risk(FindingCode.CountedAsFailed, node.Address,
             $"Node {node.Address} responds, but {cluster.Any} counts it as failed.", "Clients are not sent to it.",

@@ -26,8 +26,9 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
     {
         if (NodeFindings.Removed(cluster, commands) is { } removed) return [removed];
         var absences = new AbsenceFindings(cluster, commands);
-        // While a node runs a long script or lets nobody in, most other findings would only follow from its silence.
+        // While a node runs a long script or command, or lets nobody in, most other findings would only follow from its silence.
         if (cluster.Absences.Values.Any(static why => why is Absence.LongScript or Absence.LoginRefused)) return Sorted(absences.Of([]));
+        if (cluster.Missing.Any(view => cluster.IsReportedBusy(view.Id))) return Sorted(absences.Of([]));
         var shards = new ShardHealth(cluster, commands);
         var outages = new OutageForecast(cluster, commands) { ListsMoves = ListsMoves };
         Finding[] risks = [.. shards.Risks(), .. FewVoters(), .. Replicas(), .. HaveAllReported ? outages.Findings() : [], .. Primaries()];
@@ -36,7 +37,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
             .. OldKeys(), .. risks.Where(risk => !absences.Explains(risk)), .. Load(), .. SideFindings.OfFence(cluster, commands),
             .. new ResourceFindings(cluster, commands).Of(isCluster: true), .. new DifferenceFindings(cluster, commands).All(),
             .. ChangeFindings.Of([.. cluster.Reported], commands), .. FactFindings.Of([.. cluster.Reported], commands),
-            .. new RelatedKeyFinding(cluster, commands).All(),
+            .. new RelatedKeyFinding(cluster, commands).All(), .. BusyFindings.Recent(cluster, commands),
         ]));
     }
 
@@ -47,7 +48,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         .. Nodes.Where(static node => node.IsLinkUp == false)
             .Select(static node => Disconnected(node, $"{node.Info["master_host"]}:{node.Info["master_port"]}"))
             .Select(static found => found with { Severity = Severity.Fault }),
-        .. new ResourceFindings(cluster, commands).Of(isCluster: false),
+        .. new ResourceFindings(cluster, commands).Of(isCluster: false), .. BusyFindings.Recent(cluster, commands),
     ]);
 
     private static List<Finding> Sorted(IEnumerable<Finding> findings) => [.. findings.OrderByDescending(static found => found.Severity)];

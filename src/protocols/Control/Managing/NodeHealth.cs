@@ -65,7 +65,8 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
                 && node.Hears(view.Id));
             if (peer is not null) _nodes[view.Id].Shard = ShardOf(peer);
             else if (_nodes[view.Id].SeenAfterTakeover < takeoverTime) _nodes[view.Id].Shard = view.Id;
-            _nodes[view.Id].Fail(nowMs, survey.IsGone(view) ? 0 : peer is not null ? long.MaxValue : delayMs);
+            bool isAlive = peer is not null || cluster.IsReportedBusy(view.Id);
+            _nodes[view.Id].Fail(nowMs, survey.IsGone(view) ? 0 : isAlive ? long.MaxValue : delayMs);
         }
 
         foreach (ObservedNode node in cluster.Nodes)

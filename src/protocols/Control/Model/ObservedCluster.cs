@@ -42,6 +42,9 @@ public sealed class ObservedCluster
     /// <summary>The addresses of the absent nodes that run a long script.</summary>
     public IEnumerable<string> Busy => Absences.Where(static each => each.Value == Absence.LongScript).Select(static each => each.Key);
 
+    /// <summary>Whether a node does not respond because of a slow command: another one gets its signs of life.</summary>
+    public bool IsReportedBusy(string id) => !Responds(id) && Nodes.Any(node => node.Info.List("cluster_busy_nodes").Contains(id));
+
     /// <summary>The names of nodes in an earlier observation, by id. A node keeps its name when the others drop its address.</summary>
     public IReadOnlyDictionary<string, string> EarlierNames { get; init; } = new Dictionary<string, string>();
 

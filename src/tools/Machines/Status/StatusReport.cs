@@ -157,7 +157,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     {
         ObservedNode[] nodes = [.. State.NodesOf(machine)];
         string state = machine.State != MachineState.Active ? machine.StateName.ToLowerInvariant()
-            : nodes.Length == machine.Addresses.Count ? "up" : nodes.Length == 0 ? "down" : "partly-up";
+            : LivingNodes(machine) == machine.Addresses.Count ? "up" : LivingNodes(machine) == 0 ? "down" : "partly-up";
         int primaries = nodes.Count(static node => node.Serves), replicas = nodes.Count(static node => node.Self.IsSlave);
         return (state, primaries, replicas, nodes.Length - primaries - replicas, [.. nodes.Select(static node => node.Version).Distinct()]);
     }
@@ -184,7 +184,10 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             + (Backup.RestorableUntilMs(Readers) is { } ms ? $"restores until {TimeText.Of(ms)}" : "has not reported what it restores")
             + (IsStandby ? "; paused while this cluster is a standby" : "");
 
-    private bool IsDown(ManagedMachine machine) => !State.NodesOf(machine).Any() && !Services[machine.Name].Answers;
+    private bool IsDown(ManagedMachine machine) => LivingNodes(machine) == 0 && !Services[machine.Name].Answers;
+
+    private int LivingNodes(ManagedMachine machine) => State.NodesOf(machine).Count()
+        + Cluster.Missing.Count(view => Cluster.IsReportedBusy(view.Id) && machine.Addresses.Contains(view.Address));
 
     // Their advice is for clusters that are run by hand.
     private bool IsSaidOtherwise(Finding found) => found.Code switch
@@ -227,7 +230,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             yield return machine.Stays ? Pending(FindingCode.MachineJoining, machine.Name, $"The machine {machine.Name} is joining.")
                 : Pending(FindingCode.MachineLeaving, machine.Name, $"The machine {machine.Name} is being taken out.");
         }
-        else if (service.Silence is not null || State.NodesOf(machine).Count() < machine.Addresses.Count)
+        else if (service.Silence is not null || LivingNodes(machine) < machine.Addresses.Count)
         {
             yield return Finding.Risk(FindingCode.MachinePartlyUp, machine.Name,
                 $"The machine {machine.Name} is only partly in the cluster.", "",
@@ -242,8 +245,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         }
     }
 
-    private bool LacksCopies(NodeView primary) =>
-        (Cluster.Find(primary.Id)?.Durability?.InSync.Count(Cluster.Responds) ?? 0) <= State.Goal.Replicas;
+    private bool LacksCopies(NodeView primary) => !Cluster.IsReportedBusy(primary.Id)
+        && (Cluster.Find(primary.Id)?.Durability?.InSync.Count(Cluster.Responds) ?? 0) <= State.Goal.Replicas;
 
     private IEnumerable<Finding> ShardProblems()
     {
