@@ -16,9 +16,9 @@ internal sealed class DurableScene : IDisposable
     public const long Second = 1_000_000;
     public const string Key = "JAMES";
 
-    public DurableScene(ClusterPlan plan, bool switchesOn = true)
+    public DurableScene(ClusterPlan plan, bool switchesOn = true, int nodeTimeoutMs = 60_000)
     {
-        Cluster = new VirtualCluster(39, plan with { NodeTimeoutMs = 60_000 });
+        Cluster = new VirtualCluster(39, plan with { NodeTimeoutMs = nodeTimeoutMs });
         World.Watcher = null;
         Assert.True(Cluster.Create(), string.Join("\n", Cluster.Verdict.Violations));
         ITestOutputHelper output = TestContext.Current.TestOutputHelper!;

@@ -125,6 +125,9 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override object? RunningScript => _node.Scripts.Running;
 
+    public override (long Number, string Command) LatestCall =>
+        (_node.Serving.Recent.Latest.Count, _node.State.Commands.WithId(_node.Serving.Recent.Latest.Row)?.FullName ?? "");
+
     public override bool IsScriptAborted => _node.Scripts.Running?.StopReason is not null;
 
     public override ReplicationStatus Replication => _node.Cluster is null ? default : _node.Replication.Status;

@@ -57,7 +57,7 @@ internal sealed class BusTap(World world, Process process, Link link, bool outgo
             if (length < Prefix || length + _signatureBytes > bytes.Length) break;
             ReadOnlySpan<byte> message = bytes[..length];
             bytes = bytes[(length + _signatureBytes)..];
-            if (RekeyPacket.StepOf(message) != RekeyStep.None) continue;
+            if (RekeyPacket.StepOf(message) != RekeyStep.None || SignsOfLife.IsSign(message)) continue;
             bool isRead = TryRead(message, out BusPacket packet);
             if (outgoing && isRead) process.OldMessages.Remember(socket, packet.Bytes);
             if (!isRead)

@@ -19,8 +19,11 @@ public abstract class Occupant
     /// </summary>
     public virtual object? NewMark() => null;
 
-    /// <summary>The script that the node is executing, or null. Only scripts take virtual time.</summary>
+    /// <summary>The script that the node is executing, or null.</summary>
     public virtual object? RunningScript => null;
+
+    /// <summary>The number of the last call that the node has begun, and the name of its command.</summary>
+    public virtual (long Number, string Command) LatestCall => (0, "");
 
     /// <summary>Whether the node is ending its script before its time.</summary>
     public virtual bool IsScriptAborted => false;

@@ -41,6 +41,7 @@ public sealed class Process : IHost, IAcceptor, IScheduled
     private readonly Occupant _occupant;
     private readonly DiskQueue _disk;
     private readonly SeededRandom _stepDice;
+    private readonly Action _endBatch;
     private long _ticksNs;
     private long _busyUntilUs;
     private long _runAtUs = long.MaxValue;
@@ -63,6 +64,7 @@ public sealed class Process : IHost, IAcceptor, IScheduled
         machine.Disk.MakeFolder(folder);
         (_disk, OldMessages) = (new DiskQueue(world, this), new OldMessages(world));
         _links = new ProcessLinks(world, this);
+        (SlowWork, _endBatch) = (new SlowWork(this, _links), EndBatch);
         _ticksNs = world.NowUs * 1000;
         StalledAtUs = StartedAtUs = world.NowUs;
         ulong seed = world.ChanceOfProcesses.Next();
@@ -84,6 +86,9 @@ public sealed class Process : IHost, IAcceptor, IScheduled
 
     /// <summary>The node and what is known of it.</summary>
     public Occupant Occupant => _occupant;
+
+    /// <summary>Lets commands take time.</summary>
+    public SlowWork SlowWork { get; }
 
     public long StartedAtUs { get; }
 
@@ -111,11 +116,11 @@ public sealed class Process : IHost, IAcceptor, IScheduled
     /// <summary>Whether no fault affects its files now.</summary>
     public bool IsDiskWell => Machine.Disk.IsWell(Folder);
 
-    /// <summary>The last time at which it had not started, was paused or ran a long script.</summary>
+    /// <summary>The last time at which it had not started, was paused or ran a long script or command.</summary>
     public long StalledAtUs
     {
-        get => IsInLongScript || State != ProcessState.Running ? _world.NowUs : field;
-        private set;
+        get => IsInLongScript || SlowWork.IsRunning || State != ProcessState.Running ? _world.NowUs : field;
+        internal set;
     }
 
     /// <summary>What it listens on.</summary>
@@ -308,6 +313,7 @@ public sealed class Process : IHost, IAcceptor, IScheduled
         _inBatch = true;
         try
         {
+            SlowWork.BeginBatch();
             DeliverInputs();
             StepTime now = Machine.Clock;
             if (_occupant.Node.NextWake <= now.Monotonic) _occupant.Node.Tick(now);
@@ -324,6 +330,11 @@ public sealed class Process : IHost, IAcceptor, IScheduled
             return;
         }
 
+        SlowWork.Spend(_endBatch);
+    }
+
+    private void EndBatch()
+    {
         if (State == ProcessState.Ended)
         {
             _occupant.Free();
@@ -387,6 +398,7 @@ public sealed class Process : IHost, IAcceptor, IScheduled
     /// <summary>The interpreter reads the clock every few thousand instructions, so a script that loops takes long.</summary>
     public long Ticks()
     {
+        _ticksNs += SlowWork.Charge();
         long spentUs = (_ticksNs - _batchTicksNs) / 1000 + (_batchAtUs - _world.OuterScriptAtUs ?? 0);
         object? script = _isPumping || spentUs > _world.ScriptLimitUs ? null : _occupant?.RunningScript;
 
@@ -425,6 +437,7 @@ public sealed class Process : IHost, IAcceptor, IScheduled
         _world.OuterScriptAtUs = outerAtUs;
         _ticksNs = Math.Max(_ticksNs, _world.NowUs * 1000);
         if (State == ProcessState.Running) Serve();
+        SlowWork.Forget();
         if (IsInLongScript) StalledAtUs = _world.NowUs;
         _isPumping = false;
     }

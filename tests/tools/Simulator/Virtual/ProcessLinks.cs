@@ -9,6 +9,8 @@ namespace Hexad.Simulator.Virtual;
 /// <summary>The connections of a <see cref="Process"/>: moves bytes between the links of its node and their sockets.</summary>
 internal sealed class ProcessLinks(World world, Process process)
 {
+    private const int MaxSignBytes = 32;
+
     private readonly HashSet<Link> _links = [];
     private readonly List<Link> _order = [];
     private readonly HashSet<Link> _forgotten = [];
@@ -32,7 +34,20 @@ internal sealed class ProcessLinks(World world, Process process)
 
     public void Writable(Socket socket)
     {
-        if (socket.Tag is LinkTag tag && _links.Contains(tag.Link)) Transmit(tag.Link, socket);
+        if (socket.Tag is not LinkTag tag || !_links.Contains(tag.Link)) return;
+        if (process.SlowWork.IsRunning) process.Flush(tag.Link);
+        else Transmit(tag.Link, socket);
+    }
+
+    /// <inheritdoc cref="Link.SignOfLife"/>
+    public void SendSignsOfLife()
+    {
+        foreach (Link link in _order)
+        {
+            if (link is not { SignOfLife: { } next, HostState: Socket { IsOpen: true, Tag: LinkTag { AwaitsRoom: false } } socket })
+                continue;
+            if (socket.Room >= MaxSignBytes) socket.Send(next());
+        }
     }
 
     /// <summary>Marks new replies with the state in which the node wrote them. They may leave much later.</summary>
@@ -188,7 +203,8 @@ internal sealed class ProcessLinks(World world, Process process)
         {
             ReadOnlySpan<byte> part = link.Output.FirstPart;
             int size = Math.Min(part.Length, socket.Room);
-            if (size == 0)
+            tag.AwaitsRoom = size == 0;
+            if (tag.AwaitsRoom)
             {
                 socket.Outgoing!.WaitForRoom();
                 return;
@@ -238,6 +254,7 @@ internal sealed class LinkTag(Link link)
     public long MarkedTo;
     public bool ReadQueued;
     public bool FlushQueued;
+    public bool AwaitsRoom;
     public bool Closing;
     public bool Reading = true;
     public BusTap? BusOut;
