@@ -54,6 +54,7 @@ internal static class ManagedOperations
         new(4, DeleteUser),
         new(1, AccessChanges.AddApplicationUser),
         new(2, ClientFloods.LeakConnections),
+        new(2, BusyNodes.RunSlowCommand),
         new(3, ClientPortChanges.SwitchClientPorts),
         new(2, GrowingCalls.GroupAsAdvised),
         new(2, SetLogLimits),
