@@ -52,7 +52,7 @@ public sealed class ClusterNode
     public ClusterLink? Link { get; internal set; }
     public ClusterLink? InboundLink { get; internal set; }
 
-    /// <summary>When the ping that has no answer yet was sent; zero if all are answered.</summary>
+    /// <summary>When the ping that has no answer yet was sent, moved by <see cref="BusyNodes"/>; zero if all are answered.</summary>
     public MonotonicMs PingSent { get; internal set; }
     public MonotonicMs PongReceived { get; internal set; }
 
@@ -91,6 +91,12 @@ public sealed class ClusterNode
     /// <summary>When something last came from it on the bus.</summary>
     public MonotonicMs HeardAt => DataReceived;
 
+    /// <summary>When its host has last reported it as busy; null if the node itself has been heard since.</summary>
+    internal MonotonicMs? BusyAt { get; set; }
+
+    /// <summary>Whether it works on a slow command, and will answer afterwards.</summary>
+    public bool IsBusy(MonotonicMs now) => BusyAt is { } at && now - at < BusyNodes.SignLastsMs && !IsFailed;
+
     /// <summary>Whether it has failed because its process has ended, and not because it is silent.</summary>
     public bool HasEnded => IsFailed && FailedFast;
 
@@ -118,8 +124,8 @@ public sealed class ClusterNode
     /// <summary>Whether it is known to have version 0.6.0 or newer.</summary>
     public bool HasVersion06Features => IsMyself || (HasVersion05Features && Is(HexadFlags.HasVersion06Features));
 
-    /// <inheritdoc cref="HexadFlags.JudgesScripts"/>
-    public bool JudgesScripts => IsMyself || (HasVersion06Features && Is(HexadFlags.JudgesScripts));
+    /// <inheritdoc cref="HexadFlags.HasVersion08Features"/>
+    public bool JudgesScripts => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
 
     /// <inheritdoc cref="HexadFlags.KeepsFacts"/>
     public bool KeepsFacts => Is(HexadFlags.KeepsFacts);

@@ -82,7 +82,7 @@ internal static class NetScene
 
     /// <summary>Makes a node announce the flags of 0.7.0.</summary>
     public static void AnnounceVersion07(NodeNet net, NetHost host) =>
-        Hide(net, host, HexadFlags.JudgesScripts, static node => !node.JudgesScripts);
+        Hide(net, host, HexadFlags.HasVersion08Features, static node => !node.JudgesScripts);
 
     private static void Hide(NodeNet net, NetHost host, HexadFlags hidden, Predicate<ClusterNode> isKnown)
     {

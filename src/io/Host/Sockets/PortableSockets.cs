@@ -145,6 +145,13 @@ public sealed class PortableSockets : SocketLayer
     }
 
     /// <inheritdoc/>
+    public override int Peek(int socket, Span<byte> buffer)
+    {
+        int got = SocketOf(socket).Receive(buffer, SocketFlags.Peek, out SocketError error);
+        return error == SocketError.Success ? got : -(int)ErrorOf(error);
+    }
+
+    /// <inheritdoc/>
     public override bool HasPeerEnded(ReadySocket ready) =>
         SocketOf(ready.Socket).Receive(stackalloc byte[1], SocketFlags.Peek, out SocketError error) == 0 && error != SocketError.WouldBlock;
 

@@ -56,6 +56,7 @@ internal static class ManagedOperations
         new(AccessChanges.AddApplicationUser),
         new(BlockedClients.RebootPrimary),
         new(ClientFloods.LeakConnections),
+        new(BusyNodes.RunSlowCommand),
         new(ClientPortChanges.SwitchClientPorts),
         new(GrowingCalls.GroupAsAdvised),
         new(SetLogLimits),
