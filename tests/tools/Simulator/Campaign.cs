@@ -24,7 +24,10 @@ public abstract class Campaign<TResult>(Budget budget)
 
     protected TimeSpan Cpu => Environment.CpuUsage.TotalTime - _cpuBefore;
 
-    protected bool IsOutOfTime => Elapsed.TotalMinutes >= budget.Minutes;
+    /// <summary>The time that counts against the budget.</summary>
+    protected virtual TimeSpan Spent => Cpu;
+
+    protected bool IsOutOfTime => Spent.TotalMinutes >= budget.Minutes;
 
     /// <summary>Whether it has found what it looks for, and begins no more seeds.</summary>
     protected abstract bool HasFound { get; }

@@ -16,7 +16,7 @@ internal sealed record LifeResult(LifePlan Plan, Story Story, string Text)
 
 /// <summary>The lives of consecutive seeds. For a regression, it ends when a life has reached what that requires.</summary>
 internal sealed class LifeCampaign(Choices choices, TextWriter output, Regression? regression = null)
-    : Campaign<LifeResult>(new Budget(choices.Seed, choices.Lives, Minutes: int.MaxValue, choices.Jobs))
+    : Campaign<LifeResult>(new Budget(choices.Seed, choices.Lives, choices.Minutes, choices.Jobs))
 {
     private const long MaxEvents = 500_000_000;
 
@@ -25,10 +25,10 @@ internal sealed class LifeCampaign(Choices choices, TextWriter output, Regressio
     private int _running, _failedCount;
     private bool _hasReachedRequired;
 
-    protected override bool HasFound => _hasReachedRequired || IsTimeSpent;
+    protected override bool HasFound => _hasReachedRequired;
 
     // The CPU time of real processes is not this program's, and they mostly wait.
-    private bool IsTimeSpent => (choices.IsSimulated ? Cpu : Elapsed).TotalMinutes >= choices.Minutes;
+    protected override TimeSpan Spent => choices.IsSimulated ? Cpu : Elapsed;
 
     protected override LifeResult PlaySeed(ulong seed)
     {
@@ -53,7 +53,7 @@ internal sealed class LifeCampaign(Choices choices, TextWriter output, Regressio
         // A frequent bug would take the whole budget.
         lock (_shrunkKinds)
             if (!_shrunkKinds.Add(first.Kind)) return result;
-        return LifeShrinker.Shrink(result, plan => IsTimeSpent ? null : Live(plan));
+        return LifeShrinker.Shrink(result, plan => IsOutOfTime ? null : Live(plan));
     }
 
     protected override void Report(LifeResult result, LifeResult shrunk)
