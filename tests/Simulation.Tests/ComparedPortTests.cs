@@ -25,7 +25,7 @@ public sealed class ComparedPortTests
     }
 
     [Theory, Trait("length", "long")]
-    [InlineData(null)]
+    [InlineData(null, Traits = ["stage", "soak"])]
     [InlineData(1_000)]
     public void So_they_are_after_moves_and_failovers(int? durableTimeoutMs)
     {

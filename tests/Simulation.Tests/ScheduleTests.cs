@@ -24,7 +24,7 @@ public sealed class ScheduleTests
         for (ulong seed = 1; seed <= 3; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
     }
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void More_drawn_schedules_find_no_violation()
     {
         for (ulong seed = 4; seed <= 16; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");

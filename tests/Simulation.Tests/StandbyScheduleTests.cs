@@ -21,7 +21,7 @@ public sealed class StandbyScheduleTests
         Assert.Equal((switches, 1), (result.Coverage[Counter.Switches], result.Coverage[Counter.ExactCuts]));
     }
 
-    [Theory]
+    [Theory, Trait("stage", "soak")]
     [Trait("length", "long")]
     [InlineData("standby-of-five-switches", 1)]
     [InlineData("standby-goes-on-after-ten-minutes", 0)]

@@ -4,7 +4,7 @@ namespace Hexad.Guide;
 
 public sealed class BucketTakeoverTests : MachinesScene
 {
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void Another_machine_takes_the_bucket_over_and_a_new_cluster_restores_from_both() => Run(
         Refused, Await, ObjectStoragePageTests.StartBucket(), """

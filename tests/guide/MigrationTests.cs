@@ -14,7 +14,7 @@ public sealed class MigrationTests : PageScene
 
     public static TheoryData<string> Versions() => [.. OtherVersions.All.Except([NewestRedis])];
 
-    [Theory, Trait("length", "long")]
+    [Theory, Trait("length", "long"), Trait("stage", "soak")]
     [MemberData(nameof(Versions))]
     public void Data_moves_from_every_other_version_and_back(string version) => Data_moves_from_other_versions_and_back(version);
 

@@ -222,7 +222,7 @@ public sealed class PointInTimeTests : ContentsScene
         Assert.Equal(1, Succeed("backup-check", History).Split("\n  from ").Length - 1);
     }
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public async Task Each_time_has_its_data_across_a_reshard_and_a_failover_in_two_and_in_five_shards()
     {
         ServerProcess[] source = StartLogging(6, replicas: 1, "--proto-max-bulk-len", "512mb");

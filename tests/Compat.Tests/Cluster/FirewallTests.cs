@@ -15,7 +15,7 @@ public sealed class FirewallTests
     private const int Port = 7000;
     private const int BusPort = 17_000;
 
-    [Theory, Trait("length", "long")]
+    [Theory, Trait("length", "long"), Trait("stage", "soak")]
     [InlineData(false, "icmp-port-unreachable")]
     [InlineData(true, "tcp-reset")]
     public void Other_rules_of_a_firewall_for_one_node_make_nobody_fail(bool inBothDirections, string answer) =>

@@ -22,9 +22,9 @@ public sealed class PipedImportTests(ITestOutputHelper output) : IDisposable
 
     [Theory, Trait("length", "long")]
     [InlineData("shards")]
-    [InlineData("tls")]
-    [InlineData("threads")]
-    [InlineData("portable")]
+    [InlineData("tls", Traits = ["stage", "soak"])]
+    [InlineData("threads", Traits = ["stage", "soak"])]
+    [InlineData("portable", Traits = ["stage", "soak"])]
     [InlineData("relay")]
     public void Nothing_is_evicted_or_refused_and_no_node_grows(string setup)
     {

@@ -22,7 +22,7 @@ public sealed class ApplicationTests
     public void Unchanged_applications_lose_nothing_on_three_shards_while_primaries_die_and_slots_move() =>
         Run("--shards", "--kills", "3", "--freeze", "0", "--partition", "0");
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void Behind_HAProxy_jobs_survive_a_primary_that_hangs_or_returns_empty()
     {
         const string haproxy = "/usr/sbin/haproxy";
@@ -30,7 +30,7 @@ public sealed class ApplicationTests
         Run("--only", "celery", "rq", "--haproxy", haproxy, "--kills", "0", "--freeze", "4", "--partition", "0", "--wipe");
     }
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void Sentinel_clients_leave_an_asynchronous_primary_that_was_cut_off()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "A partition needs root");

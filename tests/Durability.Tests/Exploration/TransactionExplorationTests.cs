@@ -39,16 +39,16 @@ public sealed class TransactionExplorationTests(ITestOutputHelper output)
 
     [Theory]
     [Trait("length", "long")]
-    [InlineData("ww", 2, 1, 1, 0)]
+    [InlineData("ww", 2, 1, 1, 0, Traits = ["stage", "soak"])]
     [InlineData("ww", 1, 1, 1, 1)]
-    [InlineData("www", 1, 0, 1, 0)]
+    [InlineData("www", 1, 0, 1, 0, Traits = ["stage", "soak"])]
     [InlineData("ww rr", 1, 0, 0, 0)]
-    [InlineData("wr? rw?", 1, 0, 0, 0)]
+    [InlineData("wr? rw?", 1, 0, 0, 0, Traits = ["stage", "soak"])]
     [InlineData("ww ww!", 0, 1, 0, 1)]
-    [InlineData("AA BB$", 1, 0, 0, 0)]
-    [InlineData("AA rr", 1, 0, 0, 0)]
+    [InlineData("AA BB$", 1, 0, 0, 0, Traits = ["stage", "soak"])]
+    [InlineData("AA rr", 1, 0, 0, 0, Traits = ["stage", "soak"])]
     [InlineData("AB ww!$", 0, 1, 0, 1)]
-    [InlineData("AA~ -A", 1, 0, 1, 0)]
+    [InlineData("AA~ -A", 1, 0, 1, 0, Traits = ["stage", "soak"])]
     [InlineData("AA~ aa~", 0, 0, 0, 1)]
     public void No_state_within_wider_bounds_breaks_a_promise(string plans, int failovers, int losses, int timeouts, int moves) =>
         No_state_within_small_bounds_breaks_a_promise(plans, failovers, losses, timeouts, moves);

@@ -106,7 +106,7 @@ public sealed class BucketDialectTests
         Assert.Throws<DownloadException>(() => copy.Download("log", $"{Folder}/failed"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void A_cluster_warns_of_a_poor_login_and_reports_failed_pruning_until_it_is_mended() => SimulatedMachines.Play(machines =>
     {

@@ -125,7 +125,7 @@ public sealed class BackupTakeoverTests
         Assert.DoesNotContain("former-pod", machines.Type(1, "cli -p 6380 info changes"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void After_a_switch_the_old_side_is_quiet_checks_its_login_and_leads_a_restore_to_the_new_side() => Play(static machines =>
     {
         VirtualBucket east = FormRegion(machines, 1, "init --single-shard", "east");

@@ -17,7 +17,7 @@ public sealed class DividedRegionTests
     private const string ToWest = $"cli --cluster switch {East} {West} --cluster-yes";
     private const string ToEast = $"cli --cluster switch {West} {East} --cluster-yes";
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_standby_that_was_incomplete_during_the_division_is_set_up_anew() => Play(static machines =>
     {
         Form(machines);
@@ -52,7 +52,7 @@ public sealed class DividedRegionTests
         Assert.Equal("1\n2", machines.Type(7, "cli -e mget a b"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_source_that_was_lost_before_its_last_restart_takes_the_shape_of_its_successor() => Play(static machines =>
     {
         BeginWithStandby(machines);

@@ -10,7 +10,7 @@ public sealed class DivisionPlanTests
 {
     private const string Undeclared = "cli -e eval redis.call('incr',KEYS[1])redis.call('setrange',ARGV[1],ARGV[2],1) 1 ticket:next";
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_script_that_lists_all_keys_is_named_after_a_power_failure_until_it_is_forgotten() => Play(static machines =>
     {
         SingleShardMachineTests.Form(machines);

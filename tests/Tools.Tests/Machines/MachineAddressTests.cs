@@ -146,7 +146,7 @@ public sealed class MachineAddressTests
         Assert.All(machines.RosterOn(1).Machines, static machine => Assert.Equal(RosterState.Registered, machine.State));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Two_regions_find_each_other_when_all_their_addresses_have_changed() => Play(static machines =>
     {
         machines.FormWithThreeKeys();

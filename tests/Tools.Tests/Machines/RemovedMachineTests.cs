@@ -17,7 +17,7 @@ public sealed class RemovedMachineTests
 {
     private static readonly int[] Living = [1, 4, 5], Stale = [2, 3, 6];
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Two_lost_machines_stop_when_they_are_reached_after_rotations_and_a_join_keeps_their_keys() => Play(static machines =>
     {
         ReplaceTwo(machines);

@@ -74,7 +74,7 @@ public sealed class SimulatedRegionTests
     });
 
     [Theory]
-    [InlineData("--nodes 1")]
+    [InlineData("--nodes 1", Traits = ["stage", "soak"])]
     [InlineData("--single-shard")]
     public void Both_regions_report_that_they_take_writes_and_the_fence_needs_no_particular_machine(string shape) => Play(machines =>
     {
@@ -97,7 +97,7 @@ public sealed class SimulatedRegionTests
         Assert.Contains("later", machines.Type(2, "cli acl users"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_forgotten_region_stays_forgotten_in_all_others_and_gets_no_secrets() => Play(static machines =>
     {
         FormPair(machines);
@@ -126,7 +126,7 @@ public sealed class SimulatedRegionTests
         north.Type("status --wait 30");
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_standby_that_leaves_after_a_rehearsal_does_not_part_the_other_from_its_source() => Play(static machines =>
     {
         FormPair(machines);
@@ -151,7 +151,7 @@ public sealed class SimulatedRegionTests
         north.Type("status --wait 30");
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_third_region_is_not_promoted_beside_another_and_gets_a_new_copy_after_a_switch() => Play(static machines =>
     {
         const string NewCopy = "standby north --of west --replace";

@@ -49,7 +49,7 @@ public sealed class SimulatedServiceTests
 
     [Theory]
     [InlineData(3)]
-    [InlineData(4)]
+    [InlineData(4, Traits = ["stage", "soak"])]
     public void A_set_up_that_keeps_failing_is_a_finding_until_its_cause_is_gone(int last) => Play(machines =>
     {
         machines.Type(1, "init");
@@ -84,7 +84,7 @@ public sealed class SimulatedServiceTests
         machines.Type(1, "status");
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_standby_whose_set_up_has_failed_shows_no_error_while_it_copies() => Play(static machines =>
     {
         machines.Form();
@@ -120,7 +120,7 @@ public sealed class SimulatedServiceTests
         AssertExit(0, service);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_cancel_that_the_end_of_its_drain_overtakes_brings_no_machine_back() => Play(static machines =>
     {
         machines.Form();

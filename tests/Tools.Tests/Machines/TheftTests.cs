@@ -24,7 +24,7 @@ public sealed class TheftTests
         Assert.DoesNotContain(new AccessList([entry]).Describe().TrimEnd('\n'), char.IsControl);
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void Nothing_that_a_copied_directory_has_opened_or_added_works_in_either_region() => Play(static machines =>
     {

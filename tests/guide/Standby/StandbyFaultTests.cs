@@ -18,7 +18,7 @@ public sealed class StandbyFaultTests : RegionScene
 
     [Theory]
     [InlineData(2, 0, 3)]
-    [InlineData(5, 1, 2)]
+    [InlineData(5, 1, 2, Traits = ["stage", "soak"])]
     public void A_promotion_after_a_disaster_has_whole_transfers_and_all_before_its_time(int shards, params int[] rounds)
     {
         Region source = StartSource(3, 1), standby = Start(shards, 1, QuickFailovers);
@@ -80,7 +80,7 @@ public sealed class StandbyFaultTests : RegionScene
         AssertBothHaveAll(bank, from, to);
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void It_goes_on_without_a_copy_after_an_outage_and_after_a_failover_and_a_reshard_of_either_side()
     {
         Region source = StartSource(3, 1, QuickFailovers), standby = Start(2, 1, QuickFailovers);
