@@ -1,14 +1,17 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
 
 using Hexad.Host.Encryption;
+using Hexad.Host.Loop;
 using Hexad.Options;
 using Hexad.Serving.Seam;
+using Hexad.Tls;
 
 using Xunit;
 
@@ -78,6 +81,47 @@ public sealed class TlsOverloadTests : TlsScene
         node.Do(n => n.Host.Connect(
             new Link(LinkKind.AsClient, n.Pool) { Remote = new Endpoint("127.0.0.1", Port), UsesTls = true, IsForRelayedClient = true }));
         Assert.Equal(["AsClient", "Client"], new[] { node.Next(), node.Next() }.Order());
+    }
+
+    [Fact]
+    public void The_hellos_of_a_relay_go_newest_first_and_leave_turns_to_the_ports()
+    {
+        using ScriptedNode node = Start("epoll");
+        using TlsContext context = TlsContext.Create(new TlsContextOptions { VerifiesServer = false });
+        LinkState StateOf(Link link) =>
+            new() { Socket = -1, Link = link, Tls = new TlsLink(TlsConnection.Connect(context, serverName: null), node.Pool) };
+        LinkState[] all =
+        [
+            .. Enumerable.Range(0, 3).Select(_ => StateOf(new Link(LinkKind.AsClient, node.Pool) { IsForRelayedClient = true })),
+            StateOf(new Link(LinkKind.Client, node.Pool) { Listener = ScriptedNode.Tcp("127.0.0.1", Port) }),
+        ];
+        using var queued = new ManualResetEventSlim();
+        using var done = new CountdownEvent(all.Length);
+        Exception? crash = null;
+        using var workers = new HandshakeWorkers(() => done.Signal(), e => crash = e, queued.Wait);
+        for (int i = 0; i < all.Length; i++) workers.Continue(all[i], nowMs: i * 1000);
+        queued.Set();
+        Assert.True(done.WaitHandle.WaitOne(TimeSpan.FromSeconds(20)), $"The worker has not finished: {crash}");
+
+        List<int> order = [];
+        while (workers.TryTake(out LinkState? state)) order.Add(Array.IndexOf(all, state));
+        foreach (LinkState state in all) state.Tls!.Release();
+        Assert.Equal([2, 3, 1, 0], order);
+    }
+
+    [Theory]
+    [MemberData(nameof(Grounds))]
+    public void A_relay_spends_nothing_on_a_connection_that_the_primary_has_closed(string ground)
+    {
+        using var primary = new TcpListener(IPAddress.Loopback, Port + 1);
+        primary.Start();
+        using ScriptedNode node = Start(ground);
+        using var worker = new HeldWorker(node, HandshakeWorkers.ClientsThreadName);
+        var at = new Endpoint("127.0.0.1", Port + 1);
+        node.Do(n => n.Host.Connect(new Link(LinkKind.AsClient, n.Pool) { Remote = at, UsesTls = true, IsForRelayedClient = true }));
+        worker.AwaitWork();
+        primary.AcceptSocket().Dispose();
+        Assert.StartsWith("closed", node.Next(), StringComparison.Ordinal);
     }
 
     /// <summary>Keeps a worker from beginning, until this is disposed of.</summary>

@@ -6,6 +6,7 @@
 //   1. Steps of connections that have already cost a signature, in the order of arrival.
 //   2. Hellos. The listeners take turns, so a crowd at one port does not delay the nodes and tools at another.
 //      While a listener's queue is long, its newest hello comes first. Every eighth turn goes to the oldest, so that none starves.
+//      The hellos that a relay sends for its clients count as one more listener, since the primary gives up on late ones too.
 //
 // All operations take constant time, and any thread may call them.
 using System.Collections.Generic;
@@ -27,7 +28,7 @@ internal sealed class HandshakeQueue<T>
     private readonly Lock _lock = new();
     private readonly Dictionary<T, LinkedListNode<Entry>> _entries = [];
     private readonly LinkedList<Entry> _urgent = new();
-    private readonly Dictionary<Listener, Port> _ports = [];
+    private readonly Dictionary<Origin, Port> _ports = [];
     private readonly Queue<Port> _turns = [];
 
     /// <summary>Adds a step that comes before all hellos. Returns whether the queue was empty.</summary>
@@ -36,14 +37,15 @@ internal sealed class HandshakeQueue<T>
         lock (_lock) return Add(_urgent, new Entry(item, ArrivedAtMs: 0));
     }
 
-    /// <summary>Adds the first step of an accepted connection. Returns whether the queue was empty.</summary>
-    internal bool AddHello(T item, Listener listener, long nowMs)
+    /// <summary>Adds the first step of a connection; an outgoing one has no listener. Returns whether the queue was empty.</summary>
+    internal bool AddHello(T item, Listener? listener, long nowMs)
     {
+        var origin = new Origin(listener);
         lock (_lock)
         {
-            if (!_ports.TryGetValue(listener, out Port? port))
+            if (!_ports.TryGetValue(origin, out Port? port))
             {
-                _ports.Add(listener, port = new Port(listener));
+                _ports.Add(origin, port = new Port(origin));
                 _turns.Enqueue(port);
             }
 
@@ -98,7 +100,7 @@ internal sealed class HandshakeQueue<T>
                 return isLong && port.TurnCount % TurnsPerOldest != 0 ? newest : oldest;
             }
 
-            _ports.Remove(port.Listener);
+            _ports.Remove(port.Origin);
         }
 
         return null;
@@ -106,9 +108,11 @@ internal sealed class HandshakeQueue<T>
 
     private readonly record struct Entry(T Item, long ArrivedAtMs);
 
-    private sealed class Port(Listener listener)
+    private readonly record struct Origin(Listener? Listener);
+
+    private sealed class Port(Origin origin)
     {
-        public Listener Listener => listener;
+        public Origin Origin => origin;
 
         public LinkedList<Entry> Hellos { get; } = new();
 

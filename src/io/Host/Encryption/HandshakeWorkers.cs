@@ -30,7 +30,7 @@ internal sealed class HandshakeWorkers(Action wake, Action<Exception> crashed, A
             return;
         }
 
-        bool wasEmpty = link.IsUnanswered ? _clients.AddHello(link, link.Link.Listener!, nowMs) : _clients.AddUrgent(link);
+        bool wasEmpty = link.OwesHello ? _clients.AddHello(link, link.Link.Listener, nowMs) : _clients.AddUrgent(link);
         if (wasEmpty) (_forClients ??= new(ClientsThreadName, starts, Drain, crashed)).Add(_clients);
     }
 

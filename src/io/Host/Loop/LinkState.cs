@@ -58,8 +58,8 @@ internal sealed class LinkState
     /// <summary>Of a listener: the number of its connections in that list.</summary>
     internal int HandshakeCount { get; set; }
 
-    /// <summary>Whether it is an accepted connection whose TLS hello has got no reply yet.</summary>
-    internal bool IsUnanswered => Link!.Listener is not null && Tls is { Encrypted.Written: 0 };
+    /// <summary>Whether its TLS handshake has begun, and this side has sent nothing yet.</summary>
+    internal bool OwesHello => Tls is { Encrypted.Written: 0 };
 
     /// <summary>Whether its client has sent plain text in place of a handshake, and has got an error. Its input is discarded.</summary>
     internal bool IsRefused { get; set; }

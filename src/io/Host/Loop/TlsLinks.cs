@@ -307,12 +307,12 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         Contexts = null;
     }
 
-    // A peer that ends its input before it has got a reply can never finish. At a later step, requests may precede the end, and must run.
+    // A peer that ends its input before it has got a hello can never finish. At a later step, requests may precede the end, and must run.
     // Other input stays in the socket, which is asked again when the worker has returned.
     private void WatchForEnd(LinkState state, ReadySocket ready, StepTime now)
     {
-        if ((ready.What & Readiness.Failed) != 0 || (state.IsUnanswered && _sockets.HasPeerEnded(ready))) Fail(state, now, GoneText);
-        else if (!state.IsUnanswered || !_sockets.ReportsInputOnce) _sockets.Watch(state.Socket, input: false, output: false);
+        if ((ready.What & Readiness.Failed) != 0 || (state.OwesHello && _sockets.HasPeerEnded(ready))) Fail(state, now, GoneText);
+        else if (!state.OwesHello || !_sockets.ReportsInputOnce) _sockets.Watch(state.Socket, input: false, output: false);
     }
 
     // Reads what follows a hello. After a stall, the backlog is full of hellos with the end of their connection behind them.
