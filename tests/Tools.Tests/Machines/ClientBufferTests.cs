@@ -30,6 +30,24 @@ public sealed class ClientBufferTests
         Assert.Equal(expected, string.Join("; ", findings));
     }
 
+    [Theory]
+    [InlineData(5000, "MemoryFull token scale; ClientBuffers ")]
+    [InlineData(20, "MemoryFull CLIENT CONFIG")]
+    public void Many_small_clients_are_neither_closed_nor_limited(int count, string expected)
+    {
+        const int BufferBytes = 20 << 20;
+        ObservedCluster cluster = Report($"123456 maxmemory:{100 << 20}", "123456 maxmemory_policy:noeviction",
+            $"1 used_memory:{100 << 20}", $"1 mem_clients_normal:{BufferBytes}").State.Cluster;
+        ListedClient[] clients =
+            ListedClient.AllIn(string.Concat(Enumerable.Range(1, count).Select(id => $"id={id} tot-mem={BufferBytes / count}\n")));
+        var listed = new ObservedCluster([.. cluster.Nodes.Select(node => node with { Clients = clients })]);
+        var findings =
+            from found in new Diagnosis(listed, CommandText.Verbs).Findings()
+            where found.Code is FindingCode.MemoryFull or FindingCode.ClientBuffers
+            select $"{found.Code} {string.Join(' ', found.Remedy.Commands.Select(static command => command.Verb))}";
+        Assert.Equal(expected, string.Join("; ", findings));
+    }
+
     [Fact]
     public void The_links_of_replication_are_never_named()
     {

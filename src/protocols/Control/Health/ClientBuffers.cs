@@ -19,6 +19,9 @@ public static class ClientBuffers
     // A client is named if it has this share of all buffers.
     private const double NamedShare = 0.1;
 
+    // Up to this, a connection has only the buffers of its normal work.
+    private const long SmallClientBytes = 256 << 10;
+
     /// <summary>Their part of <see cref="ObservedNode.UsedBytes"/>; 0 if it is negligible.</summary>
     public static long BytesOf(ObservedNode node)
     {
@@ -36,9 +39,9 @@ public static class ClientBuffers
         nodes.Where(static node => node.Serves && AreLarge(node)).Sum(BytesOf) is > 0 and var bytes
             ? $" Client buffers take {bytes >> 20} MB of the memory in use, and {commands.Doctor} shows how to free them." : "";
 
-    /// <summary>Whether they are large, and the node would have room without them.</summary>
+    /// <summary>Whether they are large, and closing the largest clients would give the node room.</summary>
     public static bool AreOnlyShortage(ObservedNode node) =>
-        AreLarge(node) && node.DataBytes < node.Info.Number("maxmemory") * ResourceFindings.NearlyFull;
+        AreLarge(node) && !AreSpread(node) && node.DataBytes < node.Info.Number("maxmemory") * ResourceFindings.NearlyFull;
 
     /// <summary>A sentence to append to a finding about memory; empty if the buffers are negligible.</summary>
     internal static string Breakdown(ObservedNode node) =>
@@ -50,6 +53,7 @@ public static class ClientBuffers
 
     internal static Remedy RemedyFor(ObservedNode node, CommandText commands, bool isCluster)
     {
+        if (AreSpread(node)) return "No client has large buffers. Use fewer connections, or leave this much memory free for them.";
         AdvisedCommand Command(string verb, params Argument[] arguments) => commands.ForNode(node.Host, node.Port, verb, arguments);
         List<Remedy> steps =
         [
@@ -65,9 +69,13 @@ public static class ClientBuffers
         {
             Argument[] set = ["SET", "maxmemory-clients", $"{LargePercent}%"];
             AdvisedCommand limit = isCluster ? commands.ForCluster("call", [node.Address, "CONFIG", .. set]) : Command("CONFIG", set);
-            steps.Add("To have the largest clients closed automatically: " + limit.If(Precondition.Chosen));
+            steps.Add("To have the largest clients closed automatically, also those with a larger request or reply than this: "
+                + limit.If(Precondition.Chosen));
         }
 
         return steps.Aggregate(static (all, step) => all + "\n    " + step);
     }
+
+    // Healthy clients would return at once if they were closed, and a limit would close them again and again.
+    private static bool AreSpread(ObservedNode node) => node.Clients?.All(static client => client.Bytes <= SmallClientBytes) == true;
 }
