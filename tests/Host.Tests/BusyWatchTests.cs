@@ -14,10 +14,10 @@ using Xunit;
 
 namespace Hexad.Host.Tests;
 
-/// <summary>The node echoes. After the byte <see cref="Work"/> it spins until the test lets it go on.</summary>
+/// <summary>The node echoes. After the byte <see cref="Spin"/> it spins until the test lets it go on.</summary>
 public sealed class BusyWatchTests : TlsScene
 {
-    private const byte Work = 1, Sign = 2;
+    private const byte Spin = 1, Sign = 2;
 
     private volatile bool _mayGoOn;
 
@@ -34,7 +34,7 @@ public sealed class BusyWatchTests : TlsScene
 
         int next = peer.ReadByte();
         while (next == Sign) next = peer.ReadByte();
-        Assert.Equal(Work, next);
+        Assert.Equal(Spin, next);
         node.Do(static _ => { });
         Assert.Equal("was busy", node.Next());
     }
@@ -91,7 +91,7 @@ public sealed class BusyWatchTests : TlsScene
     {
         try
         {
-            peer.Write([Work]);
+            peer.Write([Spin]);
             Assert.Equal(Sign, peer.ReadByte());
             check();
         }
@@ -112,7 +112,7 @@ public sealed class BusyWatchTests : TlsScene
             {
                 link.Output.Write(bytes);
                 self.Send(link);
-                if (bytes is not [Work]) return;
+                if (bytes is not [Spin]) return;
                 link.SignOfLife = static () => [Sign];
                 self.OnWasBusy = static busy => busy.Note("was busy");
                 while (!_mayGoOn) Thread.SpinWait(100);
