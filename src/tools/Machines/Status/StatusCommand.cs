@@ -30,6 +30,7 @@ internal static class StatusCommand
         long deadline = Ambient.NowMs + ((line.Number("--wait", 0, int.MaxValue) ?? 0) * 1000L);
         // A handover that takes longer holds clients up, and is reported.
         long handoverDeadline = Math.Max(deadline, Ambient.NowMs + HandoverMs);
+        long recoveryDeadline = Math.Max(handoverDeadline, Ambient.NowMs + StatusReport.LongCommandRecoveryMs);
         line.ShowProgress("Examining the cluster");
         for (int pauseMs = FirstPauseMs; ; Ambient.Sleep(pauseMs), pauseMs = Math.Min(LongestPauseMs, pauseMs * 5 / 4))
         {
@@ -43,7 +44,7 @@ internal static class StatusCommand
             string verdict = count == 0 ? "OK" : count == 1 ? "1 problem" : $"{count} problems";
             // A standby needs a moment to report a change that was made in both regions.
             bool mayPass = mayShowHandover || seen.Exists(static found => found.Code == FindingCode.RevocationPending);
-            if (count > 0 && Ambient.NowMs < (mayPass ? handoverDeadline : deadline))
+            if (count > 0 && Ambient.NowMs < (look.FollowsLongCommand ? recoveryDeadline : mayPass ? handoverDeadline : deadline))
             {
                 line.ShowProgress($"Waiting, {verdict}: {problems[0].Cause.Problem}");
                 continue;
@@ -91,7 +92,7 @@ internal static class StatusCommand
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             return new([.. report.Overview(), .. import.Overview, ""], [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets],
                 report.MayShowHandover)
-            { Results = report.Results().Concat(import.Results) };
+            { Results = report.Results().Concat(import.Results), FollowsLongCommand = report.FollowsLongCommand };
         }
         catch (MachineException e)
         {
@@ -157,5 +158,7 @@ internal static class StatusCommand
     private sealed record Observation(IEnumerable<string> Overview, List<Finding> Findings, bool MayShowHandover = false)
     {
         public IEnumerable<(string, object?)[]> Results { get; init; } = [];
+
+        public bool FollowsLongCommand { get; init; }
     }
 }

@@ -15,6 +15,9 @@ namespace Hexad.Machines;
 internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> Findings,
     IReadOnlyDictionary<string, ServiceHealth> Services, BackupAssignment? Backup, CommandText Commands)
 {
+    /// <summary>How long voters, duties and figures of load need to look normal again after a slow command.</summary>
+    public const int LongCommandRecoveryMs = 10_000;
+
     /// <summary>Whether the cluster was set up with <c>--cache</c>.</summary>
     public bool IsCache { get; init; }
 
@@ -29,6 +32,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// replies can be from before and after the handover.
     /// </summary>
     public bool MayShowHandover => Cluster.Missing.Any() ? Cluster.Missing.All(MayHaveHandedOver) : Cluster.Nodes.Any(IsChangingRole);
+
+    public bool FollowsLongCommand => Cluster.Nodes.Any(static node => node.Info.Number("long_command_age_ms") < LongCommandRecoveryMs);
 
     public bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
 
