@@ -30,11 +30,13 @@ internal static class StatusCommand
         long deadline = Ambient.NowMs + ((line.Number("--wait", 0, int.MaxValue) ?? 0) * 1000L);
         // A handover that takes longer holds clients up, and is reported.
         long handoverDeadline = Math.Max(deadline, Ambient.NowMs + HandoverMs);
-        long recoveryDeadline = Math.Max(handoverDeadline, Ambient.NowMs + StatusReport.LongCommandRecoveryMs);
+        long? recoveryDeadline = null;
         line.ShowProgress("Examining the cluster");
         for (int pauseMs = FirstPauseMs; ; Ambient.Sleep(pauseMs), pauseMs = Math.Min(LongestPauseMs, pauseMs * 5 / 4))
         {
             Observation look = Look(line, machine);
+            // This look may itself have waited for the command.
+            if (look.FollowsLongCommand) recoveryDeadline ??= Math.Max(deadline, Ambient.NowMs + StatusReport.LongCommandRecoveryMs);
             (IEnumerable<string> overview, List<Finding> seen, bool mayShowHandover) = look;
             // Without the service or the cluster, no report has these.
             IEnumerable<Finding> unreported = OwnFindings.Of(machine, line.Commands)
