@@ -30,10 +30,13 @@ internal static class StatusCommand
         long deadline = Ambient.NowMs + ((line.Number("--wait", 0, int.MaxValue) ?? 0) * 1000L);
         // A handover that takes longer holds clients up, and is reported.
         long handoverDeadline = Math.Max(deadline, Ambient.NowMs + HandoverMs);
+        long? recoveryDeadline = null;
         line.ShowProgress("Examining the cluster");
         for (int pauseMs = FirstPauseMs; ; Ambient.Sleep(pauseMs), pauseMs = Math.Min(LongestPauseMs, pauseMs * 5 / 4))
         {
             Observation look = Look(line, machine);
+            // This look may itself have waited for the command.
+            if (look.FollowsLongCommand) recoveryDeadline ??= Math.Max(deadline, Ambient.NowMs + StatusReport.LongCommandRecoveryMs);
             (IEnumerable<string> overview, List<Finding> seen, bool mayShowHandover) = look;
             // Without the service or the cluster, no report has these.
             IEnumerable<Finding> unreported = OwnFindings.Of(machine, line.Commands)
@@ -43,7 +46,7 @@ internal static class StatusCommand
             string verdict = count == 0 ? "OK" : count == 1 ? "1 problem" : $"{count} problems";
             // A standby needs a moment to report a change that was made in both regions.
             bool mayPass = mayShowHandover || seen.Exists(static found => found.Code == FindingCode.RevocationPending);
-            if (count > 0 && Ambient.NowMs < (mayPass ? handoverDeadline : deadline))
+            if (count > 0 && Ambient.NowMs < (look.FollowsLongCommand ? recoveryDeadline : mayPass ? handoverDeadline : deadline))
             {
                 line.ShowProgress($"Waiting, {verdict}: {problems[0].Cause.Problem}");
                 continue;
@@ -93,6 +96,7 @@ internal static class StatusCommand
             var look = new Observation([.. report.Overview(), .. import.Overview, ""], findings, report.MayShowHandover)
             {
                 Results = report.Results().Concat(import.Results),
+                FollowsLongCommand = report.FollowsLongCommand,
             };
             return node.FallbackReason is { } reason ? Unconfirmed(look, reason, commands) : look;
         }
@@ -169,5 +173,7 @@ internal static class StatusCommand
     private sealed record Observation(IEnumerable<string> Overview, List<Finding> Findings, bool MayShowHandover = false)
     {
         public IEnumerable<(string, object?)[]> Results { get; init; } = [];
+
+        public bool FollowsLongCommand { get; init; }
     }
 }
