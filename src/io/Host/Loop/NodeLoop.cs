@@ -136,6 +136,9 @@ public sealed class NodeLoop : IHost, IDisposable
     public long BusyTicks(long cpuTicks) => _readAtNs - _idleNs;
 
     /// <inheritdoc/>
+    public void Sleep(int durationMs) => Thread.Sleep(durationMs);
+
+    /// <inheritdoc/>
     public void Pump()
     {
         if (_depth + 1 >= MaxDepth) return;

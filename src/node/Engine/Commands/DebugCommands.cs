@@ -355,13 +355,14 @@ internal static class DebugCommands
         }
     }
 
-    // The node cannot sleep: it spins until the time has passed on the host's clock.
+    // Failover drills use this, so the node must look frozen, not busy. It spins only for the time that the host has not slept.
     private static void Sleep(ref CommandContext call, Session session, Node node)
     {
         if (!double.TryParse(call[2], NumberStyles.Float, CultureInfo.InvariantCulture, out double seconds)) seconds = 0;
         IHost host = node.State.Host;
         long start = host.Ticks();
         long lengthNs = (long)(Math.Clamp(seconds, 0, 86400) * 1e9);
+        host.Sleep((int)(lengthNs / 1_000_000));
         long last = start;
         for (int still = 0; last - start < lengthNs && still < ReadingsWithoutTime;)
         {

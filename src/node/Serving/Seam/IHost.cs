@@ -32,6 +32,11 @@ public interface IHost
     /// </summary>
     long BusyTicks(long cpuTicks) => cpuTicks;
 
+    /// <summary>Blocks the node's thread without using CPU time, for DEBUG SLEEP. It may return early, as in virtual time.</summary>
+    void Sleep(int durationMs)
+    {
+    }
+
     /// <summary>
     /// Fills a buffer with random bytes that nobody can predict, for passwords (ACL GENPASS). The numbers of the node's own generator can
     /// be computed from earlier ones.
