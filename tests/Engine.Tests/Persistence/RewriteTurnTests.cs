@@ -46,6 +46,26 @@ public sealed class RewriteTurnTests
         Assert.Distinct(steps);
     }
 
+    [Fact]
+    public void No_member_waits_for_its_turn_after_its_file_has_doubled()
+    {
+        const int DataBytes = 4 * MinBytes;
+        var shard = new ShardScene(isDurable: true, Logged);
+        foreach (NetHost host in shard.Net.Hosts) shard.Ask(host, "CONFIG SET rdbcompression no");
+        NetClient client = shard[0].Connect();
+        client.Call("SET", "kept", new string('x', DataBytes));
+        shard.Net.Run(13_000);
+        Grow(client, DataBytes * 3 / 4);
+        // Each member has a turn, for which it is too early. Then none opens for three seconds.
+        shard.Net.Run(17_000 - (shard.Net.Time.Wall.Value % 4000));
+        int[] steps = StepsOfRewrites([.. shard.Net.Hosts], stepCount: 14, () =>
+        {
+            shard.Net.Run(100);
+            Grow(client, DataBytes / 40);
+        });
+        Assert.Distinct(steps);
+    }
+
     private static void Logged(NodeOptions options) =>
         (options.AppendOnly, options.AppendFsync, options.AutoRewriteMinBytes) = (true, AppendFsync.Always, MinBytes);
 

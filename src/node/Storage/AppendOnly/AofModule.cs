@@ -128,8 +128,7 @@ public sealed class AofModule : IModule
     {
         Writer.Tick();
         if (_node.Now.Monotonic >= _retryAt) Retry();
-        else if (!IsRewriting && (State.IsScheduled || _turns.MayBegin(HasGrown, CurrentBytes)) && _retryAt.Value == long.MaxValue)
-            TryRewrite();
+        else if (!IsRewriting && (State.IsScheduled || HasGrown) && _retryAt.Value == long.MaxValue) TryRewrite();
     }
 
     /// <summary>
@@ -350,9 +349,7 @@ public sealed class AofModule : IModule
     private bool MayRotate => IsIntact && _files.IsSaved && !Writer.IsShortOfSpace && !_node.IsLoading && Options.AutoRewritePercent > 0
         && _node.Now.Monotonic >= _rotateAt;
 
-    private bool HasGrown =>
-        Options.AutoRewritePercent > 0 && CurrentBytes > Options.AutoRewriteMinBytes
-        && (CurrentBytes - _bytesAfterRewrite) * 100 / Math.Max(1, _bytesAfterRewrite) >= Options.AutoRewritePercent;
+    private bool HasGrown => _turns.MayBegin(CurrentBytes, _bytesAfterRewrite);
 
     // Another snapshot is on its way, the data is not complete, or the node ends.
     private bool HasToWait => _storage.Persistence.IsLoading || _storage.Persistence.IsSnapshotting || _storage.Persistence.IsSaving
