@@ -1,4 +1,5 @@
 using System.Linq;
+using System.Text.RegularExpressions;
 
 using Hexad.Control;
 using Hexad.Engine.Tests.Cluster;
@@ -45,6 +46,18 @@ public sealed class SlowMemberTests
         Work(seconds: 40);
         Assert.StartsWith("The network of 127.0.0.1:7002 is slow", Assert.Single(Findings()).Problem);
         _shard.Net.Run(40_000);
+        Assert.Empty(Findings());
+    }
+
+    [Fact]
+    public void Of_two_equally_distant_replicas_neither_is_slow_after_one_has_reconnected()
+    {
+        _shard[1].DistanceMs = _shard[2].DistanceMs = 20;
+        Work(seconds: 40);
+        Assert.Equal(":1\r\n", _shard.Ask(_shard[2], "CLIENT KILL TYPE master"));
+        _shard.Net.Run(3000);
+        Work(seconds: 5);
+        Assert.Single(_shard.Ask(_shard[0], "INFO latency").Split('\n'), static line => Regex.IsMatch(line, "confirm.*median"));
         Assert.Empty(Findings());
     }
 

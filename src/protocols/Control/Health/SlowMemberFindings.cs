@@ -43,7 +43,7 @@ internal sealed class SlowMemberFindings(ObservedNode primary, ObservedNode[] me
 
     private Finding? SlowConfirmations(ObservedNode replica)
     {
-        if (RecentLatency.OfConfirmations(primary, replica) is not { } confirmations) return null;
+        if (RecentLatency.OfConfirmations(primary, replica) is not { } confirmations || LacksComparison(replica)) return null;
         if (OthersThan(replica).Max(ConfirmationUs) is not { } othersUs || !IsSlow(confirmations, othersUs)) return null;
         (string cause, string remedy) = AwaitedSyncUs(replica) switch
         {
@@ -55,6 +55,12 @@ internal sealed class SlowMemberFindings(ObservedNode primary, ObservedNode[] me
             + $"and the other members of its shard after at most {Ms(othersUs)}.";
         return Finding.Note(FindingCode.SlowMember, replica.Address, problem, Effect(replica, confirmations), remedy);
     }
+
+    // The primary's own figure includes no round trip. While the other replicas are down or have just connected, the usual distance
+    // between the machines would look like a fault of this one.
+    private bool LacksComparison(ObservedNode replica) =>
+        primary.Views.Any(view => view.MasterId == primary.Id && view.Id != replica.Id)
+        && OthersThan(replica).All(other => RecentLatency.OfConfirmations(primary, other) is null);
 
     private string Effect(ObservedNode member, RecentLatency slow)
     {
