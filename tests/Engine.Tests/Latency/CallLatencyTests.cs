@@ -99,6 +99,23 @@ public sealed class CallLatencyTests
     }
 
     [Theory]
+    [InlineData("{b}", "{b}")]
+    [InlineData("{c}", "{c}")]
+    [InlineData("{b}", "{c}")]
+    public void A_transaction_on_the_port_is_one_write_wherever_it_runs(string first, string second)
+    {
+        ShardedCluster cluster = SlowCluster();
+        NetClient client = cluster.Port();
+        cluster.Ask(cluster[0], "CONFIG RESETSTAT");
+        foreach (string call in (string[])["MULTI", $"SET {first} 1", $"SET {second} 2"]) cluster.Ask(client, call);
+        long waitedMs = Time(cluster.Net, client, "EXEC");
+        Assert.True(waitedMs >= SlowMs);
+        cluster.Ask(client, "GET {b}");
+        Assert.Equal((1, waitedMs), cluster[0].Waits("write"));
+        Assert.Equal(1, cluster[0].Waits("read").Count);
+    }
+
+    [Theory]
     [InlineData("BLPOP {c} 0.2")]
     [InlineData("WAIT 5 200")]
     [InlineData("CLIENT REPLY SKIP; GET {c}")]

@@ -74,23 +74,24 @@ internal struct CallTimer
 
     private void AddSpecial(Session session, Link link, CommandRow row)
     {
-        // A transaction is timed once, by its EXEC.
-        if ((session.Flags & SessionFlags.Multi) != 0)
-        {
-            _hasQueuedWrite |= row.MayWrite;
-        }
-        else if (!HasDeferredCall(session))
-        {
-            // CLIENT REPLY can switch the reply off.
-            bool hasReply = link.Commit.IsOpen || link.Commit.IsClear;
-            if (hasReply) Count(link, row);
-        }
-        else
+        // This includes an EXEC for other shards, whose session stays in MULTI until the reply.
+        if (HasDeferredCall(session))
         {
             // Without the port, a session runs nothing until its deferred call has ended.
             if (session.Port is null) Answered(openCount: 0);
             _latest.LastDeferred = ++_lastDeferred;
             Count(link, row);
+        }
+        else if ((session.Flags & SessionFlags.Multi) != 0)
+        {
+            // A transaction is timed once, by its EXEC.
+            _hasQueuedWrite |= row.MayWrite;
+        }
+        else
+        {
+            // CLIENT REPLY can switch the reply off.
+            bool hasReply = link.Commit.IsOpen || link.Commit.IsClear;
+            if (hasReply) Count(link, row);
         }
     }
 
