@@ -47,6 +47,8 @@ public sealed class ReadAfterVerbTests
         // The spare has no replication stream that would bring it the new role.
         machines.Type(5, "switch --yes");
         Assert.Contains("takes no writes", machines.Type(7, "connect rq"));
+        machines.Type(2, "switch --yes");
+        AssertAllPrint(machines, "regions --json", "writable");
     });
 
     [Fact]
@@ -63,6 +65,19 @@ public sealed class ReadAfterVerbTests
         string withoutQuorum = machines.Type(2, "status", exitCode: 1);
         Assert.Matches("10.1.0.3 +down", withoutQuorum);
         Assert.DoesNotContain("may be outdated", withoutQuorum);
+    });
+
+    [Fact]
+    public void Verbs_that_only_read_work_just_after_the_quorum_is_lost() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(2, "backup /backups");
+        machines[1].PowerFailure();
+        machines[3].PowerFailure();
+
+        string[] commands = ["connect rq", "clients", "regions", "backup --list"];
+        VirtualTool[] tools = [.. commands.Select(command => machines.Begin(2, command))];
+        Assert.All(tools, static tool => AssertExit(0, tool));
     });
 
     // The commands begin together, so that none gives the copies time to catch up for the next.

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
@@ -58,7 +59,7 @@ internal sealed class RegionSurvey
 
     /// <summary>A node that is behind may not know of a seal yet, and one that joins knows nothing.</summary>
     public bool TakesWrites(KnownRegion region) =>
-        _views[region.Id].Any(static view => view.TakesWrites) && RefusingRole(region) is null;
+        Witnesses(region).Any(static view => view.TakesWrites) && RefusingRole(region) is null;
 
     public string StateOf(KnownRegion region) => !Answers(region) ? "silent" : RefusingRole(region) ?? "writable";
 
@@ -75,11 +76,22 @@ internal sealed class RegionSurvey
         return answers;
 
         Dictionary<Endpoint, Reply[]> AskWith(string action) => QuickCalls.Ask(machine, nodes, TimeoutMs,
-            ["CLUSTER", "FACTS", action, KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"]);
+            ["CLUSTER", "FACTS", action, KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"], ["CLUSTER", "NODES"]);
     }
 
     private static RegionView ViewOf(KnownRegion region, Endpoint node, Reply[] replies) =>
-        new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields($"{replies[1].Text}\n{replies[2].Text}"));
+        new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields($"{replies[1].Text}\n{replies[2].Text}"))
+        {
+            IsSpare = NodeView.TryParse(replies[3].Text, out List<NodeView> nodes)
+                && nodes.Exists(static it => it is { IsMyself: true, IsSlave: false, Slots.Count: 0 }),
+        };
+
+    // A spare hears of a new role a second after the shards. It counts only if their nodes are silent or cut off.
+    private IEnumerable<RegionView> Witnesses(KnownRegion region)
+    {
+        RegionView[] ofShards = [.. _views[region.Id].Where(static view => !view.IsSpare)];
+        return Array.Exists(ofShards, static view => view.Info["cluster_state"] == "ok") ? ofShards : _views[region.Id];
+    }
 
     // A standby that has changed its source is still registered at the former.
     private KnownRegion? SourceOf(KnownRegion standby) =>
@@ -91,7 +103,7 @@ internal sealed class RegionSurvey
          select source).FirstOrDefault();
 
     private string? RefusingRole(KnownRegion region) =>
-        _views[region.Id].Select(static view => view.Role).FirstOrDefault(static role => role is not ("none" or "promoted"));
+        Witnesses(region).Select(static view => view.Role).FirstOrDefault(static role => role is not ("none" or "promoted"));
 
     private IEnumerable<Finding> Findings(CommandText commands, bool isStandby)
     {

@@ -12,6 +12,9 @@ namespace Hexad.Machines;
 /// <param name="Info">Its INFO facts.</param>
 internal sealed record RegionView(KnownRegion Region, Endpoint Node, Dictionary<string, string> Entries, InfoFields Info)
 {
+    /// <summary>Whether the node is known to be a primary without slots, which only repeats the role of the shards.</summary>
+    public bool IsSpare { get; init; }
+
     public RegionProfile Profile => RegionProfile.Parse(Entries.GetValueOrDefault(RegionProfile.Entry), Region.Id);
 
     /// <summary>False if another cluster has got the address. A region lists only others.</summary>
