@@ -125,6 +125,19 @@ public sealed class BusyNodeTests
     }
 
     [Theory]
+    [InlineData(1000, "10")]
+    [InlineData(NodeTimeoutMs, "1")]
+    public void An_asynchronous_replica_does_not_get_too_old_while_it_waits_for_a_busy_primary(int nodeTimeoutMs, string validityFactor)
+    {
+        using var scene = new DurableScene(new ClusterPlan(), switchesOn: false, nodeTimeoutMs);
+        Assert.Equal("OK", scene.Ask(3, "CONFIG", "SET", "cluster-replica-validity-factor", validityFactor, "repl-timeout", "60"));
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "1"));
+        KeepBusy(scene, 0, 60 * Second);
+        scene.World.RunFor(29 * Second);
+        scene.AwaitValue("1", (nodeTimeoutMs * 1000L) + (3 * Second), 3);
+    }
+
+    [Theory]
     [InlineData(1, "keys secret*")]
     [InlineData(3, "keys secret*")]
     [InlineData(3, "append JAMES secret")]

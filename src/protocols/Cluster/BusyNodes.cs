@@ -15,7 +15,9 @@ internal static class BusyNodes
     /// <summary>A sign of life has come from the host of a node.</summary>
     public static void PeerIsBusy(ClusterState state, ClusterNode peer)
     {
-        if (peer.IsBusy(state.Now)) PostponePing(state, peer, state.Now - peer.BusyAt!.Value);
+        long busyMs = peer.IsBusy(state.Now) ? state.Now - peer.BusyAt!.Value : 0;
+        PostponePing(state, peer, busyMs);
+        peer.BusyMs += busyMs;
         peer.BusyAt = state.Now;
     }
 

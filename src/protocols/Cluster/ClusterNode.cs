@@ -94,6 +94,9 @@ public sealed class ClusterNode
     /// <summary>When its host has last reported it as busy; null if the node itself has been heard since.</summary>
     internal MonotonicMs? BusyAt { get; set; }
 
+    /// <summary>How much of its present silence it is known to have been busy.</summary>
+    internal long BusyMs { get; set; }
+
     /// <summary>Whether it works on a slow command, and will answer afterwards.</summary>
     public bool IsBusy(MonotonicMs now) => BusyAt is { } at && now - at < BusyNodes.SignLastsMs && !IsFailed;
 

@@ -218,7 +218,8 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         int factor = state.Options.ClusterReplicaValidityFactor;
         if (factor == 0) return true;
         if (state.Replication.HasData && !state.HasBeenCurrent) return false;
-        long age = state.Replication.DataAgeMs;
+        // A busy primary acknowledges nothing, so this replica has missed nothing in that time.
+        long age = state.Replication.DataAgeMs - (state.Myself.Primary?.BusyMs ?? 0);
         if (age > state.NodeTimeoutMs) age -= state.NodeTimeoutMs;
         return age <= state.Options.ReplPingPeriodSeconds * 1000L + state.NodeTimeoutMs * factor;
     }

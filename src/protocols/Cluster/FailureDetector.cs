@@ -163,7 +163,7 @@ internal sealed class FailureDetector(ClusterState state)
     public void Heard(ClusterNode node)
     {
         node.DataReceived = state.Now;
-        node.BusyAt = null;
+        (node.BusyAt, node.BusyMs) = (null, 0);
         node.LinkLostAt = default;
         state.Records.SetRefuses(node, false);
         node.ForgetRefusals();
