@@ -114,6 +114,23 @@ public sealed class BusyNodeTests
     }
 
     [Fact]
+    public void A_primary_that_has_given_way_in_a_script_gets_no_time_for_its_slow_commands()
+    {
+        using DurableScene scene = Create(shards: 1);
+        INode primary = scene[0].Process!.Occupant.Node;
+        List<long> limitsMs = [];
+        scene.World.LogSink += (_, _, _, line) =>
+        {
+            if (line.StartsWith("Leaving the durable shard", StringComparison.Ordinal)) limitsMs.Add(primary.BusyPlan!.LimitMs);
+        };
+        Assert.Equal("OK", scene.Ask(0, "CONFIG", "SET", "cluster-durable-script-timeout", "100"));
+        scene.Send(0, "EVAL", "while true do end", "0");
+        scene.World.RunFor(2 * Second);
+        Assert.Equal([0], limitsMs);
+        Assert.Equal(100, primary.BusyPlan!.LimitMs);
+    }
+
+    [Fact]
     public void An_asynchronous_primary_keeps_its_role_but_not_its_lease()
     {
         using var scene = new DurableScene(new ClusterPlan(), switchesOn: false, NodeTimeoutMs);

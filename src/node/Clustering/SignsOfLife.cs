@@ -30,13 +30,16 @@ public sealed class SignsOfLife
 
     public static bool IsSign(ReadOnlySpan<byte> packet) => packet.SequenceEqual(Packet);
 
-    /// <summary>Several signs fit into the shorter timeout, and a command gets as much time as a script.</summary>
-    public static BusyPlan PlanFor(NodeOptions options, IReadOnlyDictionary<string, string> passedProbes)
+    /// <summary>
+    /// Several signs fit into the shorter timeout, and a command gets as much time as a script. A primary that has given way in a script
+    /// gets none: it has stopped its heartbeats so that any replica can be elected, and signs would stand in for them.
+    /// </summary>
+    public static BusyPlan PlanFor(NodeOptions options, IReadOnlyDictionary<string, string> passedProbes, bool hasGivenWay)
     {
         long timeoutMs = Math.Min(options.ClusterDurableTimeoutMs, options.ClusterNodeTimeoutMs);
         int intervalMs = (int)Math.Clamp(timeoutMs / IntervalsPerTimeout, MinIntervalMs, MaxIntervalMs);
         long limitMs = options.ClusterDurableScriptTimeoutMs == 0 ? long.MaxValue : options.ClusterDurableScriptTimeoutMs;
-        return new BusyPlan(intervalMs, limitMs, passedProbes);
+        return new BusyPlan(intervalMs, hasGivenWay ? 0 : limitMs, passedProbes);
     }
 
     /// <inheritdoc cref="Link.SignOfLife"/>

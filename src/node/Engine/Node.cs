@@ -442,7 +442,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     }
 
     /// <inheritdoc/>
-    public BusyPlan? BusyPlan => Cluster is null ? null : SignsOfLife.PlanFor(State.Options, Web.Pages.ProbesWhileBusy());
+    public BusyPlan? BusyPlan => Cluster is null ? null
+        : SignsOfLife.PlanFor(State.Options, Web.Pages.ProbesWhileBusy(), hasGivenWay: Durable!.Machine is { HasGivenWay: true });
 
     /// <inheritdoc/>
     public void HandshakeFailed() => State.Statistics.FailedTlsHandshakes++;
