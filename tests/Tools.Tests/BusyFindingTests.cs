@@ -30,6 +30,10 @@ public sealed class BusyFindingTests
         Assert.Equal((FindingCode.NodeBusy, severity), (found.Code, found.Severity));
     }
 
+    [Fact]
+    public void A_busy_replica_does_not_hide_the_loss_of_another_shard() => Assert.Contains(
+        new ClusterState(["245 gone", "3 cluster_busy_nodes:@4"]).Findings(AllNodes), static found => found.Code == FindingCode.ShardLost);
+
     private static ClusterState AfterKeys(long ageMs) => new(
     [
         "2 long_command_name:keys", "2 long_command_duration_ms:4200", $"2 long_command_age_ms:{ageMs}",

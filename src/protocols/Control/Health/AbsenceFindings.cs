@@ -9,8 +9,8 @@ internal sealed class AbsenceFindings(ObservedCluster cluster, CommandText comma
     private readonly NodeView[] _silent =
         [.. cluster.Missing.Where(view => cluster.WhyAbsent(view) == Absence.NoReply && !cluster.IsReportedBusy(view.Id))];
 
-    /// <summary>Whether a risk may end when the silent nodes are back. If they are removed instead, it becomes a finding.</summary>
-    public bool Explains(Finding risk) => _silent.Length > 0 && risk.Code
+    /// <summary>Whether a risk may end when silent or busy nodes are back. If they are removed instead, it becomes a finding.</summary>
+    public bool Explains(Finding risk) => (_silent.Length > 0 || cluster.Absent.Any(cluster.IsReportedBusy)) && risk.Code
         is FindingCode.NoReplica or FindingCode.OneCopy or FindingCode.OutageRisk or FindingCode.UnevenPrimaries;
 
     public IEnumerable<Finding> Of(IEnumerable<Finding> risks)

@@ -33,7 +33,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         var absences = new AbsenceFindings(cluster, commands);
         // While a node runs a long script or command, or lets nobody in, most other findings would only follow from its silence.
         if (cluster.Absences.Values.Any(static why => why is Absence.LongScript or Absence.LoginRefused)) return Sorted(absences.Of([]));
-        if (cluster.Missing.Any(view => cluster.IsReportedBusy(view.Id))) return Sorted(absences.Of([]));
+        if (cluster.Missing.Any(view => view.Slots.Count > 0 && cluster.IsReportedBusy(view.Id))) return Sorted(absences.Of([]));
         var shards = new ShardHealth(cluster, commands);
         var outages = new OutageForecast(cluster, commands) { ListsMoves = ListsMoves };
         Finding[] risks = [.. shards.Risks(), .. FewVoters(), .. Replicas(), .. HaveAllReported ? outages.Findings() : [], .. Primaries()];
