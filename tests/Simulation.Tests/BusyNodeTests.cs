@@ -114,6 +114,23 @@ public sealed class BusyNodeTests
     }
 
     [Fact]
+    public void A_primary_that_has_given_way_in_a_script_gets_no_time_for_its_slow_commands()
+    {
+        using DurableScene scene = Create(shards: 1);
+        INode primary = scene[0].Process!.Occupant.Node;
+        List<long> limitsMs = [];
+        scene.World.LogSink += (_, _, _, line) =>
+        {
+            if (line.StartsWith("Leaving the durable shard", StringComparison.Ordinal)) limitsMs.Add(primary.BusyPlan!.LimitMs);
+        };
+        Assert.Equal("OK", scene.Ask(0, "CONFIG", "SET", "cluster-durable-script-timeout", "100"));
+        scene.Send(0, "EVAL", "while true do end", "0");
+        scene.World.RunFor(2 * Second);
+        Assert.Equal([0], limitsMs);
+        Assert.Equal(100, primary.BusyPlan!.LimitMs);
+    }
+
+    [Fact]
     public void An_asynchronous_primary_keeps_its_role_but_not_its_lease()
     {
         using var scene = new DurableScene(new ClusterPlan(), switchesOn: false, NodeTimeoutMs);
@@ -122,6 +139,19 @@ public sealed class BusyNodeTests
         scene.World.RunFor(SlowUs + Second);
         Assert.Equal(["no answer"], reply);
         Assert.Equal(0, scene.AwaitValue("x", 10 * Second, 0, 3));
+    }
+
+    [Theory]
+    [InlineData(1000, "10")]
+    [InlineData(NodeTimeoutMs, "1")]
+    public void An_asynchronous_replica_does_not_get_too_old_while_it_waits_for_a_busy_primary(int nodeTimeoutMs, string validityFactor)
+    {
+        using var scene = new DurableScene(new ClusterPlan(), switchesOn: false, nodeTimeoutMs);
+        Assert.Equal("OK", scene.Ask(3, "CONFIG", "SET", "cluster-replica-validity-factor", validityFactor, "repl-timeout", "60"));
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "1"));
+        KeepBusy(scene, 0, 60 * Second);
+        scene.World.RunFor(29 * Second);
+        scene.AwaitValue("1", (nodeTimeoutMs * 1000L) + (3 * Second), 3);
     }
 
     [Theory]
