@@ -67,7 +67,7 @@ END
 }
 
 # data CLI-FLAG...: a line for each key, with its database, its type, the digest of its value, and its expiration time. A copy moves
-# that time a little, so its last three digits are left out.
+# that time a little, so its last three digits are left out. A digest omits consumer groups, so each stream has a line for those.
 data() {
     for database in 0 1 9; do
         hexad cli -e --no-raw -n $database "$@" keys '*' >listed || return 1
@@ -75,5 +75,9 @@ data() {
         sed 's/.*/type &\ndebug digest-value &\nexpiretime &/' keys | hexad cli -n $database "$@" | paste -d ' ' - - - >values
         ! grep -vE '^\S+ [0-9a-f]{40} -?[0-9]+$' values >&2 || return 1
         paste -d ' ' keys values | sed -E -e "s/^/$database /" -e 's/[0-9]{3}$//'
+        paste keys values | sed -n 's/\tstream .*//p' | while read -r key; do
+            groups=$(printf 'xinfo groups %s\n' "$key" | hexad cli -n $database "$@" | paste -s -d ' ')
+            printf '%s\n' "$database $key groups: $groups"
+        done
     done >data.txt && cat data.txt
 }
