@@ -45,6 +45,7 @@ public sealed class OneServerModule : IModule, IDisposable
         ScriptFailures = new ScriptFailures(scripts.CrossSlot, calls);
         ScriptSampling = new ScriptSampling(_node, scripts.CrossSlot.Samples, calls);
         scripts.Guard.NewOverlay = () => new DataOverlay(new OverlayStore(serving, Scratch, storage.Persistence));
+        scripts.Guard.CopiesRepeatNumbers = () => ScriptFailures.OwnersJudge;
         Strains = new CallStrains(_node, crossShard);
         _prefixSizes = new PrefixSizes(_node, calls);
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);

@@ -28,7 +28,7 @@ internal sealed class DryRun(
     private readonly NodeState _node = node;
     private readonly ServingModule _serving = serving;
     private State _state;
-    private bool _ignoresReply;
+    private bool _ignoresReply, _hasSeenData, _onlyRemoves = true;
     private byte[][] _ownKeys = [];
 
     private enum State { Reading, HasEffect, HasLeftSlot, Abandoned }
@@ -37,6 +37,15 @@ internal sealed class DryRun(
 
     /// <summary>The error that the script has got at a key of another slot; null if there was none, or the run is abandoned.</summary>
     public string? SlotError { get => _state == State.HasLeftSlot ? field : null; private set; }
+
+    /// <summary>Whether its function has variables that outlive a call.</summary>
+    public bool KeepsState { get; init; }
+
+    /// <summary>
+    /// Whether its failure is refused at once. A refusal changes nothing, so a branch that depends on a counter would be taken by all
+    /// later calls too. That is accepted only for a script that would drop a job without a trace.
+    /// </summary>
+    public bool IsRefusable => _onlyRemoves || !(_hasSeenData || KeepsState);
 
     public override void Log(LogLevel level, string text) { }
 
@@ -60,6 +69,8 @@ internal sealed class DryRun(
         return _state == State.Abandoned ? "The dry run is abandoned" : null;
     }
 
+    private protected override bool ReportsRefusals => false;
+
     protected override string? Admit(CommandRow row, in Arguments call) => null;
 
     protected override ReadOnlySpan<byte> Dispatch(CommandRow row, in Arguments call)
@@ -71,8 +82,13 @@ internal sealed class DryRun(
         if (GroupedCalls.RefusalOf(row, call, _node.KeySlots) is not null) return Abandon();
         if (_ownKeys is []) _ownKeys = HomeKey is { } home ? [home.Span.ToArray()] : ScriptSlots.KeysOf(row, call);
         if (_state == State.Reading && HasEffect(row)) _state = State.HasEffect;
+        _hasSeenData |= row.Keys.Length > 0 && !_ignoresReply;
+        _onlyRemoves &= !HasEffect(row) || IsRemoval(row);
         return ReplyTo(row, call) ?? (_ignoresReply ? "+OK\r\n"u8 : Abandon());
     }
+
+    private static bool IsRemoval(CommandRow row) =>
+        row.FullName is "lpop" or "rpop" or "spop" or "zpopmin" or "zpopmax" or "ltrim" or "zrem" or "zremrangebyscore" or "srem" or "hdel";
 
     private byte[]? ReplyTo(CommandRow row, in Arguments call)
     {

@@ -43,6 +43,12 @@ public sealed class Rehearsal : IDisposable
     /// <summary>The run that has failed halfway at another slot, or null.</summary>
     internal DryRun? Failure { get; private set; }
 
+    /// <summary>Whether no real run follows. Its random numbers are then used up, or each further call would be refused too.</summary>
+    internal bool IsRefused { get; set; }
+
+    /// <summary>The results of math.random; null if there are too many for a redirect.</summary>
+    internal List<double>? RandomNumbers { get; private set; } = [];
+
     /// <summary>Takes the next call. <paramref name="slot"/> replaces the slot of a script's declared keys.</summary>
     public void Add(Session caller, CommandRow row, in Arguments call, int database, int? slot = null)
     {
@@ -53,14 +59,13 @@ public sealed class Rehearsal : IDisposable
         else if (row.MayWrite) Data.Run(row, call, database, isResp3: false);
     }
 
-    // After a failure, the same random numbers would let each further call fail too.
     public void Dispose()
     {
         Data.Dispose();
         foreach ((CapturedState variables, ScriptRandom random, ulong position) in _undo)
         {
             variables.Restore();
-            if (Failure is null) random.Position = position;
+            if (!IsRefused) random.Position = position;
         }
     }
 
@@ -86,6 +91,7 @@ public sealed class Rehearsal : IDisposable
         {
             Arguments = (keys, others),
             HomeKey = slot is null ? keys[1].AsString : null,
+            KeepsState = function.MayKeepState(),
         };
         if (EndsWithError(run, function) && run.SlotError is not null) Failure = run;
         return run.HasStayed;
@@ -98,7 +104,7 @@ public sealed class Rehearsal : IDisposable
         (Func<string?>? interrupt, Func<double> clock) = (state.Interrupt, state.Clock!);
         state.Interrupt = run.Interrupted;
         state.Clock = () => Observe(clock(), Certainty.Possible);
-        state.Random.Replace = number => Observe(number, Certainty.WithTheseNumbers);
+        state.Random.Replace = Draw;
         sandbox.LimitMemory(isTrusted: false);
         if (!run.IsFunction) sandbox.ShowArguments(run.Arguments.Keys, run.Arguments.Others);
         Value[] values = run.IsFunction ? [run.Arguments.Keys, run.Arguments.Others] : [];
@@ -111,6 +117,13 @@ public sealed class Rehearsal : IDisposable
         if (!run.IsFunction) sandbox.ShowArguments(null, null);
         (state.Interrupt, state.Clock, state.Random.Replace) = (interrupt, clock, null);
         return hasFailed;
+    }
+
+    private double Draw(double number)
+    {
+        if (RandomNumbers is { Count: < ScriptRedirect.MaxRandomNumbers }) RandomNumbers.Add(number);
+        else RandomNumbers = null;
+        return Observe(number, Certainty.WithTheseNumbers);
     }
 
     private double Observe(double number, Certainty certainty)

@@ -86,6 +86,9 @@ public class ScriptRun(
 
     internal SlotVerdict Verdict { get; set; }
 
+    /// <summary>What math.random has given its dry run, if copies are to repeat that.</summary>
+    internal double[] RandomNumbers { get; set; } = [];
+
     /// <inheritdoc cref="ITransactionLocks.RestartBeforeEffect"/>
     internal ScriptRestart? RestartBeforeEffect { get; init; }
 
@@ -103,6 +106,9 @@ public class ScriptRun(
 
     /// <summary>Where its commands run, and the queue for their replies.</summary>
     protected virtual (ServingModule Serving, OutputQueue Output) Data => (serving, scripts.Output);
+
+    /// <summary>Whether its refused commands appear in the statistics and in ACL LOG.</summary>
+    private protected virtual bool ReportsRefusals => true;
 
     private bool MayFindSlot => _slot < 0 && MayRestart && Placement.MayRedirect;
 
@@ -167,7 +173,7 @@ public class ScriptRun(
         CommandRow? row = serving.Dispatcher.Names.Find(arguments);
         if (Refusal(row, arguments) is { } refusal)
         {
-            serving.Dispatcher.CountRefused(row, refusal);
+            if (ReportsRefusals) serving.Dispatcher.CountRefused(row, refusal);
             return Encoding.Latin1.GetBytes($"-{refusal}\r\n");
         }
 
@@ -267,7 +273,7 @@ public class ScriptRun(
         if (!row.Accepts(call.Count)) return "ERR Wrong number of args calling Redis command from script";
         if ((row.Flags & Flags.NoScript) != 0 && !scripts.AllowsEveryCommand)
             return "ERR This Redis command is not allowed from script";
-        if (session.User is { } user && permissions.Check(session, row, call, CallOrigin.Lua, out _) is not Denial.None and var denial)
+        if (session.User is { } user && DenialOf(row, call) is not Denial.None and var denial)
             return "ERR ACL failure in script: " + Denials.TextOf(denial, user, row);
         if (request.IsReadOnly && (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0)
             return "ERR Write commands are not allowed from read-only scripts.";
@@ -275,6 +281,10 @@ public class ScriptRun(
         HasWritten |= (row.Flags & Flags.Write) != 0 && !LacksKeys(row, call);
         return null;
     }
+
+    private Denial DenialOf(CommandRow row, in Arguments call) => ReportsRefusals
+        ? permissions.Check(session, row, call, CallOrigin.Lua, out _)
+        : permissions.Check(session.User, row, call, session.Db.Index, out _);
 
     // A write whose keys cannot be found, as with a wrong numkeys, fails. It must not keep a script without a slot from starting again.
     private bool LacksKeys(CommandRow row, in Arguments call) =>
@@ -410,8 +420,11 @@ public class ScriptRun(
     // After this kind of redirect, each release sends a call that copies cannot serve again, without AvoidsLocks.
     private void TryCopies(CommandRow row, in Arguments call)
     {
-        if (Placement.Slot is not null) Redirect(RedirectKind.AroundLock, _slot, row, call);
-        StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, new ScriptRedirect(RedirectKind.AroundLock, _slot, [])));
+        // The next call must not get the same numbers.
+        for (int i = 0; i < RandomNumbers.Length; i++) sandbox.State.Random.Next();
+        byte[][] keys = Placement.Slot is null ? [] : ScriptSlots.KeysOf(row, call);
+        var redirect = new ScriptRedirect(RedirectKind.AroundLock, _slot, keys) { RandomNumbers = RandomNumbers };
+        StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, redirect));
     }
 
     // A pattern that stays within a slot is also the name of a key there.

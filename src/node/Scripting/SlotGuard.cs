@@ -2,7 +2,7 @@
 //
 //   the dry run         copies have not been tried     copies cannot serve the call
 //   stays in its slot   in place                       in place
-//   fails halfway       on copies                      refused
+//   fails halfway       on copies                      refused if DryRun.IsRefusable, otherwise as below
 //   shows neither       on copies                      in place, unless it has failed twice in a row (FailureStreaks)
 //
 // A transaction is judged as a whole, before its first command.
@@ -41,6 +41,9 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
     /// <summary>Set by the module of primary-port, whose clients alone are judged.</summary>
     public Func<IDataOverlay>? NewOverlay { get; set; }
 
+    /// <summary>Whether all nodes know <see cref="ScriptRedirect.RandomNumbers"/>.</summary>
+    public Func<bool> CopiesRepeatNumbers { get; set; } = static () => false;
+
     /// <summary>Whether a call is a remembered script, by its first declared key.</summary>
     public bool Concerns(CommandRow row, in Arguments call) => remembered.Contains(row, call);
 
@@ -52,7 +55,20 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
     /// <summary>The error for one of its calls if a transaction that copies cannot serve must not run; otherwise null.</summary>
     public string? RefusalInTransaction(Rehearsal transaction, CommandRow row, in Arguments call)
     {
-        if (transaction.Failure is { } failure) return Refuse(failure);
+        string? refusal = WhyRefused(transaction, row, call);
+        transaction.IsRefused = refusal is not null;
+        return refusal;
+    }
+
+    private string? WhyRefused(Rehearsal transaction, CommandRow row, in Arguments call)
+    {
+        if (transaction.Failure is { IsRefusable: true } failure)
+        {
+            // The client's node may have missed the first report, and then has not tried copies.
+            remembered.NoteFailure(failure);
+            return failure.SlotError;
+        }
+
         if (transaction.Stays(Certainty.WithTheseNumbers) || !Concerns(row, call)) return null;
         string name = CrossSlotScripts.NameOf(row, call);
         return _streaks.Refuse(name, call[3]) ?? _transactionStreaks.Refuse(name, call[3]);
@@ -87,14 +103,24 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
         if (!run.IsFunction) run.Sandbox.ShowArguments(run.Arguments.Keys, run.Arguments.Others);
         Scripts.Inherit(run.Session, run.Caller, run.Caller.Db);
 
-        // Copies draw other random numbers. If only the calls that have drawn a rare branch went there, it would become much rarer.
-        if (rehearsal.Stays(run.Placement.AvoidsLocks ? Certainty.AtThisTime : Certainty.WithTheseNumbers)) return null;
+        // If only the calls that have drawn a rare branch went to copies and drew again there, it would become much rarer.
+        if (rehearsal.RandomNumbers is { Count: > 0 } numbers && CopiesRepeatNumbers()) run.RandomNumbers = [.. numbers];
+        bool drawsAgain = run is { Placement.AvoidsLocks: true, RandomNumbers: [] };
+        if (rehearsal.Stays(drawsAgain ? Certainty.AtThisTime : Certainty.WithTheseNumbers)) return null;
         run.Verdict = run.Placement.AvoidsLocks ? SlotVerdict.TriesCopies : SlotVerdict.MayFail;
         if (run.Verdict == SlotVerdict.TriesCopies) return null;
-        if (rehearsal.Failure is not { } failure) return isAlone || run.HomeKey is null ? _streaks.Refuse(run) : null;
+        string? refusal = WhyRefused(rehearsal, run, isAlone);
+        rehearsal.IsRefused = refusal is not null;
+        return refusal;
+    }
+
+    private string? WhyRefused(Rehearsal rehearsal, ScriptRun run, bool isAlone)
+    {
+        if (rehearsal.Failure is not { IsRefusable: true } failure) return isAlone || run.HomeKey is null ? _streaks.Refuse(run) : null;
         bool hasOtherCommands = run.Caller == serving.Part.Session || run.Caller.Transaction is { Calls.Count: > 1 };
         if (hasOtherCommands && !run.MayRestart) _transactionStreaks.NoteFailure(failure);
-        return Refuse(failure);
+        remembered.NoteRefusal(failure);
+        return failure.SlotError;
     }
 
     /// <summary>A run in place has failed at a key of another slot.</summary>
@@ -119,12 +145,6 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
     }
 
     internal bool HasMisjudged(string name) => _misjudged.Contains(name);
-
-    private string Refuse(DryRun failure)
-    {
-        remembered.NoteRefusal(failure);
-        return failure.SlotError!;
-    }
 
     private bool HasRememberedScript(Transaction transaction)
     {

@@ -19,6 +19,7 @@ internal sealed class ScriptCall
     private KeyMoveWait? _moveWait;
     private State _state;
     private int _runCount;
+    private double[] _randomNumbers = [];
 
     // While the owner of a slot judges a predicted run: the keys that have led there.
     private byte[][]? _foundKeys;
@@ -62,6 +63,7 @@ internal sealed class ScriptCall
     {
         bool hasKeys = _request.Keys.Count + redirect.Keys.Length > 0;
         (byte[][]? foundKeys, _foundKeys) = (_foundKeys, null);
+        _randomNumbers = redirect.RandomNumbers;
         if (redirect.Kind == RedirectKind.AroundLock && foundKeys is not null) TryOnCopiesBefore(redirect.Slot, foundKeys);
         else if (redirect.Kind == RedirectKind.AroundLock)
         {
@@ -78,7 +80,11 @@ internal sealed class ScriptCall
 
     private void RunOnCopies(CopyPurpose purpose, ScriptRedirect? redirect)
     {
-        var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies) { Purpose = purpose };
+        var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies)
+        {
+            Purpose = purpose,
+            Random = new RecordedRandom(_randomNumbers),
+        };
         if (redirect is not null) plan.Keys.Add(redirect.Keys, _request.Database, _port.Copies.MayWrite(_request));
         _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
         {
@@ -119,6 +125,7 @@ internal sealed class ScriptCall
         var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies)
         {
             Purpose = CopyPurpose.AnyKeys,
+            Random = new RecordedRandom(_randomNumbers),
             FallbackSlot = slot,
         };
         if (foundKeys.Length > 0) plan.Keys.Add(foundKeys, _request.Database, _port.Copies.MayWrite(_request));
@@ -145,6 +152,7 @@ internal sealed class ScriptCall
         var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies)
         {
             Purpose = CopyPurpose.AnyKeys,
+            Random = new RecordedRandom(_randomNumbers),
             Prediction = new Prediction(_port),
         };
         _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>

@@ -17,6 +17,9 @@ internal static class WritePreview
             ["ZPOPMAX", var key, var count] when NumberOf(count) is > 0 and var n =>
                 read(["ZREVRANGE", key, "0", $"{n - 1}", "WITHSCORES"]),
             ["ZREMRANGEBYSCORE", var key, var min, var max] => read(["ZCOUNT", key, min, max]),
+            ["LREM", var key, var count, var element] when NumberOf(count) is > long.MinValue and long n
+                && read(["LPOS", key, element, "RANK", n < 0 ? "-1" : "1", "COUNT", $"{Math.Abs(n)}"]) is ['*', ..] positions =>
+                Integer(IntegerOf(positions)),
             ["SETBIT", var key, var offset, "0" or "1"] => read(["GETBIT", key, offset]),
             ["APPEND", var key, var tail] when read(["STRLEN", key]) is [':', ..] length => Integer(IntegerOf(length) + tail.Length),
             _ => null,

@@ -78,7 +78,7 @@ internal sealed class CopyPlan
 
     public CopiedKeys Keys { get; }
 
-    public RecordedRandom Random { get; } = new();
+    public RecordedRandom Random { get; init; } = new([]);
 
     public CopyPurpose Purpose { get; init; }
 

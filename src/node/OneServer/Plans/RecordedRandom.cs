@@ -3,11 +3,11 @@ using System.Collections.Generic;
 namespace Hexad.OneServer;
 
 /// <summary>The first results of math.random in a script, so that it computes the same keys when it starts again.</summary>
-internal sealed class RecordedRandom
+internal sealed class RecordedRandom(double[] earlier)
 {
     private const int MaxCount = 1024;
 
-    private readonly List<double> _numbers = [];
+    private readonly List<double> _numbers = [.. earlier];
     private int _position;
 
     /// <summary>Another run begins.</summary>

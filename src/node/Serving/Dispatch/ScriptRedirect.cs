@@ -45,22 +45,33 @@ public sealed record ScriptRedirect(RedirectKind Kind, int Slot, byte[][] Keys)
     /// <summary>The code with which an owner refuses a transaction that is to try copies. No client gets it.</summary>
     public const string NeedsCopies = "NEEDSCOPIES A script of the transaction may need another slot";
 
+    /// <summary>The limit of <see cref="RandomNumbers"/>.</summary>
+    public const int MaxRandomNumbers = 32;
+
     private const int MaxSentKeyBytes = 8 << 10;
+
+    /// <summary>The results of math.random that the next run has to repeat. Nodes up to 0.7.0 cannot read them.</summary>
+    public double[] RandomNumbers { get; init; } = [];
 
     /// <summary>Reads what <see cref="Encode"/> has written; null if it is malformed.</summary>
     public static ScriptRedirect? Decode(string text)
     {
-        if (text.Split(',') is not [[>= '0' and <= '2' and var kind], var number, .. var names]) return null;
+        if (text.Split(',') is not [[>= '0' and <= '2' and var kind], var place, .. var names]) return null;
+        if (place.Split(':') is not [var number, .. { Length: <= MaxRandomNumbers } drawn]) return null;
+        double[] numbers = new double[drawn.Length];
+        for (int i = 0; i < drawn.Length; i++)
+            if (!double.TryParse(drawn[i], CultureInfo.InvariantCulture, out numbers[i]) || numbers[i] is not (>= 0 and < 1)) return null;
         if (!int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int slot) || slot >= SlotIndex.Count) return null;
         var redirect = new ScriptRedirect((RedirectKind)(kind - '0'), slot, [.. names.Select(KeyGroup.Unescape).OfType<byte[]>()]);
-        return redirect is { Kind: RedirectKind.ToCopies, Keys: [] } ? null : redirect;
+        return redirect is { Kind: RedirectKind.ToCopies, Keys: [] } ? null : redirect with { RandomNumbers = numbers };
     }
 
-    /// <summary><c>kind,slot,key,…</c>, short enough for one frame. The next run finds the keys that are cut or left out.</summary>
+    /// <summary><c>kind,slot[:number…],key,…</c>, within one frame. The next run finds the keys that are cut or left out.</summary>
     public string Encode()
     {
         long bytes = 0;
-        return $"{(int)Kind},{Slot}" + string.Concat(Keys.TakeWhile((key, i) => (bytes += key.Length + 1) <= MaxSentKeyBytes || i == 0)
+        string place = $"{Slot}" + string.Concat(RandomNumbers.Select(static each => ":" + each.ToString(CultureInfo.InvariantCulture)));
+        return $"{(int)Kind},{place}" + string.Concat(Keys.TakeWhile((key, i) => (bytes += key.Length + 1) <= MaxSentKeyBytes || i == 0)
             .Select(static key => "," + KeyGroup.Escape(key.AsSpan(0, Math.Min(key.Length, MaxSentKeyBytes)))));
     }
 }
