@@ -47,6 +47,18 @@ public sealed class DataOverlayTests
         }
     }
 
+    [Fact]
+    public void A_dry_run_knows_how_many_elements_LREM_takes_from_a_large_list()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        for (int count = -4; count <= 4; count++)
+        {
+            cluster.Talk($"DEL c; RPUSH c a b a {new string('x', 20_000)} a");
+            string predicted = Predict(cluster[1].Node, [$"LREM c {count} a"])[0];
+            Assert.Equal(cluster.Talk($"LREM c {count} a"), predicted);
+        }
+    }
+
     private static string[] Predict(Node node, string[] calls)
     {
         using IDataOverlay overlay = node.Scripts.Guard.NewOverlay!();

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Scripting;
 using Xunit;
 
 namespace Hexad.Engine.Tests.OneServer;
@@ -10,7 +11,7 @@ namespace Hexad.Engine.Tests.OneServer;
 public sealed class RareBranchTests
 {
     private const string Rarely = "if(ARGV[1]=='rare')then\tredis.call('INCR','log:errors')end\treturn(7)";
-    private const string Source = $"redis.call('RPUSH',KEYS[1]or'{{log:a}}',ARGV[1]){Rarely}", Log = $"EVAL {Source} 1 log:a";
+    private const string Source = $"redis.call('RPUSH',KEYS[1]or'log:b{{b}}',ARGV[1]){Rarely}", Log = $"EVAL {Source} 1 log:a";
 
     private static readonly string Large = new('x', 30_000);
 
@@ -84,13 +85,15 @@ public sealed class RareBranchTests
     }
 
     [Theory]
-    [InlineData("redis.call('LREM','k',1,'x')", 0)]
-    [InlineData("if(ARGV[1]~='rare')then\treturn\tredis.call('LREM','k',1,'x')end\tredis.call('INCR','{k}n')", 0)]
+    [InlineData("redis.call('LINSERT','k','AFTER',0,0)", 0)]
+    [InlineData("if(ARGV[1]~='rare')then\treturn\tredis.call('LINSERT','k','AFTER',0,0)end\tredis.call('INCR','{k}n')", 0)]
+    [InlineData("local\tn=redis.call('LREM','k',1,'x')", 0)]
     [InlineData("redis.call('SELECT',0)redis.call('PUBLISH','news',redis.call('TIME')[1])", 0)]
-    [InlineData("local\tn=redis.call('LREM','k',1,'x')", 1)]
-    [InlineData("pcall(function()redis.call('LREM','k',1,'x')end)", 1)]
-    [InlineData("redis.call('LREM','k',1,'x')local\tn=redis.call('LLEN','k')", 1)]
-    [InlineData("redis.call('RPUSH','k',math.random(9))", 1)]
+    [InlineData("local\tn=redis.call('LINSERT','k','AFTER',0,0)", 1)]
+    [InlineData("pcall(function()redis.call('LINSERT','k','AFTER',0,0)end)", 1)]
+    [InlineData("redis.call('LINSERT','k','AFTER',0,0)local\tn=redis.call('LLEN','k')", 1)]
+    [InlineData("redis.call('RPUSH','k',math.random(9))", 0)]
+    [InlineData("for\ti=1,33\tdo\tredis.call('RPUSH','k',math.random(9))end\t", 1)]
     public void A_call_copies_only_if_it_looks_at_something_unknown(string code, int copyCount)
     {
         string call = $"EVAL {code}{Rarely} 1 k ?";
@@ -99,10 +102,61 @@ public sealed class RareBranchTests
         Assert.Equal(copyCount, CopyCount());
     }
 
+    [Theory]
+    [InlineData("?")]
+    [InlineData("MULTI; ?; EXEC")]
+    [InlineData("MULTI; INCR b; ?; EXEC")]
+    public void Beyond_the_copy_limit_a_branch_on_a_counter_does_not_stop_later_calls(string way)
+    {
+        _cluster.Talk($"RPUSH k {Large} {Large} {Large} {Large}");
+        AssertEachSecondFails(way.Replace("?", "EVAL if(redis.call('RPUSH','k',1)%2==1)then\tredis.call('INCR','a')end\treturn(7) 1 k"));
+    }
+
+    [Fact]
+    public void Beyond_the_copy_limit_a_branch_on_a_variable_does_not_stop_later_calls()
+    {
+        _cluster.Talk($"RPUSH k {Large} {Large} {Large} {Large}");
+        Load("local n=0", "redis.call('RPUSH','k',1) n=n+1 if n%2==1 then redis.call('INCR','a') end return(7)");
+        AssertEachSecondFails("FCALL log 1 k");
+    }
+
+    [Theory]
+    [InlineData("1 c")]
+    [InlineData("0")]
+    public void Copies_repeat_the_random_numbers_that_have_led_to_them(string keys)
+    {
+        string call = $"EVAL redis.call('SADD','{{c}}',math.random(1e9))if(math.random(3)==1)then\tARGV[1]='rare'end\t{Rarely} {keys} ?";
+        FailHalfway(call);
+        for (int i = 0; i < 60; i++) Assert.Equal(":7", Talk(i % 3, call, "usual"));
+        Assert.InRange(CopyCount(), 10, 30);
+        Assert.Equal($":61 :{CopyCount()}", _cluster.Talk("SCARD {c}; INCRBY log:errors 0"));
+    }
+
+    [Fact]
+    public void A_node_that_has_forgotten_the_script_learns_it_from_one_refusal()
+    {
+        string calls = Prepare($"MULTI; INCR b; EVAL {Source} 1 c ?; EXEC", largeElements: 0);
+        for (int i = 0; i < CrossSlotScripts.MaxEntries; i++) _cluster[0].Node.Scripts.CrossSlot.Add($"other{i}");
+        Assert.Contains("has written nothing", Talk(0, calls, "rare"));
+        _cluster.Net.Run(50);
+        Assert.EndsWith(":7", Talk(0, calls, "rare"));
+    }
+
+    [Fact]
+    public void A_dry_run_reports_no_refused_command()
+    {
+        const string Call = $"EVAL redis.call('INCR','c')redis.pcall('STRLEN','c'){Rarely} 1 c ?";
+        FailHalfway(Call);
+        _cluster.Talk("ACL SETUSER app on >secret ~* +@all -strlen");
+        Assert.Equal("+OK :7", Talk(1, $"AUTH app secret; {Call}", "usual"));
+        Assert.Equal(1, Sum(_cluster.Ask(_cluster[1], "INFO stats"), "acl_access_denied_cmd:"));
+        Assert.Equal(1, Sum(_cluster.Ask(_cluster[1], "INFO commandstats"), @"cmdstat_strlen:\S*?rejected_calls="));
+    }
+
     [Fact]
     public void A_streak_of_failures_neither_stops_ordinary_calls_nor_ends_by_them()
     {
-        const string Call = $"EVAL redis.call('RPUSH','k',ARGV[1]=='rare'and(redis.call('LREM','k',1,'x'))or(1)){Rarely} 1 k ?";
+        const string Call = $"EVAL redis.call('RPUSH','k',ARGV[1]=='rare'and(redis.call('LINSERT','k','AFTER',0,0))or(1)){Rarely} 1 k ?";
         _cluster.Talk($"RPUSH k {Large} {Large} {Large} {Large}");
         for (int failure = 0; failure < 3; failure++) FailHalfway(Call);
         foreach (string calls in new[] { Call, $"MULTI; {Call}; EXEC", $"MULTI; INCR b; {Call}; EXEC" })
@@ -140,10 +194,19 @@ public sealed class RareBranchTests
         Assert.Equal(1, CopyCount());
     }
 
+    private void AssertEachSecondFails(string calls)
+    {
+        for (int node = 0; node < 3; node++)
+        {
+            FailHalfway(calls);
+            Assert.EndsWith(":7", Talk(node, calls, "usual"));
+        }
+    }
+
     private string Prepare(string way, int largeElements)
     {
         Load("", Source);
-        for (int i = 0; i < largeElements; i++) _cluster.Talk($"RPUSH log:a {Large}; RPUSH {{log:a}} {Large}");
+        for (int i = 0; i < largeElements; i++) _cluster.Talk($"RPUSH log:a {Large}; RPUSH log:b{{b}} {Large}");
         string calls = way.Replace("#", _cluster.Talk($"SCRIPT LOAD {Source}")[^40..]);
         FailHalfway(calls);
         return calls;
@@ -160,7 +223,7 @@ public sealed class RareBranchTests
 
     private string Talk(int node, string calls, string argument) => _cluster.Talk(_cluster.Port(node), calls.Replace("?", argument));
 
-    private int ElementCount() => Sum(_cluster.Talk("LLEN log:a; LLEN {log:a}"), ":");
+    private int ElementCount() => Sum(_cluster.Talk("LLEN log:a; LLEN log:b{b}"), ":");
 
     private int CopyCount() => _cluster.Net.Hosts.Sum(host => Sum(_cluster.Ask(host, "INFO transactions"), "txn_calls_on_copies:"));
 

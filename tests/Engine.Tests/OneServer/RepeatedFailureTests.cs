@@ -79,10 +79,21 @@ public sealed class RepeatedFailureTests
     }
 
     [Fact]
+    public void A_transaction_waits_for_the_verdict_of_a_paused_shard_and_then_runs_whole()
+    {
+        const string Calls = $"MULTI; {Take} INCR c; EXEC";
+        FailHalfway(Calls);
+        _cluster.Ask(_cluster[1], "CLIENT PAUSE 800 ALL");
+        Assert.Equal("+OK +QUEUED *1 *2 :2 :0", _cluster.Talk(Calls));
+    }
+
+    // With an older node, it begins on copies.
+    [Fact]
     public void A_call_that_has_waited_in_vain_for_its_own_shard_does_not_run_after_the_outage()
     {
         const string Calls = $"MULTI; {Take} INCR c; EXEC";
         FailHalfway(Calls);
+        NetScene.AnnounceVersion07(_cluster.Net, _cluster[1]);
         _cluster.Ask(_cluster[1], "CLIENT PAUSE 800 ALL");
         Assert.Contains("TRYAGAIN", _cluster.Talk(Calls), StringComparison.Ordinal);
         _cluster.Net.Run(500);
@@ -134,7 +145,7 @@ public sealed class RepeatedFailureTests
     [Fact]
     public void A_dry_run_that_takes_long_gives_way_to_the_script()
     {
-        const string Call = $"EVAL for\ti=1,200\tdo\tredis.call('LLEN','c')end\t{Source} 1 c LPOP c";
+        const string Call = $"EVAL for\ti=1,400\tdo\tredis.call('LLEN','c')end\t{Source} 1 c LPOP c";
         FailHalfway(Call);
         Fill(List);
         _cluster[1].TickNs = 400_000;

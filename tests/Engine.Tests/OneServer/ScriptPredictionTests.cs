@@ -11,6 +11,7 @@ public sealed class ScriptPredictionTests
     private const string Count = "EVAL return({redis.call('HINCRBY',KEYS[1],'n',1),redis[ARGV[1]](unpack(ARGV,2))})[1] 1";
     private const string Rare = $"{Count} stats:tiny call INCR audit", OnLargeKey = $"{Count} stats:big call PING";
     private const string Failing = $"{Count} stats:big call INCR audit";
+    private const string FailingInDryRun = "EVAL return({redis.call('HDEL',KEYS[1],'n'),redis.call('INCR','audit')}) 1 stats:big";
     private const string FailingUnseen =
         "EVAL return({redis.call('HGETDEL',KEYS[1],'FIELDS',1,'n'),redis.call('INCR','audit')}) 1 stats:big";
 
@@ -37,6 +38,8 @@ public sealed class ScriptPredictionTests
     [InlineData("MULTI; INCR {stats:big}a", "{stats:big}a", Failing)]
     [InlineData("WATCH b; MULTI; INCR a", "a", Failing)]
     [InlineData("MULTI; EVAL return(redis.call('INCR','{stats:big}a')) 1 stats:big", "{stats:big}a", Failing)]
+    [InlineData("MULTI; INCR a", "a", FailingInDryRun)]
+    [InlineData("MULTI; INCR {stats:big}a", "{stats:big}a", FailingInDryRun)]
     [InlineData("MULTI; INCR a", "a", FailingUnseen)]
     [InlineData("MULTI; INCR {stats:big}a", "{stats:big}a", FailingUnseen)]
     public void A_script_that_keeps_failing_aborts_its_transaction(string beginning, string counter, string script)
@@ -49,7 +52,7 @@ public sealed class ScriptPredictionTests
             _cluster.Net.Run(50);
         }
 
-        string reason = script == Failing ? "A script needs a key of another slot" : "This script keeps failing";
+        string reason = script == FailingInDryRun ? "A script needs a key of another slot" : "This script keeps failing";
         string before = _cluster.Talk($"GET {counter}");
         for (int node = 0; node < 3; node++)
             Assert.Matches($"-EXECABORT [^:]*: CROSSSLOT {reason}", _cluster.Talk(_cluster.Port(node), calls));

@@ -90,11 +90,11 @@ public sealed class WholeOrNothingTests
         Assert.Equal(2, workers.Sum(worker => Regex.Count(cluster.Hear(worker, 3), @" :7$")));
     }
 
-    // No dry run can vouch for a script that draws a random number.
+    // No dry run can vouch for a script that reads os.clock.
     [Fact]
     public void Tags_and_other_prefixes_stay_in_place_and_a_change_of_groups_ends_the_copying()
     {
-        static string InSlot(string queue, string jobs) => $"RPUSH {queue} 1; EVAL math.random(){Source} 1 {queue} {jobs}";
+        static string InSlot(string queue, string jobs) => $"RPUSH {queue} 1; EVAL os.clock(){Source} 1 {queue} {jobs}";
         ShardedCluster cluster = PortScene.Start();
         cluster.Talk(InSlot("job:queue", "job:"));
         Assert.Equal(":1 :7 :1 :7", cluster.Talk($"{InSlot("job:{a}", "{a}")}; {InSlot("mail:1", "{mail:1}")}"));
