@@ -71,11 +71,11 @@ public sealed class CallTests
         else Assert.Contains(missed, difference);
     }
 
-    // CI opens each stored directory once, and checks the server's defaults. ComparisonTests covers the tools there.
+    // CI opens each stored directory once, and checks the defaults and file modes of the last release.
     private static bool IsInCi(Release release, string script) => script switch
     {
         "stored-bucket" => !File.Exists(CallScript.RecordingOf(release, "stored-secrets")),
-        "up" => release == Release.Last,
+        "up" or "verbs" => release == Release.Last,
         _ => OpensStoredFiles(script),
     };
 

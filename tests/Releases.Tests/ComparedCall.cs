@@ -24,6 +24,9 @@ internal sealed record ComparedCall(ComparedCall.Mark Kind, string Command)
 {
     private const string Indent = "  ", Because = Indent + "because ";
 
+    // From here on, exit codes mean a timeout, a missing program or a signal.
+    private const int FirstCodeOfShell = 124;
+
     public enum Mark
     {
         Success = '$',
@@ -62,7 +65,7 @@ internal sealed record ComparedCall(ComparedCall.Mark Kind, string Command)
     public bool Fits(Outcome release) => Kind switch
     {
         Mark.Success => release.Code == 0,
-        Mark.Failure => release.Code != 0,
+        Mark.Failure => release.Code is > 0 and < FirstCodeOfShell,
         _ => !string.IsNullOrWhiteSpace(release.Output),
     };
 

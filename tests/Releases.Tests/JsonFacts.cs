@@ -25,8 +25,13 @@ internal static partial class JsonFacts
     {
         Fact[] before = FactsOf(release);
         HashSet<string> known = [.. before.Select(static fact => fact.Path)];
-        return (Lines(before), Lines(FactsOf(candidate).Where(fact => known.Contains(fact.Path) || NewProblem().IsMatch(fact.Path))));
+        HashSet<string> kinds = [.. known.Select(KindOf)];
+        bool IsCompared(string path) => known.Contains(path) || NewProblem().IsMatch(path) || kinds.Contains(KindOf(path));
+        return (Lines(before), Lines(FactsOf(candidate).Where(fact => IsCompared(fact.Path))));
     }
+
+    // One more element of a known kind, such as a machine, is a difference.
+    private static string KindOf(string path) => ElementName().Replace(path, "]");
 
     private static string[] Lines(IEnumerable<Fact> facts) =>
         [.. facts.Select(static fact => $"{fact.Path} = {fact.Value}").Distinct().Order(StringComparer.Ordinal)];
@@ -73,6 +78,9 @@ internal static partial class JsonFacts
 
     [GeneratedRegex(@"^\.(errors\[\]|findings\[[^\]]*\])$")]
     private static partial Regex NewProblem();
+
+    [GeneratedRegex(@" [^\[\]]*\]$")]
+    private static partial Regex ElementName();
 
     // The dump of a shard is named after the node that has written it.
     [GeneratedRegex(@"(redis-node-[\d.]+-\d+-)?[0-9a-f]{40}")]
