@@ -14,7 +14,7 @@ namespace Hexad.Life;
 internal sealed class StatusWatcher
 {
     // The pauses grow, so that a long operation gets few looks.
-    private const int FirstPauseMs = 2000, PauseGrowth = 3, PatienceMs = 30_000, RequestsOfALook = 100;
+    private const int FirstPauseMs = 2000, PauseGrowth = 3, PatienceMs = 30_000, RequestsOfALook = 130;
 
     private readonly ManagedLife _life;
     private readonly Dice _dice;
