@@ -83,25 +83,19 @@ internal sealed class DryRun(
         if (_ownKeys is []) _ownKeys = HomeKey is { } home ? [home.Span.ToArray()] : ScriptSlots.KeysOf(row, call);
         if (_state == State.Reading && HasEffect(row)) _state = State.HasEffect;
         _hasSeenData |= row.Keys.Length > 0 && !_ignoresReply;
-        _onlyRemoves &= !HasEffect(row) || IsRemoval(row);
+        _onlyRemoves &= !HasEffect(row) || row.Has(Traits.RemovesElements);
         return ReplyTo(row, call) ?? (_ignoresReply ? "+OK\r\n"u8 : Abandon());
     }
-
-    private static bool IsRemoval(CommandRow row) =>
-        row.FullName is "lpop" or "rpop" or "spop" or "zpopmin" or "zpopmax" or "ltrim" or "zrem" or "zremrangebyscore" or "srem" or "hdel";
 
     private byte[]? ReplyTo(CommandRow row, in Arguments call)
     {
         if (row.Has(Traits.NamesChannel))
             return Encoding.ASCII.GetBytes($":{_serving.Messages.CountOnAllNodes(call[1], isSharded: row.Keys.Length > 0)}\r\n");
         if (row.Keys.Length > 0) return rehearsal.Data.Run(row, call, Session.Db.Index, Session.Resp3);
-        return row.FullName switch
-        {
-            "time" => Time(),
-            "select" => Select(call[1]),
-            "ping" when call.Count == 1 => [.. "+PONG\r\n"u8],
-            _ => row.MayWrite ? Abandon() : null,
-        };
+        if (row.Has(Traits.ReportsTime)) return Time();
+        if (row.Has(Traits.SelectsDatabase)) return Select(call[1]);
+        if (row.Has(Traits.RepliesPong) && call.Count == 1) return [.. "+PONG\r\n"u8];
+        return row.MayWrite ? Abandon() : null;
     }
 
     private byte[] Time()

@@ -55,7 +55,7 @@ public sealed class Rehearsal : IDisposable
         if (_hasEnded) return;
         if (!TryStep()) _hasEnded = true;
         else if ((row.Flags & Flags.RunsScript) != 0) _hasEnded = !ScriptStays(caller, row, call, database, slot);
-        else if (row.Keys.Length == 0) _hasEnded = row.MayWrite || row.FullName == "select";
+        else if (row.Keys.Length == 0) _hasEnded = row.MayWrite || row.Has(Traits.SelectsDatabase);
         else if (row.MayWrite) Data.Run(row, call, database, isResp3: false);
     }
 

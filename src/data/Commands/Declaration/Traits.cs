@@ -82,6 +82,9 @@ public enum Traits : ulong
     /// <summary>Begins or ends a pause of clients, which does not concern its own transaction (CLIENT PAUSE).</summary>
     SwitchesPause = 1 << 23,
 
+    /// <summary>Without an argument, its reply is PONG (PING).</summary>
+    RepliesPong = 1 << 24,
+
     /// <summary>A write with a short reply and bounded growth, although it reads its key or is of a module (INCR, JSON.SET).</summary>
     RepliesBriefly = 1 << 26,
 
@@ -180,4 +183,10 @@ public enum Traits : ulong
 
     /// <summary>Replicas or the tool need it to bring a shard back, so it runs before the shared users are confirmed.</summary>
     ServesRecovery = 1L << 60,
+
+    /// <summary>Only removes elements from a collection, as the consumer of a queue does (LPOP, ZREM).</summary>
+    RemovesElements = 1L << 61,
+
+    /// <summary>Returns the time of the server (TIME).</summary>
+    ReportsTime = 1L << 62,
 }

@@ -17,7 +17,7 @@ internal static class ConnectionCommands
         syntax: "[message]",
         Summary = "Returns PONG, or the given message.",
         Complexity = "O(1)", Tips = "request_policy:all_shards response_policy:all_succeeded",
-        Traits = Traits.ServesRecovery | Traits.ControlsLog)]
+        Traits = Traits.RepliesPong | Traits.ServesRecovery | Traits.ControlsLog)]
     internal static void Ping(ref CommandContext call, Session session)
     {
         if (call.Count > 2) call.Reply.Error(ErrorReplies.WrongArity("ping"));

@@ -25,7 +25,8 @@ internal static class ServerCommands
 
     [Command("TIME", arity: 1, Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "2.6.0",
         Summary = "Returns the time of the server, as a Unix timestamp and microseconds.",
-        Complexity = "O(1)", Tips = "nondeterministic_output")]
+        Complexity = "O(1)", Tips = "nondeterministic_output",
+        Traits = Traits.ReportsTime)]
     internal static void Time(ref CommandContext call, Session session, NodeState node)
     {
         long wallUs = node.Now.WallUs;
