@@ -62,7 +62,7 @@ public static class InfoMerges
         ("Stats", InfoMerge.Own, "instantaneous_* eventloop_* main_thread_* slowlog_* *active_defrag_* expire_cycle_cpu_milliseconds"),
         ("Stats", InfoMerge.Own, "sync_* node_calls_* acl_access_denied_* pubsub* tracking_* total_error_replies uncommitted_replies"),
         ("Stats", InfoMerge.Own, "evicted_scripts dump_payload_sanitizations slave_expires_tracked_keys migrate_cached_sockets"),
-        ("Stats", InfoMerge.Own, "expired_stale_perc latest_fork_usec total_forks reply_buffer_*"),
+        ("Stats", InfoMerge.Own, "expired_stale_perc latest_fork_usec total_forks reply_buffer_* long_command*"),
         ("Keyspace", InfoMerge.Database, "db*"),
         ("Keysizes", InfoMerge.Histogram, "db*"),
         ("Search", InfoMerge.Greatest, "search_number_of_*"),
