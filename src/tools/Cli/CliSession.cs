@@ -63,6 +63,9 @@ public sealed class CliSession : IDisposable
         _resp3 = options.Protocol is ProtocolChoice.Resp3 or ProtocolChoice.Resp3Preferred;
     }
 
+    /// <summary>Whether a server has sent something that is no reply, as a TLS port does to a client without TLS.</summary>
+    public bool HasMetProtocolError { get; private set; }
+
     /// <summary>Whether a user types the commands: redirections are printed, and the session reconnects.</summary>
     public bool Interactive { get; set; }
 
@@ -164,6 +167,7 @@ public sealed class CliSession : IDisposable
             catch (ConnectionException e)
             {
                 _console.WriteError($"Error: {e.Message}\n");
+                HasMetProtocolError |= e.Fault == ConnectionFault.Protocol;
                 if (_transaction.IsOpen) _transaction.Note(name, isError: true);
                 Drop();
                 return SendResult.Failed;
@@ -281,6 +285,7 @@ public sealed class CliSession : IDisposable
         catch (ConnectionException e)
         {
             _console.WriteError($"\nI/O error: {e.Message}\n");
+            HasMetProtocolError |= e.Fault == ConnectionFault.Protocol;
             Drop();
             return false;
         }

@@ -52,7 +52,8 @@ public sealed class InteractiveLoop(
 
         if (_input.Fault is not null) console.WriteError(_input.Fault + "\n");
         console.Flush();
-        return _input.Fault is null ? 0 : 1;
+        bool hasFailed = _input.Fault is not null || (session.HasMetProtocolError && !console.InputIsTerminal);
+        return hasFailed ? 1 : 0;
     }
 
     /// <summary>Prints messages until the user presses a key.</summary>
