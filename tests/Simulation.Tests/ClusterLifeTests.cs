@@ -343,7 +343,7 @@ public sealed class ClusterLifeTests
         EndsClean(cluster);
     }
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void A_short_reset_of_the_bus_costs_no_write_at_the_default_node_timeout() =>
         A_firewall_that_resets_the_bus_of_a_living_primary_costs_no_write(15_000, 1_000);
 

@@ -92,7 +92,7 @@ public sealed class ScheduleTests
         Assert.Empty(new Schedule(Scenario.Draw(700841, isDurable: true)).Run().Violations);
 
     /// <summary>The order arrives when the script has ended, and the member has only snapshots.</summary>
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void A_late_SHUTDOWN_NOSAVE_is_no_clean_restart() => Assert.Empty(new Schedule(
         Scenario.Draw(462, isDurable: true).WithLoads("transactions").Only(static fault => fault.Number <= 6)).Run().Violations);
 

@@ -55,8 +55,8 @@ public sealed class StandbyScheduleTests
     [Theory]
     [Trait("length", "long")]
     [InlineData(StandbyRule.ApplyLeast)]
-    [InlineData(StandbyRule.SkipStored)]
-    [InlineData(StandbyRule.ApplyBeforeMove)]
+    [InlineData(StandbyRule.SkipStored, Traits = ["stage", "soak"])]
+    [InlineData(StandbyRule.ApplyBeforeMove, Traits = ["stage", "soak"])]
     [InlineData(StandbyRule.AwaitLastStamp)]
     public void A_rule_that_is_switched_off_is_found(StandbyRule rule)
     {

@@ -19,7 +19,7 @@ public sealed class BackupPowerFailureTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["stage", "soak"])]
     public void An_ordinary_backup_stays_until_its_successor_is_whole(bool reorders) => ImportScene.Play(scene =>
     {
         var trial = new Trial(scene, reorders);
@@ -40,7 +40,7 @@ public sealed class BackupPowerFailureTests
 
     [Theory]
     [InlineData(false, 7)]
-    [InlineData(true, 1)]
+    [InlineData(true, 1, Traits = ["stage", "soak"])]
     public void A_continuous_backup_keeps_what_it_has_reported_and_goes_on(bool reorders, int stride) => ImportScene.Play(scene =>
     {
         var trial = new Trial(scene, reorders);

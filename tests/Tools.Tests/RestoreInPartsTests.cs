@@ -20,7 +20,7 @@ public sealed class RestoreInPartsTests
 
     [Theory]
     [InlineData(1, true)]
-    [InlineData(3, false)]
+    [InlineData(3, false, Traits = ["stage", "soak"])]
     public void Random_writes_of_all_types_come_back_whole_and_by_pattern(ulong seed, bool isSingleShard) => Play(isSingleShard, shard =>
     {
         var random = new SeededRandom(seed);
@@ -68,7 +68,7 @@ public sealed class RestoreInPartsTests
 
     [Theory]
     [InlineData(true)]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["stage", "soak"])]
     public void A_shard_that_does_not_fit_comes_back_in_parts(bool isInSnapshot) => Play(isSingleShard: true, shard =>
     {
         if (!isInSnapshot) shard.BeginBackup();

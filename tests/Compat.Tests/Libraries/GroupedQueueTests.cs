@@ -52,7 +52,7 @@ public sealed class GroupedQueueTests(GroupedShards shards) : IClassFixture<Grou
     public void Laravel_cacheops_and_socket_io_work_with_their_default_settings(string program, string file) =>
         Run(program, file, $"{shards.PrimaryPort}");
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void BullMQ_loses_no_job_of_its_backlog_while_primaries_are_killed_and_slots_move() =>
         Run(Python, "backlog.py", SourceTree.Hexad, "--jobs", "20000");
 

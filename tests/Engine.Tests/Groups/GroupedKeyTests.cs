@@ -200,7 +200,7 @@ public sealed class GroupedKeyTests
         Assert.False(stale.Node.Replication.Replica.IsInTouch);
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void SCAN_of_a_group_with_millions_of_keys_has_cursors_below_2_to_the_53()
     {

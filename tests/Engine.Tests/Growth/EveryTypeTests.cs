@@ -19,7 +19,7 @@ public sealed class EveryTypeTests(ITestOutputHelper output)
     // The buffers between the steps have fixed sizes, but the small value does not fill them all.
     private const long SlackBytes = LargeBytes / 4;
 
-    [Theory, Trait("length", "long")]
+    [Theory, Trait("length", "long"), Trait("stage", "soak")]
     [MemberData(nameof(ValueScene.Types), MemberType = typeof(ValueScene))]
     public void That_holds_for_every_type(string type) => The_longest_step_and_the_extra_memory_do_not_grow_with_a_value(type);
 

@@ -9,7 +9,7 @@ public sealed class SilentTargetTests
 {
     [Theory]
     [Trait("length", "long")]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["stage", "soak"])]
     [InlineData(true)]
     public void An_idle_source_is_free_again_whenever_its_target_falls_silent(bool isDurable)
     {

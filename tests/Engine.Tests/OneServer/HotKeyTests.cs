@@ -148,7 +148,7 @@ public sealed class HotKeyTests
     // Node 2 coordinates, and node 1 takes part.
     [Theory, Trait("length", "long")]
     [InlineData(1)]
-    [InlineData(2)]
+    [InlineData(2, Traits = ["stage", "soak"])]
     public void Whenever_a_primary_dies_each_member_runs_whole_or_not_at_all_and_as_its_reply_says(int victim)
     {
         bool hadEnded = false;

@@ -14,7 +14,7 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
 {
     private const int ValueBytes = 300_000, UploadMs = 12_000;
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Ten_times_the_history_adds_at_most_a_fifth_to_the_disk_and_the_downloads() => Play(machines =>
     {
         VirtualBucket bucket = BackUp(machines);
@@ -44,7 +44,7 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData("1gb", false)]
-    [InlineData("1mb", true)]
+    [InlineData("1mb", true, Traits = ["stage", "soak"])]
     public void In_an_outage_the_nodes_come_first_and_a_gap_is_reported(string logSize, bool hasGap) => Play(machines =>
     {
         VirtualBucket bucket = BackUp(machines);

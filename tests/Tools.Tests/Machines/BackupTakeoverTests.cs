@@ -13,7 +13,7 @@ public sealed class BackupTakeoverTests
 {
     private const string Switch = "cli --cluster switch 10.1.0.2:6379 10.1.0.4:6379 --cluster-yes";
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Only_a_machine_that_can_upload_takes_a_stuck_backup_over_and_it_leaves_no_gap_and_no_reader() => Play(static machines =>
     {
         VirtualBucket bucket = FormRegion(machines, 1, "init --single-shard", "east");
@@ -149,7 +149,7 @@ public sealed class BackupTakeoverTests
         machines.Type(2, "status --wait 10");
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_backup_that_was_lost_just_now_stops_a_switch_before_the_seal() => Play(static machines =>
     {
         FormRegion(machines, 1, "init --single-shard", "east");

@@ -20,8 +20,8 @@ public sealed class DamagedCopyTests
 
     [Theory]
     [InlineData("init", Data, true)]
-    [InlineData("init --cache", Data, true)]
-    [InlineData("init", Records, false)]
+    [InlineData("init --cache", Data, true, Traits = ["stage", "soak"])]
+    [InlineData("init", Records, false, Traits = ["stage", "soak"])]
     public void A_damaged_primary_is_replaced_without_a_command(string init, string file, bool keepsId) => Play(machines =>
     {
         var scene = new TroubleScene(machines, init);
@@ -52,7 +52,7 @@ public sealed class DamagedCopyTests
 
     [Theory]
     [InlineData(Data)]
-    [InlineData(Records)]
+    [InlineData(Records, Traits = ["stage", "soak"])]
     public void A_damaged_copy_stays_while_the_other_is_absent(string file) => Play(machines =>
     {
         var scene = new TroubleScene(machines);
@@ -70,7 +70,7 @@ public sealed class DamagedCopyTests
 
     [Theory]
     [InlineData(Data, 0, false)]
-    [InlineData(Records, 16383, true)]
+    [InlineData(Records, 16383, true, Traits = ["stage", "soak"])]
     public void When_both_copies_are_damaged_the_advised_restore_brings_the_keys_back(string file, int slot, bool isBucket) =>
         Play(machines =>
     {
@@ -92,7 +92,7 @@ public sealed class DamagedCopyTests
         Assert.Equal(2, scene.Findings(FindingCode.FilesSetAside).Length);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void When_both_copies_are_damaged_one_can_be_loaded_regardless_also_after_a_rotation() => Play(static machines =>
     {
         var scene = new TroubleScene(machines);
@@ -121,7 +121,7 @@ public sealed class DamagedCopyTests
 
     [Theory]
     [InlineData(true)]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["stage", "soak"])]
     public void Last_copies_without_a_manifest_load_each_write_once(bool isMissing) => Play(machines =>
     {
         var scene = new TroubleScene(machines);
@@ -173,7 +173,7 @@ public sealed class DamagedCopyTests
 
     [Theory]
     [InlineData("--start-empty")]
-    [InlineData("--load-anyway")]
+    [InlineData("--load-anyway", Traits = ["stage", "soak"])]
     public void An_intact_file_that_cannot_be_run_stays_until_the_operator_chooses(string way) => Play(machines =>
     {
         var scene = new TroubleScene(machines);

@@ -79,7 +79,7 @@ public sealed class DivisionTests
         }
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void It_is_undone_on_request_or_after_a_loss_until_its_last_restart() => Play(static machines =>
     {
         Form(machines);

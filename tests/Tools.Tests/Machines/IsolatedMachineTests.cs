@@ -16,7 +16,7 @@ public sealed class IsolatedMachineTests
 
     [Theory]
     [InlineData("init")]
-    [InlineData("init --single-shard")]
+    [InlineData("init --single-shard", Traits = ["stage", "soak"])]
     public void Clients_are_sent_elsewhere_and_the_tools_say_why(string init) => Play(machines =>
     {
         machines.Type(1, init);

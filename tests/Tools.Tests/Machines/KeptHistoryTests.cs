@@ -113,8 +113,8 @@ public sealed class KeptHistoryTests
 
     [Theory]
     [InlineData("day")]
-    [InlineData("disk")]
-    [InlineData("flag")]
+    [InlineData("disk", Traits = ["stage", "soak"])]
+    [InlineData("flag", Traits = ["stage", "soak"])]
     public void A_shorter_age_deletes_history_only_when_its_grace_ends(string end) => Play(machines =>
     {
         Form(machines, Folder);

@@ -31,8 +31,8 @@ public sealed class KeyMoveTakeoverTests
     // The first machine has the manager, and the second the terminal.
     [Theory]
     [InlineData(3, "Closed")]
-    [InlineData(2, "Clean")]
-    [InlineData(1, "Switched")]
+    [InlineData(2, "Clean", Traits = ["stage", "soak"])]
+    [InlineData(1, "Switched", Traits = ["stage", "soak"])]
     public void A_move_ends_without_a_machine_that_is_lost_while_the_groups_change(int lost, string stage) => Play(machines =>
     {
         (KnownKeys keys, VirtualTool move) = Begin(machines);
@@ -114,7 +114,7 @@ public sealed class KeyMoveTakeoverTests
 
     [Theory]
     [InlineData("{key:t}raw")]
-    [InlineData("{key:t}sums")]
+    [InlineData("{key:t}sums", Traits = ["stage", "soak"])]
     public void A_compaction_rule_survives_an_interruption_between_the_deletions_of_its_series(string deleted) => Play(machines =>
     {
         machines.Form();

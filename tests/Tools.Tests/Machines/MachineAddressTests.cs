@@ -48,8 +48,8 @@ public sealed class MachineAddressTests
 
     [Theory]
     [InlineData("10.9.0.1 10.9.0.2 10.9.0.3", " --peer 10.9.0.3")]
-    [InlineData("10.1.0.2 10.1.0.3 10.1.0.1", "")]
-    [InlineData("10.1.0.1 10.1.0.3 10.1.0.2", "")]
+    [InlineData("10.1.0.2 10.1.0.3 10.1.0.1", "", Traits = ["stage", "soak"])]
+    [InlineData("10.1.0.1 10.1.0.3 10.1.0.2", "", Traits = ["stage", "soak"])]
     public void All_machines_return_at_new_addresses_or_at_those_of_each_other(string list, string flags) => Play(machines =>
     {
         machines.FormWithThreeKeys();
@@ -81,7 +81,7 @@ public sealed class MachineAddressTests
         machines.AssertOkWithThreeKeys(2);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_drain_goes_on_if_the_manager_sees_the_new_address_before_the_machine_reports_it() => Play(static machines =>
     {
         machines.FormWithThreeKeys();

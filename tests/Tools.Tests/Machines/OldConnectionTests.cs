@@ -40,7 +40,7 @@ public sealed class OldConnectionTests
 
     [Theory]
     [InlineData("init")]
-    [InlineData("init --single-shard")]
+    [InlineData("init --single-shard", Traits = ["stage", "soak"])]
     public void Logins_of_nodes_end_with_their_password_and_no_application_notices(string init) => Play(machines =>
     {
         Form(machines, 1, init);

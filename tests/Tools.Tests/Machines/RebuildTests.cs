@@ -24,7 +24,7 @@ public sealed class RebuildTests
 
     [Theory]
     [InlineData("--single-shard")]
-    [InlineData("--nodes 2")]
+    [InlineData("--nodes 2", Traits = ["stage", "soak"])]
     public void A_rehearsal_has_all_that_clients_need_and_disturbs_nothing(string shape) => Play(machines =>
     {
         VirtualBucket bucket = Form(machines, $"{shape} --host-name db.example");
@@ -171,7 +171,7 @@ public sealed class RebuildTests
 
     [Theory]
     [InlineData("backup /var/backups/shop", "OK")]
-    [InlineData("cli --cluster backup 10.1.0.1:6380 /var/backups/shop", "WRONGPASS")]
+    [InlineData("cli --cluster backup 10.1.0.1:6380 /var/backups/shop", "WRONGPASS", Traits = ["stage", "soak"])]
     public void A_directory_has_no_secrets_and_gives_the_rest(string backup, string replyToFormerPassword) => Play(machines =>
     {
         FormSingleShard(machines);
@@ -185,7 +185,7 @@ public sealed class RebuildTests
         Assert.StartsWith(replyToFormerPassword, LogIn(NewPort with { Port = 7000 }, [Password(machines, 1)]));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void After_a_theft_only_the_newest_key_gives_logins() => Play(static machines =>
     {
         VirtualBucket bucket = Form(machines);

@@ -29,7 +29,7 @@ public sealed class RevokedSecretTests
 
     [Theory]
     [InlineData("join")]
-    [InlineData("init --standby-of")]
+    [InlineData("init --standby-of", Traits = ["stage", "soak"])]
     public void A_new_machine_never_accepts_a_password_that_the_operator_has_revoked(string verb) => Play(machines =>
     {
         Form(machines);

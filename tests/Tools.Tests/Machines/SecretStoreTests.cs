@@ -28,7 +28,7 @@ public sealed class SecretStoreTests
         Assert.True(Accepts(machines, 2, PasswordOn(machines, 1)));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_machine_that_was_cut_off_during_all_rotations_is_named_and_catches_up() => Play(static machines =>
     {
         Form(machines);
@@ -56,7 +56,7 @@ public sealed class SecretStoreTests
         AssertThirdIsBack(machines, old);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_machine_without_its_key_returns_only_with_a_token_for_it() => Play(static machines =>
     {
         Form(machines);

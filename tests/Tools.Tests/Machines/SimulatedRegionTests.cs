@@ -183,7 +183,7 @@ public sealed class SimulatedRegionTests
         Assert.Equal("later", machines.Type(East, "cli get key"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void What_the_standby_revokes_during_a_long_round_stays_revoked() => Play(static machines =>
     {
         FormPair(machines);

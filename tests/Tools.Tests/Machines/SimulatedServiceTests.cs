@@ -13,7 +13,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class SimulatedServiceTests
 {
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_slow_machine_is_not_taken_for_a_dead_one_in_a_rotation() => Play(static machines =>
     {
         machines.Form();
@@ -70,7 +70,7 @@ public sealed class SimulatedServiceTests
         machines.Type(last, "status --wait");
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_machine_that_cannot_join_can_be_taken_out() => Play(static machines =>
     {
         machines.Form();

@@ -19,7 +19,7 @@ public sealed class TheftRestartTests
 
     [Theory]
     [InlineData(1, 2)]
-    [InlineData(3, 1)]
+    [InlineData(3, 1, Traits = ["stage", "soak"])]
     public void A_stolen_machine_that_keeps_running_is_not_left_with_the_shard(int stolen, int honest) => Play(machines =>
     {
         Form(machines);
@@ -74,7 +74,7 @@ public sealed class TheftRestartTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["stage", "soak"])]
     public void Nodes_that_start_from_a_dump_save_one_although_saving_was_switched_off(bool failsAtFirst) => Play(machines =>
     {
         Form(machines, "init --single-shard --cache");
@@ -135,7 +135,7 @@ public sealed class TheftRestartTests
         Assert.Equal("1", client.Call("GET", "a").Text);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_paused_node_fails_the_command_until_its_service_has_restarted() => Play(static machines =>
     {
         Form(machines);

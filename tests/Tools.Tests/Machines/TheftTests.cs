@@ -160,7 +160,7 @@ public sealed class TheftTests
         Assert.Contains("join", machines.Type(1, "status", exitCode: 1));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void An_interrupted_command_is_a_finding_until_any_machine_repeats_it() => Play(static machines =>
     {
@@ -216,7 +216,7 @@ public sealed class TheftTests
     [Theory]
     [Trait("length", "long")]
     [InlineData("none")]
-    [InlineData("10.1.0.3")]
+    [InlineData("10.1.0.3", Traits = ["stage", "soak"])]
     public void A_machine_that_lost_power_as_soon_as_it_had_joined_learns_that_it_is_shut_out(string stolen) => Play(machines =>
     {
         FormSingleShard(machines);

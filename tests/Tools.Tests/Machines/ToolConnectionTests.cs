@@ -16,7 +16,7 @@ public sealed class ToolConnectionTests
 {
     [Theory]
     [InlineData(2, "cli -p 6380 cluster failover")]
-    [InlineData(1, "switch west --yes")]
+    [InlineData(1, "switch west --yes", Traits = ["stage", "soak"])]
     public void Only_the_login_of_the_machines_stays_also_if_it_comes_late(int number, string change) => Play(machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");

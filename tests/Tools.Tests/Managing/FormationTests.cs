@@ -18,7 +18,7 @@ public sealed partial class FormationTests
     /// <summary>HEXAD_FORMATION_STRIDE=1 tries each of the changes.</summary>
     [Theory]
     [InlineData(1)]
-    [InlineData(3)]
+    [InlineData(3, Traits = ["stage", "soak"])]
     public void A_formation_goes_on_after_a_power_failure_at_any_change(int failingMachines)
     {
         int stride = (int?)InfoFields.NumberIn(Environment.GetEnvironmentVariable("HEXAD_FORMATION_STRIDE")) ?? 7;
@@ -29,9 +29,9 @@ public sealed partial class FormationTests
 
     [Theory]
     [InlineData(0)]
-    [InlineData(1)]
-    [InlineData(4)]
-    [InlineData(8)]
+    [InlineData(1, Traits = ["stage", "soak"])]
+    [InlineData(4, Traits = ["stage", "soak"])]
+    [InlineData(8, Traits = ["stage", "soak"])]
     public void A_formation_names_a_node_that_misses_the_meeting_and_goes_on_when_it_is_back(int absent) => Play(9, (_, nodes) =>
     {
         Action open = BlockBusPort(nodes[absent]);

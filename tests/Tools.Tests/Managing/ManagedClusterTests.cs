@@ -62,7 +62,7 @@ public sealed class ManagedClusterTests
 
     [Theory]
     [InlineData("--cluster-only-missing", 0)]
-    [InlineData("--cluster-replace", 1)]
+    [InlineData("--cluster-replace", 1, Traits = ["stage", "soak"])]
     public void A_machine_that_joins_during_a_restore_gets_its_share_afterwards(string option, int replicas) => Play(scene =>
     {
         Machine node = scene.Nodes[2];

@@ -54,7 +54,7 @@ public sealed class StandbyFaultTests : RegionScene
         }
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_switch_that_is_killed_at_any_step_never_opens_both_sides_and_its_repetition_opens_one()
     {
         Region from = StartSource(3, 0), to = Start(2, 1);
