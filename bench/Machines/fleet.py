@@ -36,6 +36,8 @@ SENTINEL_OFFSET = 20_000
 STARTS_AT_ONCE = 20
 CONTEXT = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 CONTEXT.check_hostname, CONTEXT.verify_mode = False, ssl.CERT_NONE
+# The servers can have different builds of OpenSSL, whose default curves differ tenfold in cost.
+CONTEXT.set_ecdh_curve("prime256v1")
 
 Route = Callable[[], Address]
 Attempt = Generator[tuple[int, int, float], None, ssl.SSLSocket]
