@@ -1,5 +1,7 @@
 // Options: Redis Cluster.
 // OptionAttribute.cs explains the declarations.
+using Hexad.Core;
+
 namespace Hexad.Options;
 
 public sealed partial class NodeOptions
@@ -90,6 +92,12 @@ public sealed partial class NodeOptions
     [Option("cluster-announce-human-nodename", null, Live = true, Updates = OptionUpdates.Cluster, Check = OptionCheck.NodeName,
         Help = "Readable name of this node, which log messages show next to the node ID. Empty means none.")]
     public partial string? ClusterAnnounceHumanName { get; set; }
+
+    [Option("cluster-durable-commit", CommitQuorum.All, Live = true,
+        Help = "Hexad only. Which in-sync members of a durable shard must store a write before it is acknowledged: all, or a majority, "
+            + "which is all but one of three or more. A majority hides one slow disk or replica, and survives the loss of any one "
+            + "member. It takes effect while all members have appendfsync always and may be elected.")]
+    public partial CommitQuorum ClusterDurableCommit { get; set; }
 
     [Option("cluster-durable-script-timeout", 30_000, Live = true, Min = 0,
         Help = "Hexad only. Milliseconds after which the primary of a durable shard gives way to an in-sync replica if a script, or the "

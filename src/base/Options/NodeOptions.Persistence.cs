@@ -105,6 +105,11 @@ public sealed partial class NodeOptions
         Help = "Whether a rewritten append-only file starts with a snapshot in RDB format, which loads faster.")]
     public partial bool AppendRdbPreamble { get; set; }
 
+    [Option("aof-preallocate", false, Live = true, Updates = OptionUpdates.Persistence,
+        Help = "Hexad only. Whether to keep up to 256 KB of zeros at the end of the append-only file. Appends overwrite them, which "
+            + "makes a sync cheaper. A shutdown removes the zeros; Redis cannot load a file that has them.")]
+    public partial bool AppendPreallocate { get; set; }
+
     [Option("aof-timestamp-enabled", false, Live = true,
         Help = "Whether to write timestamps to the append-only file.")]
     public partial bool AppendTimestamps { get; set; }
