@@ -49,7 +49,7 @@ public sealed class ForbiddenKeyTests
     public void No_call_reads_or_changes_keys_that_the_user_may_not_use(string keys, bool mayRead, bool mayChange) =>
         Try(keys, mayRead, mayChange, callCount: 15_000);
 
-    [Theory, Trait("length", "long")]
+    [Theory, Trait("length", "long"), Trait("stage", "soak")]
     [InlineData("~a*", false, false)]
     [InlineData("~a* %R~b*", true, false)]
     [InlineData("~a* %W~b*", false, true)]

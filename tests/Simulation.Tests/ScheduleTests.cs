@@ -57,7 +57,7 @@ public sealed class ScheduleTests
     [Fact, Trait("length", "long")]
     public void A_read_without_a_lease_is_found() => The_scenario_of_a_bug_fails_with_it_and_not_without(InjectedBug.ReadWithoutLease);
 
-    [Theory]
+    [Theory, Trait("stage", "soak")]
     [Trait("length", "long")]
     [MemberData(nameof(BugsOfTransactions))]
     public void A_rule_of_transactions_that_is_switched_off_is_found(InjectedBug bug) =>

@@ -57,7 +57,7 @@ public sealed class StandbyScheduleTests
     [InlineData(StandbyRule.ApplyLeast)]
     [InlineData(StandbyRule.SkipStored, Traits = ["stage", "soak"])]
     [InlineData(StandbyRule.ApplyBeforeMove, Traits = ["stage", "soak"])]
-    [InlineData(StandbyRule.AwaitLastStamp)]
+    [InlineData(StandbyRule.AwaitLastStamp, Traits = ["stage", "soak"])]
     public void A_rule_that_is_switched_off_is_found(StandbyRule rule)
     {
         Scenario scenario = rule switch

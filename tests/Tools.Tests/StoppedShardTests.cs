@@ -11,7 +11,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class StoppedShardTests
 {
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Doctor_advises_recover_for_a_single_shard() => Play(static scene =>
     {
         foreach (Machine node in scene.Nodes) Assert.Equal("OK", Ask(node.Endpoint, "CONFIG SET appendfsync everysec"));

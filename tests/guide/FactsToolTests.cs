@@ -24,7 +24,7 @@ public sealed class FactsToolTests : TransferScene
         Assert.Equal("0", nodes[2].Field("facts_shared_settings", "INFO", "facts"));
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void Shrink_refuses_to_end_history_that_a_backup_needs_and_each_way_on_that_it_names_works()
     {

@@ -178,7 +178,7 @@ public sealed class PointInTimeTests : ContentsScene
         Assert.Contains("Nothing was changed. Raise maxmemory", Tool(restore).Output);
     }
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void A_gap_and_a_restore_begin_spans_and_old_ones_are_dropped()
     {
         ServerProcess[] source = StartLogging(3, replicas: 0), target = StartCluster(1);

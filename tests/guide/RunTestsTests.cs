@@ -221,7 +221,7 @@ public sealed class RunTestsTests : IDisposable
         Assert.True(outcome.Code == code && outcome.Output.Contains("not sorted") == (code != 0), outcome.ToString());
     }
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void A_source_that_is_put_back_with_its_old_time_is_compiled() => Calls("""
         rm global.json Directory.Build.*; mkdir project; cd project
         cp "$0/Directory.Build.targets" .

@@ -36,7 +36,7 @@ public class DashboardTests
     }
 
     /// <summary>The nodes and the small disk end with their namespaces.</summary>
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void The_first_screen_names_real_faults_as_the_cluster_tool_does()
     {

@@ -130,7 +130,7 @@ public sealed class LibraryTests(ClusterOfSix cluster) : IClassFixture<ClusterOf
         Assert.Equal(["after the first", "first", "later", "yearly"], Job.Done.Order());
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public async Task Orleans_silos_find_each_other()
     {
         using IHost one = Silo(FreePorts.Take(2)), two = Silo(FreePorts.Take(2));

@@ -14,7 +14,7 @@ public sealed class ApplicationTests
     private static string Python =>
         SourceTree.PathTo(".servers/python-queues/bin/python") is var own && File.Exists(own) ? own : "/usr/bin/python3";
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Applications_follow_a_failover_and_every_acknowledged_job_runs() =>
         Run("--kills", "1", "--freeze", "0", "--partition", "0");
 

@@ -30,7 +30,7 @@ public sealed class BackupMessageTests
         Assert.Contains($"{Url}, and keeps 7 days", machines.Type(2, "backup", exitCode: 1));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void On_another_machine_it_names_the_move_and_no_unchanged_key() => Play(static machines =>
     {
         BackUp(machines);
@@ -49,7 +49,7 @@ public sealed class BackupMessageTests
         Assert.Matches("stored login.*AWS_ACCESS_KEY_ID", machines.Type(1, "backup s3://foreign/shop", exitCode: 1));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_snapshot_that_waits_says_why() => Play(static machines =>
     {
         BackUp(machines);

@@ -73,7 +73,7 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         machines.Type(2, $"restore --until {betweenMs} --only-missing --dry-run", exitCode: hasGap ? 1 : 0);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_rest_of_a_former_backup_gives_way_to_the_nodes() => Play(static machines =>
     {
         VirtualBucket bucket = BackUp(machines);
@@ -95,7 +95,7 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         Assert.Contains("[OK] 1 keys", machines.Type(2, "backup --check s3://backups/shop"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_half_snapshot_of_a_former_backup_goes_before_its_history() => Play(static machines =>
     {
         BackUp(machines).Fault = BucketFault.Unavailable;
@@ -112,7 +112,7 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         Assert.Equal(5, SpoolBytes(machines) / ValueBytes);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_service_that_starts_on_a_full_disk_makes_room_and_reads_the_changes_again() => Play(static machines =>
     {
         VirtualBucket bucket = BackUp(machines);

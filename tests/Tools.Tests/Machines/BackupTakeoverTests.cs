@@ -34,7 +34,7 @@ public sealed class BackupTakeoverTests
         Assert.DoesNotContain("own:1", machines.Type(3, "cli info changes facts"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_successor_that_cannot_read_the_bucket_continues_from_what_the_nodes_were_told() => Play(static machines =>
     {
         VirtualBucket bucket = FormRegion(machines, 1, "init --single-shard", "east");

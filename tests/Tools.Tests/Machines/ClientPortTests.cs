@@ -15,7 +15,7 @@ public sealed class ClientPortTests
 {
     private const int SentinelPort = 26_379, PlainPort = 6378;
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Absent_and_later_machines_follow_and_no_file_of_a_node_has_the_options() => Play(static machines =>
     {
         machines.Form();

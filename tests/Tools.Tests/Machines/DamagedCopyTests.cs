@@ -36,7 +36,7 @@ public sealed class DamagedCopyTests
         Assert.Empty(scene.Findings(FindingCode.FilesSetAside));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_spare_and_a_primary_of_a_standby_are_replaced_too() => Play(static machines =>
     {
         var scene = new TroubleScene(machines);
@@ -155,7 +155,7 @@ public sealed class DamagedCopyTests
         scene.AssertWhole();
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void An_emptied_shard_is_a_problem_until_the_loss_of_all_its_slots_is_accepted() => Play(static machines =>
     {
         var scene = new TroubleScene(machines);

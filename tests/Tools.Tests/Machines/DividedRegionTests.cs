@@ -33,7 +33,7 @@ public sealed class DividedRegionTests
         Assert.Equal("1\n2", machines.Type(7, "cli -e mget a b"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_switch_calls_the_division_off_or_waits_for_its_last_restart() => Play(static machines =>
     {
         VirtualTool scale = BeginWithStandby(machines);

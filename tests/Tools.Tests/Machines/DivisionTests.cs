@@ -119,7 +119,7 @@ public sealed class DivisionTests
         AssertRestoreWithoutEachNewDump(machines);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_key_group_that_is_added_after_the_plan_stays_and_calls_it_off() => Play(static machines =>
     {
         Form(machines);

@@ -8,7 +8,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class EditedMachineTests
 {
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_machine_with_its_data_elsewhere_keeps_its_id_at_a_new_address() => Play(static machines =>
     {
         machines.FormWithThreeKeys();
@@ -43,7 +43,7 @@ public sealed class EditedMachineTests
         Assert.Equal(pid, machines.FileOn(1, "pid"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Nodes_with_other_metrics_ports_do_not_count_as_caught_up_without_their_cluster() => Play(static machines =>
     {
         machines.Form();

@@ -65,7 +65,7 @@ public sealed class IsolatedMachineTests
         Assert.Equal(("503", "200"), (Probe(3, "ready"), Probe(3)));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_probe_of_a_machine_is_answered_while_its_first_node_is_down() => Play(static machines =>
     {
         machines.Form();

@@ -134,7 +134,7 @@ public sealed class KeptHistoryTests
         Assert.True(Polling.Until(() => !disk.HasFolder($"{Folder}/snapshot-00000001"), 180_000));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_history_of_a_former_cluster_is_deleted_as_advised() => Play(static machines =>
     {
         Form(machines, Folder);
@@ -202,7 +202,7 @@ public sealed class KeptHistoryTests
         Assert.Contains("in place of", machines.Type(1, "backup --prune-until now --yes", exitCode: 1));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_return_to_a_bucket_with_a_longer_age_has_its_day_of_grace() => Play(static machines =>
     {
         Form(machines, Url);

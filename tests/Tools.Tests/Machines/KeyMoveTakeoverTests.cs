@@ -71,7 +71,7 @@ public sealed class KeyMoveTakeoverTests
         keys.RequireAll(KnownKeys.PortOf(machines[1]));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Status_prints_the_commands_that_end_a_split_vote() => Play(static machines =>
     {
         (KnownKeys keys, VirtualTool move) = Begin(machines);

@@ -67,7 +67,7 @@ public sealed class MachineAddressTests
         Assert.Equal(before, IdsOn(machines, 1));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_dead_machine_whose_address_another_has_taken_can_be_replaced() => Play(static machines =>
     {
         machines.FormWithThreeKeys();

@@ -277,7 +277,7 @@ public sealed class ManagedImportTests
         Until(() => order.ExitCode == 0);
     });
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void A_cluster_with_too_few_databases_imports_after_the_advised_change() => Play(static machines =>
     {
         Form(machines, 1, "init");

@@ -45,7 +45,7 @@ public sealed class NodeSupervisionTests
         scene.AssertWhole();
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_commands_work_without_a_node_that_was_shut_down_and_it_returns_with_the_new_secrets() => Play(static machines =>
     {
         var scene = new TroubleScene(machines);

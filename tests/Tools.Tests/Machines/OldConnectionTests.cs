@@ -82,7 +82,7 @@ public sealed class OldConnectionTests
         Assert.Equal("3", machines.Type(2, "cli -e DEL a b c"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_standby_follows_after_its_links_have_ended_and_its_clients_count_too() => Play(static machines =>
     {
         Form(machines, 1, "init --single-shard");

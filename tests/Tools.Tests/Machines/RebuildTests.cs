@@ -210,7 +210,7 @@ public sealed class RebuildTests
         Assert.NotEqual(stolen, Password(machines, 7));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Data_for_more_machines_and_databases_gets_them() => Play(static machines =>
     {
         VirtualBucket bucket = Form(machines, "--nodes 2");
@@ -243,7 +243,7 @@ public sealed class RebuildTests
         Assert.Contains("would not restore the shape", machines.Type(4, $"{Backup} --check"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_key_file_that_lacks_the_key_of_the_snapshot_sets_no_machine_up() => Play(static machines =>
     {
         Form(machines);
@@ -257,7 +257,7 @@ public sealed class RebuildTests
         Assert.Equal("11", machines.Type(4, "cli get price"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_new_cluster_names_the_former_backup_in_its_prefix() => Play(static machines =>
     {
         Form(machines);
@@ -275,7 +275,7 @@ public sealed class RebuildTests
         Assert.Equal("10", machines.Type(5, "cli get price"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_second_loss_gets_a_command_for_each_backup_with_the_newest_first() => Play(static machines =>
     {
         Form(machines);

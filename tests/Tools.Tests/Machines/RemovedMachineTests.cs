@@ -52,7 +52,7 @@ public sealed class RemovedMachineTests
         machines.Type(1, "status --wait 60");
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_notice_counts_only_for_its_machine_and_not_with_a_key_from_before_a_rotation() => Play(static machines =>
     {
         machines.FormWithThreeKeys();
@@ -73,7 +73,7 @@ public sealed class RemovedMachineTests
         }
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_lost_machine_that_returns_at_a_new_address_learns_of_its_removal() => Play(static machines =>
     {
         machines.FormWithThreeKeys();

@@ -19,7 +19,7 @@ public sealed class ResizeTests
     private const long Gigabyte = 1L << 30, Megabyte = 1 << 20;
 
     [Theory]
-    [InlineData("--single-shard", 6343, 1586, 3)]
+    [InlineData("--single-shard", 6343, 1586, 3, Traits = ["stage", "soak"])]
     [InlineData("--nodes 2", 3072, 768, 4)]
     public void Three_machines_are_replaced_by_larger_ones_and_by_smaller_ones_under_load(
         string shape, long largeMegabytes, long smallMegabytes, int copyCount) => Play(machines =>
@@ -193,7 +193,7 @@ public sealed class ResizeTests
         });
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_waiting_command_goes_on_with_the_secrets_that_replace_stolen_ones() => Play(static machines =>
     {
         Form(machines, "--nodes 2");
@@ -204,7 +204,7 @@ public sealed class ResizeTests
         Assert.Contains("The cluster has 1 shard", AssertExit(0, scale));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_change_waits_for_a_move_of_keys_and_outlasts_a_switch_of_regions() => Play(static machines =>
     {
         Form(machines, "--nodes 2");

@@ -61,7 +61,7 @@ public sealed class RestoredLoginTests
         Assert.StartsWith("WRONGPASS", LogIn(Node, ["shop", "shop"]));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void A_library_from_after_the_list_does_not_return() => Play(static machines =>
     {

@@ -73,7 +73,7 @@ public sealed class SecretStoreTests
         AssertThirdIsBack(machines, old);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_machine_that_has_missed_a_rotation_and_was_then_removed_still_learns_that() => Play(static machines =>
     {
         Form(machines);
@@ -87,7 +87,7 @@ public sealed class SecretStoreTests
         machines.AssertRetiresSoon(3);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_login_of_the_bucket_changes_while_a_machine_is_down() => Play(static machines =>
     {
         Form(machines);

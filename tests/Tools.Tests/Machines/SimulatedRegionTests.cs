@@ -41,7 +41,7 @@ public sealed class SimulatedRegionTests
         Assert.Contains("local", Found(machines, West, FindingCode.StandbyOwnUsers, exitCode: 0).Problem);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void With_separate_users_a_revocation_is_a_finding_and_one_command_lets_later_ones_arrive() => Play(static machines =>
     {
         FormPair(machines);
@@ -61,7 +61,7 @@ public sealed class SimulatedRegionTests
         machines.Type(East, "status");
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_source_whose_users_do_not_fit_twice_gets_a_standby_with_separate_users() => Play(static machines =>
     {
         machines.Type(East, "init --single-shard");
@@ -216,7 +216,7 @@ public sealed class SimulatedRegionTests
         return connection;
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_pending_revocation_names_the_region_and_knows_that_its_users_follow() => Play(static machines =>
     {
         FormPair(machines);

@@ -25,7 +25,7 @@ public sealed class SimulatedServiceTests
         AssertExit(0, rotation);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_rotation_goes_on_when_a_machine_has_restarted_within_its_request() => Play(static machines =>
     {
         machines.Form();
@@ -48,7 +48,7 @@ public sealed class SimulatedServiceTests
     });
 
     [Theory]
-    [InlineData(3)]
+    [InlineData(3, Traits = ["stage", "soak"])]
     [InlineData(4, Traits = ["stage", "soak"])]
     public void A_set_up_that_keeps_failing_is_a_finding_until_its_cause_is_gone(int last) => Play(machines =>
     {
@@ -103,7 +103,7 @@ public sealed class SimulatedServiceTests
         Assert.True(shown.Exists(static text => text.Contains("copies the data")), string.Concat(shown.CountBy(static text => text)));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_lost_machine_that_retires_before_its_nodes_have_started_ends_without_an_error() => Play(static machines =>
     {
         machines.Form();

@@ -164,7 +164,7 @@ public sealed class SingleShardMachineTests
         Assert.Equal("1", machines.Type(3, "cli -e --wait 30 get kept"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_spare_gets_a_copy_at_once_after_recover_and_later_absences_have_their_delay() => Play(static machines =>
     {
         Form(machines);

@@ -59,7 +59,7 @@ public sealed class TheftRestartTests
         Assert.Contains("user shop on", stored);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Nodes_that_would_start_without_data_restart_only_after_their_files_are_corrected() => Play(static machines =>
     {
         Form(machines, "init --single-shard");

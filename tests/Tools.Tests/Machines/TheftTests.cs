@@ -91,7 +91,7 @@ public sealed class TheftTests
         Assert.Contains("key", machines.Type(1, "restore --before-flush --pattern later --yes --key-file /stolen.key", exitCode: 1));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void Only_the_confirmed_list_counts_whatever_is_typed_wrongly_or_changed_afterwards() => Play(static machines =>
     {
@@ -183,7 +183,7 @@ public sealed class TheftTests
         machines.AssertOkWithThreeKeys(3);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void A_machine_that_was_away_returns_as_the_command_says() => Play(static machines =>
     {
@@ -199,7 +199,7 @@ public sealed class TheftTests
         Assert.False(foreground.WaitForExit(1), foreground.Output);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     [Trait("length", "long")]
     public void A_machine_that_is_shut_out_has_joined_only_once_it_is_a_member_again() => Play(static machines =>
     {
