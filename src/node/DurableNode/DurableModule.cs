@@ -10,6 +10,7 @@ using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Core;
 using Hexad.Durability;
+using Hexad.Options;
 using Hexad.Replicating;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -48,6 +49,14 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     int IShardHost.TimeoutMs => node.Options.ClusterDurableTimeoutMs;
 
     bool IShardHost.MayFailOver => node.Options.MayFailOver();
+
+    CommitQuorum IShardHost.Quorum => node.Options.ClusterDurableCommit;
+
+    bool IShardHost.SyncsAlways => node.Options is { AppendOnly: true, AppendFsync: AppendFsync.Always };
+
+    int IShardHost.MinReplicas => node.Options.MinReplicasMaxLagSeconds > 0 ? node.Options.MinReplicasToWrite : 0;
+
+    long IShardHost.BacklogBytes => node.Options.BacklogSizeBytes;
 
     NodeAdvice IShardHost.Advice => node.Options.Advice;
 

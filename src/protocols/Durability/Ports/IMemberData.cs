@@ -43,7 +43,10 @@ public interface IMemberData
     /// <summary>Whether the start has cut off a torn end, and no primary has shown since that the data has all committed writes.</summary>
     bool HasCutEnd { get; }
 
-    /// <summary>The offset that this node may confirm in its life, also as a primary: with a stored life, what is on disk.</summary>
+    /// <summary>
+    /// The offset that this node may confirm in its life, also as a primary: with a stored life, what is on disk. A restart in this life
+    /// must find every write and every term's marker up to here, since elections compare positions. Only pings may be missing.
+    /// </summary>
     ReplicationOffset Confirmable { get; }
 
     /// <summary>An offset within the last write that this member knows to be committed; 0 if it knows none.</summary>
@@ -97,6 +100,12 @@ public interface IStreamRules
 {
     /// <summary>The number of replicas in the decided in-sync set, for <c>min-replicas-to-write</c>.</summary>
     int InSyncReplicas { get; }
+
+    /// <summary>
+    /// Whether this replica may send a confirmation now: not while it has promised a later term than that of its position. It still
+    /// applies and acknowledges the stream. Ask right before each one, and confirm as soon as it is true again. Allocates nothing.
+    /// </summary>
+    bool MayConfirm { get; }
 
     /// <summary>
     /// Whether a replica may synchronize now: from the backlog if it <paramref name="canContinue"/>, else with a snapshot. If not, it asks

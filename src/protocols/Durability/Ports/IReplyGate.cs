@@ -24,14 +24,29 @@ public interface ITermCommit
     /// <summary>The end of the replication stream: a write that has been propagated is committed when this offset is.</summary>
     ReplicationOffset StreamEnd { get; }
 
-    /// <summary>The commit offset. It never goes back, and is negative until it covers the term's marker.</summary>
+    /// <summary>
+    /// The commit offset. It never goes back, and is negative until it covers the term's marker. It may be beyond the primary's own
+    /// file, and what it covers needs no further sync. It waits for a member that lags too far, the primary too, which bounds memory.
+    /// </summary>
     ReplicationOffset Committed { get; }
 
-    /// <summary>While the primary's log has failed: the offset that <see cref="Committed"/> cannot pass. Otherwise null.</summary>
+    /// <summary>
+    /// While the primary's log has failed, and the replicas do not commit without it: the offset beyond which replies wait in vain.
+    /// Their outcome is unknown. It is never below <see cref="Committed"/>. Otherwise null.
+    /// </summary>
     ReplicationOffset? CommitLimit { get; }
 
-    /// <summary>The number of replicas in the decided set: they have what is committed from now on.</summary>
+    /// <summary>
+    /// The number of replicas that surely have what is committed from now on: those of the decided set, less one if a majority commits.
+    /// A command that asks for more, or for the primary's own file, must count confirmations itself.
+    /// </summary>
     int InSyncReplicas { get; }
+
+    /// <summary>
+    /// Whether a commit needs the primary's own confirmation. If not, the replicas can commit alone, so neither the stream nor a reply
+    /// is to wait for the primary's file. It changes within a term, in both directions.
+    /// </summary>
+    bool NeedsOwnSync { get; }
 
     /// <summary>Updates <see cref="Committed"/> with the primary's own progress. Call it once before output is released.</summary>
     void Refresh();

@@ -17,6 +17,18 @@ public interface IShardHost
     /// <summary>Whether this node may replace a lost primary without an operator.</summary>
     bool MayFailOver { get; }
 
+    /// <summary><c>cluster-durable-commit</c>.</summary>
+    CommitQuorum Quorum { get; }
+
+    /// <summary>Whether the node has an append-only file with <c>appendfsync always</c>.</summary>
+    bool SyncsAlways { get; }
+
+    /// <summary><c>min-replicas-to-write</c>; 0 if that check is off.</summary>
+    int MinReplicas { get; }
+
+    /// <summary><c>repl-backlog-size</c>.</summary>
+    long BacklogBytes { get; }
+
     /// <summary>Whether the node keeps its data in files.</summary>
     bool HasPersistence { get; }
 

@@ -83,6 +83,8 @@ internal sealed class Leadership : ITermCommit
     public int InSyncReplicas =>
         IsFirst && Tenure.Proposed.Mode < ShardMode.On ? int.MaxValue : HasBegun ? Tenure.Decided!.InSync.Length - 1 : 0;
 
+    public bool NeedsOwnSync => !Tenure.Proposed.SparesOne;
+
     public ReplicationOffset Committed => Tenure.Commit.Committed;
 
     public ReplicationOffset? CommitLimit => HasLogFailed ? Tenure.Commit.Own : null;

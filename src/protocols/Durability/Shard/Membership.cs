@@ -55,6 +55,8 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
 
     public int InSyncReplicas => Leadership?.InSyncReplicas ?? 0;
 
+    public bool MayConfirm => state.Voter.Memory.Promised <= _data.Position.Term;
+
     private Member Me => new(local.Myself, _data.Life);
 
     public bool Admit(Member replica, Position position, bool canContinue)

@@ -18,7 +18,7 @@ public enum ShardMode
     /// <summary>The record decides roles and slots, but nothing is promised yet: any member may become the primary.</summary>
     Starting,
 
-    /// <summary>No acknowledged write is lost while an in-sync member keeps its data.</summary>
+    /// <summary>No acknowledged write is lost while an in-sync member keeps its data, or two if one is spared.</summary>
     On,
 
     /// <summary>The last record of the shard. Where it is known to be decided, gossip decides again.</summary>
@@ -32,14 +32,22 @@ public enum ShardMode
 /// <param name="Shard">The shard.</param>
 /// <param name="Stamp">The term of the primary that proposed it, and a version that each change raises.</param>
 /// <param name="Mode">What is promised.</param>
-/// <param name="InSync">The members that have every acknowledged write, the primary among them.</param>
+/// <param name="InSync">The members that commit, the primary among them. Each has every acknowledged write, unless one is spared.</param>
 /// <param name="Voters">The nodes that store the record.</param>
 /// <param name="Slots">The slots that the shard owns.</param>
 /// <param name="Moves">The moves that are open, to and from this shard.</param>
 public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, ImmutableArray<Member> InSync,
     ImmutableArray<NodeId> Voters, SlotRanges Slots, ImmutableArray<Move> Moves)
 {
+    private const string MajorityField = "commit=majority";
+
     private static readonly string[] ModeNames = ["offered", "starting", "on", "off"];
+
+    /// <summary>Which members must confirm a write. Releases before 0.8.0 cannot parse a record with a majority.</summary>
+    public CommitQuorum Quorum { get; init; }
+
+    /// <summary>Whether a write is committed without one member of the set, so that any one of them may lack it.</summary>
+    public bool SparesOne => Quorum == CommitQuorum.Majority && InSync.Length >= 3;
 
     public Term Term => Stamp.Term;
 
@@ -54,14 +62,18 @@ public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, Imm
     {
         record = null;
         string[] fields = text.Split(' ');
-        if (fields.Length != 7 || !ShardId.TryParse(Fields.ValueOf(fields[0], "shard"), out ShardId shard)
+        bool isMajority = fields[^1] == MajorityField;
+        if (fields.Length != (isMajority ? 8 : 7) || !ShardId.TryParse(Fields.ValueOf(fields[0], "shard"), out ShardId shard)
             || !Stamp.TryParse(Fields.ValueOf(fields[1], "stamp"), out Stamp stamp)
             || Array.IndexOf(ModeNames, Fields.ValueOf(fields[2], "mode")) is not (>= 0 and var mode)
             || !Fields.TryList(Fields.ValueOf(fields[3], "in-sync"), ',', Member.TryParse, out ImmutableArray<Member> inSync)
             || !Fields.TryList(Fields.ValueOf(fields[4], "voters"), ',', Fields.TryNode, out ImmutableArray<NodeId> voters)
             || !SlotRanges.TryParse(Fields.ValueOf(fields[5], "slots"), out SlotRanges? slots)
             || !Fields.TryList(Fields.ValueOf(fields[6], "moves"), '|', TryParseMove, out ImmutableArray<Move> moves)) return false;
-        var parsed = new ShardRecord(shard, stamp, (ShardMode)mode, inSync, voters, slots, moves);
+        var parsed = new ShardRecord(shard, stamp, (ShardMode)mode, inSync, voters, slots, moves)
+        {
+            Quorum = isMajority ? CommitQuorum.Majority : CommitQuorum.All,
+        };
         record = parsed.IsWellFormed() ? parsed : null;
         return record is not null;
     }
@@ -110,12 +122,13 @@ public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, Imm
             if (Voters.IndexOf(Voters[i]) != i) return false;
         foreach (Move move in Moves)
             if (move.Source != Shard && move.Target != Shard) return false;
-        return !Shard.IsNone && !Term.IsNone && !Voters.IsEmpty && !LifeOf(Primary).IsNone;
+        return !Shard.IsNone && !Term.IsNone && !Voters.IsEmpty && !LifeOf(Primary).IsNone
+            && (Quorum == CommitQuorum.All || Mode == ShardMode.On);
     }
 
     public override string ToString() =>
         $"shard={Shard} stamp={Stamp} mode={ModeName} in-sync={string.Join(',', InSync)} voters={string.Join(',', Voters)} " +
-        $"slots={Slots} moves={string.Join('|', Moves)}";
+        $"slots={Slots} moves={string.Join('|', Moves)}" + (Quorum == CommitQuorum.Majority ? " " + MajorityField : "");
 
     private static bool TryParseMove(string text, out Move move)
     {
