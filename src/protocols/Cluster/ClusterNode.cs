@@ -130,6 +130,9 @@ public sealed class ClusterNode
     /// <inheritdoc cref="HexadFlags.HasVersion08Features"/>
     public bool JudgesScripts => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
 
+    /// <summary>Whether it can parse the record of a durable shard in which a majority commits.</summary>
+    public bool KnowsMajorityCommits => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
+
     /// <inheritdoc cref="HexadFlags.KeepsFacts"/>
     public bool KeepsFacts => Is(HexadFlags.KeepsFacts);
 

@@ -125,6 +125,7 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
         IsGone: node is { Refuses: true, InboundLink: null } && _state.Options.ClusterFastSuspicion)
     {
         Zone = node.Zone,
+        LacksMajorityCommits = node is { KnowsRecords: true, KnowsMajorityCommits: false },
         Priority = node.Services?.Priority is > 0 and int priority ? priority : null,
     };
 

@@ -18,6 +18,9 @@ public readonly record struct Peer(
     /// <summary>Its <c>availability-zone</c>; empty if it has none.</summary>
     public string Zone { get; init; } = "";
 
+    /// <summary>Whether it knows records, but not those in which a majority commits.</summary>
+    public bool LacksMajorityCommits { get; init; }
+
     public Location Location => new(Zone, Machine);
 
     /// <summary>Its <c>replica-priority</c> in a single shard: the lowest is preferred. Null if it is unknown or 0.</summary>

@@ -4,19 +4,24 @@ using Hexad.Core;
 namespace Hexad.Durability;
 
 /// <summary>
-/// The commit offset of a term: the least offset that the primary and all lives of the decided and the proposed set have confirmed in this
-/// term. It never goes back. Confirmations allocate nothing.
+/// The commit offset of a term: the greatest offset that the decided and the proposed set both commit. A set commits what all its lives
+/// have confirmed in this term, or all but one if its record spares one. It never goes back. Confirmations allocate nothing.
 ///
 /// The read lease follows from it. A mark says that the stream ended at some offset at some time. Every confirmation beyond that offset
-/// was sent later, so once the commit offset is beyond it, every possible successor has granted a lease that began after that time.
+/// was sent later, so once the commit offset is beyond it, every possible successor or its second has granted a lease that began
+/// after that time.
 /// </summary>
 internal sealed class CommitRule(Term term, Rule without)
 {
+    /// <summary>How far the commit offset runs ahead of a member at most. The bytes between them are kept in memory.</summary>
+    public const long MaxLeadBytes = 16 << 20;
+
     /// <summary>Before every offset: nothing has been confirmed.</summary>
     public static readonly ReplicationOffset None = new(-1);
 
     private Progress[] _replicas = [];
-    private Member[] _required = [];
+    private ShardRecord[] _required = [];
+    private bool _isAlone = true;
 
     /// <summary>The offset after the term's marker.</summary>
     public ReplicationOffset Marker { get; private set; } = None;
@@ -31,6 +36,12 @@ internal sealed class CommitRule(Term term, Rule without)
     public (ReplicationOffset Offset, MonotonicMs Time) Mark { get; private set; } = (None, default);
 
     public MonotonicMs LeaseEnd { get; private set; } = new(long.MinValue);
+
+    /// <summary>A record that cannot be proposed yet. The commit offset waits for its set, so that this can catch up under load.</summary>
+    public ShardRecord? Planned { get; set; }
+
+    /// <summary>Whether the replicas can raise the commit offset without the primary.</summary>
+    public bool SparesPrimary { get => field && Planned is null or { SparesOne: true }; private set; }
 
     public bool HasBegun => Marker != None;
 
@@ -75,6 +86,17 @@ internal sealed class CommitRule(Term term, Rule without)
         Advance();
     }
 
+    /// <summary>Lets the commit offset wait for a replica that would be more than this far behind it.</summary>
+    public void Pace(NodeId replica, long leadBytes)
+    {
+        if (IndexOf(replica) is >= 0 and var index) _replicas[index] = _replicas[index] with { LeadBytes = leadBytes };
+        Advance();
+    }
+
+    /// <summary>Whether the set of a record would commit all that is committed, in this term and in earlier ones.</summary>
+    public bool IsCoveredBy(ShardRecord record) =>
+        HasBegun && CommitOf(record) >= (CoversMarker || (without & Rule.MarkerCommits) != 0 ? Committed : Marker);
+
     /// <summary>Drops what a replica has confirmed. That can only delay the commit offset.</summary>
     public void Forget(NodeId replica)
     {
@@ -86,12 +108,14 @@ internal sealed class CommitRule(Term term, Rule without)
         OffsetOf(replica) != None && ((CoversMarker && OffsetOf(replica) >= Committed) || (without & Rule.CaughtUp) != 0);
 
     /// <summary>Whether no later term can have begun. A primary that is alone in both sets has no successor.</summary>
-    public bool HasLease(MonotonicMs now) => CoversMarker && (_required.Length == 0 || now < LeaseEnd);
+    public bool HasLease(MonotonicMs now) => CoversMarker && (_isAlone || now < LeaseEnd);
 
     public void WaitFor(ShardRecord decided, ShardRecord proposed)
     {
-        Member[] all = [.. (without & Rule.WaitOld) == 0 ? decided.InSync : [], .. (without & Rule.WaitNew) == 0 ? proposed.InSync : []];
-        _required = Array.FindAll(all, member => member.Node != term.Node);
+        _required = ReferenceEquals(decided, proposed) || (without & Rule.WaitOld) != 0 ? [proposed]
+            : (without & Rule.WaitNew) != 0 ? [decided] : [decided, proposed];
+        _isAlone = Array.TrueForAll(_required, static record => record.InSync.Length == 1);
+        (SparesPrimary, Planned) = (decided.SparesOne && proposed.SparesOne, null);
         Advance();
     }
 
@@ -104,15 +128,33 @@ internal sealed class CommitRule(Term term, Rule without)
 
     private void Advance()
     {
-        ReplicationOffset least = Own;
-        foreach (Member member in _required)
-            if (OffsetOf(member) is var offset && offset < least) least = offset;
+        if (!HasBegun) return;
+        ReplicationOffset least = _required.Length == 0 ? Own : new(long.MaxValue);
+        foreach (ShardRecord record in _required) least = Min(least, CommitOf(record));
+        if (Planned is not null) least = Min(least, CommitOf(Planned));
         foreach (Progress replica in Replicas)
-            if (replica.IsAwaited && replica.Offset < least) least = replica.Offset;
+            if (replica.IsAwaited || least.Value - replica.Offset.Value > replica.LeadBytes) least = Min(least, replica.Offset);
+        if (least.Value - Math.Max(Own.Value, Marker.Value) > MaxLeadBytes) least = Own;
         if (least < Marker || least <= Committed) return;
         Committed = least;
         if (Mark.Offset == None || least <= Mark.Offset) return;
         (LeaseEnd, Mark) = (Mark.Time + ReadLease.HeldMs, (None, default));
+    }
+
+    private static ReplicationOffset Min(ReplicationOffset a, ReplicationOffset b) => a < b ? a : b;
+
+    private ReplicationOffset CommitOf(ShardRecord record)
+    {
+        ReplicationOffset least = new(long.MaxValue), next = least, greatest = None;
+        foreach (Member member in record.InSync)
+        {
+            ReplicationOffset offset = member.Node == term.Node ? Own : OffsetOf(member);
+            (least, next) = offset < least ? (offset, least) : (least, Min(next, offset));
+            if (offset > greatest) greatest = offset;
+        }
+
+        if (record.SparesOne) return (without & Rule.AllButOne) == 0 ? next : greatest;
+        return (without & Rule.ThreeOrMore) == 0 ? least : greatest;
     }
 
     private int IndexOf(NodeId node)
@@ -123,5 +165,8 @@ internal sealed class CommitRule(Term term, Rule without)
     }
 
     /// <summary>The greatest offset that a replica has confirmed in its last known life.</summary>
-    public readonly record struct Progress(Member Member, ReplicationOffset Offset, bool IsAwaited);
+    public readonly record struct Progress(Member Member, ReplicationOffset Offset, bool IsAwaited)
+    {
+        public long LeadBytes { get; init; } = long.MaxValue;
+    }
 }

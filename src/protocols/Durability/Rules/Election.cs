@@ -9,27 +9,41 @@ namespace Hexad.Durability;
 /// them has promised, no earlier term can decide a record that the candidate has not seen.
 ///
 /// The candidate must confirm nothing from before it stands until it gives up: that is what stops the old primary, which waits for it.
+/// If a commit spares one member, that takes a second, whose promise also shows that the candidate has all writes.
 /// </summary>
-internal sealed class Election(Term term, Life life, Rule without = Rule.None)
+internal sealed class Election(Term term, DataReport own, Rule without = Rule.None)
 {
     public Term Term => term;
 
     public ImmutableArray<NodeId> Promises { get; private set; } = [];
 
+    /// <summary>What members have said about their data after they had promised.</summary>
+    public ImmutableArray<DataReport> Reports { get; private set; } = [];
+
+    public Support Needs { get; private set; } = Support.Sound;
+
     public ShardRecord? Newest { get; private set; }
 
     public bool HasMajority => Newest is not null && Newest.HasMajority(Promises.Contains);
 
-    /// <summary>Whether the candidate may claim the record.</summary>
-    public bool IsWon => HasMajority && (IsEligible(Newest!, new Member(term.Node, life)) || (without & Rule.InSync) != 0
-        || ((without & Rule.Life) != 0 && !Newest!.LifeOf(term.Node).IsNone));
+    /// <summary>Whether the newest record names the candidate's life.</summary>
+    public bool IsNamed => Newest is not null && (IsEligible(Newest, own.Member) || (without & Rule.InSync) != 0
+        || ((without & Rule.Life) != 0 && !Newest.LifeOf(term.Node).IsNone));
 
-    /// <summary>Whether a member has every write that a record promises to keep.</summary>
+    /// <summary>Whether the candidate may claim the record.</summary>
+    public bool IsWon => HasMajority && IsNamed && own.SupportIn(Newest!, Reports, without) >= Needs;
+
+    /// <summary>Whether a member has every write that a record promises to keep, or can show that with a second.</summary>
     public static bool IsEligible(ShardRecord record, Member member) => record.IsInSync(member) || record.Mode < ShardMode.On;
 
-    public void Answered(NodeId voter, Register answer)
+    /// <summary>The candidate waits no longer for a member that may have what a torn end has lost.</summary>
+    public void AcceptDoubt() => Needs = Support.Doubtful;
+
+    public void Answered(NodeId voter, Register answer, DataReport? data = null)
     {
-        if (answer.Promised != term || Promises.Contains(voter)) return;
+        if (answer.Promised != term) return;
+        if (data is { } report) Reports = Reports.RemoveAll(known => known.Member.Node == voter).Add(report);
+        if (Promises.Contains(voter)) return;
         Promises = Promises.Add(voter);
         if (answer.Stamp > (Newest?.Stamp ?? default)) Newest = answer.Record;
     }
@@ -39,8 +53,10 @@ internal sealed class Election(Term term, Life life, Rule without = Rule.None)
     {
         Invariant.That(IsWon);
         ShardRecord newest = Newest!;
-        ImmutableArray<Member> others = newest.InSync.RemoveAll(member => member.Node == term.Node || !keeps(member));
-        return new Tenure(newest with { Stamp = new Stamp(term, 1), InSync = others.Add(new Member(term.Node, life)) }, without);
+        // In a smaller set, a second that lacks writes could be elected alone.
+        bool keepsAll = newest.SparesOne && (without & Rule.WholeClaim) == 0;
+        ImmutableArray<Member> others = newest.InSync.RemoveAll(member => member.Node == term.Node || !(keepsAll || keeps(member)));
+        return new Tenure(newest with { Stamp = new Stamp(term, 1), InSync = others.Add(own.Member) }, without);
     }
 
     public Election Copy() => (Election)MemberwiseClone();

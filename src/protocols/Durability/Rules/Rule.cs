@@ -1,10 +1,11 @@
 // The safety of a durable shard rests on this folder alone. It knows no timeout and no peer: whatever calls its
-// methods, in any order and with answers of any age, cannot lose an acknowledged write. Decision 120 has the argument.
+// methods, in any order and with answers of any age, cannot lose an acknowledged write. Decisions 120 and 224 have the argument.
 //
 //   Voter        what a node has promised and stored, in memory and on disk
 //   Election     a candidate collects promises, and claims the newest record
+//   DataReport   whether a candidate has all writes, if a commit spares one member
 //   Tenure       the primary of a term changes the record, one decided change at a time
-//   CommitRule   how far the stream is confirmed by all that may become the primary, and the read lease
+//   CommitRule   how far the stream is confirmed by enough members, and the read lease
 //   MoveRule     slots pass between two shards
 //   Release      when a replica may drop its data
 using System;
@@ -13,7 +14,7 @@ namespace Hexad.Durability;
 
 /// <summary>The rules that a test can switch off, to see that it finds what each of them prevents.</summary>
 [Flags]
-internal enum Rule
+internal enum Rule : long
 {
     None = 0,
 
@@ -85,4 +86,43 @@ internal enum Rule
 
     /// <summary>A release is void for a replica that has data of a later term.</summary>
     ReleaseTerm = 1 << 22,
+
+    /// <summary>A commit spares at most one member.</summary>
+    AllButOne = 1L << 23,
+
+    /// <summary>A commit spares no member of a set of two.</summary>
+    ThreeOrMore = 1L << 24,
+
+    /// <summary>A member confirms nothing in a term below its promise.</summary>
+    Fence = 1L << 25,
+
+    /// <summary>A candidate needs a second if a commit spares a member.</summary>
+    Second = 1L << 26,
+
+    /// <summary>A second has a life that the newest record names.</summary>
+    SecondsLife = 1L << 27,
+
+    /// <summary>The position of a second is no later than that of the candidate.</summary>
+    SecondsPosition = 1L << 28,
+
+    /// <summary>Positions are compared by term, and then by offset.</summary>
+    TermFirst = 1L << 29,
+
+    /// <summary>If the candidate or its only second has cut off a torn end, a third member is awaited.</summary>
+    CutEnd = 1L << 30,
+
+    /// <summary>A claim keeps the whole set if a commit spares a member.</summary>
+    WholeClaim = 1L << 31,
+
+    /// <summary>A new primary waits until the lease that its second has granted has run out.</summary>
+    SecondsLease = 1L << 32,
+
+    /// <summary>A set that spares a member changes only to one that would commit the commit offset.</summary>
+    SetCommits = 1L << 33,
+
+    /// <summary>Such a set returns to all, or is switched off, only when every member has the commit offset.</summary>
+    QuorumCommits = 1L << 34,
+
+    /// <summary>Before the first commit of a term, those changes wait for the marker.</summary>
+    MarkerCommits = 1L << 35,
 }

@@ -9,7 +9,8 @@ namespace Hexad.Durability;
 ///
 ///   first record proposed ─▶ decided ─▶ the granted lease has run out ─▶ marker ─▶ (change proposed ─▶ decided)*
 ///
-/// A later term may claim the decided record or the proposed one. So every life in either set has all that is committed.
+/// A later term may claim the decided record or the proposed one. So every life in either set has all that is committed, or every
+/// life but one if that record spares one.
 /// </summary>
 internal sealed class Tenure
 {
@@ -21,6 +22,7 @@ internal sealed class Tenure
         Invariant.That(first.IsWellFormed());
         (Proposed, _without) = (first, without);
         Commit = new CommitRule(first.Term, without);
+        SecondsLeaseEnd = first.SparesOne && (without & Rule.SecondsLease) == 0 ? null : default(MonotonicMs);
     }
 
     public Term Term => Proposed.Term;
@@ -39,6 +41,12 @@ internal sealed class Tenure
     /// <summary>The lives that this term has barred from the set.</summary>
     public ImmutableArray<Release> Releases { get; private set; } = [];
 
+    /// <summary>When the lease that the candidate's second has granted is surely over; null until <see cref="TimeClaim"/>.</summary>
+    public MonotonicMs? SecondsLeaseEnd { get; private set; }
+
+    /// <summary>How often a change has had to wait for members to catch up.</summary>
+    public long Postponements { get; private set; }
+
     public bool IsSettled => ReferenceEquals(Decided, Proposed);
 
     public bool CanChange => (IsSettled || (_without & Rule.ClaimFirst) != 0) && Proposed.Mode != ShardMode.Off;
@@ -53,9 +61,12 @@ internal sealed class Tenure
         Commit.WaitFor(Decided, Proposed);
     }
 
+    /// <summary>Takes a time that was read after the claim, and so after the last confirmation of the second.</summary>
+    public void TimeClaim(MonotonicMs now) => SecondsLeaseEnd ??= now + ReadLease.GrantedMs;
+
     /// <summary>Whether the primary may append its marker: no earlier primary still answers reads.</summary>
     public bool MayBegin(MonotonicMs now, MonotonicMs grantedUntil) =>
-        Decided is not null && !Commit.HasBegun && (now >= grantedUntil || (_without & Rule.Lease) != 0);
+        Decided is not null && !Commit.HasBegun && now >= SecondsLeaseEnd && (now >= grantedUntil || (_without & Rule.Lease) != 0);
 
     /// <summary>Whether a replica may continue its stream, or else get a snapshot. Either is a step forward for it.</summary>
     public bool Admits(Member replica, Position position, bool canContinue) =>
@@ -66,12 +77,17 @@ internal sealed class Tenure
     /// <summary>Whether the decided or the proposed set has this life.</summary>
     public bool Names(Member member) => Proposed.IsInSync(member) || Decided?.IsInSync(member) == true;
 
-    public bool TryAdd(Member replica) =>
-        Proposed.LifeOf(replica.Node).IsNone && Commit.HasCaughtUp(replica) && (!Bars(replica) || (_without & Rule.Barred) != 0)
-        && TryPropose(Proposed with { InSync = Proposed.InSync.Add(replica) });
+    /// <summary>A replica need not have caught up if it can be the member that the new set spares.</summary>
+    public bool TryAdd(Member replica)
+    {
+        if (!Proposed.LifeOf(replica.Node).IsNone || (Bars(replica) && (_without & Rule.Barred) == 0)) return false;
+        ShardRecord larger = Proposed with { InSync = Proposed.InSync.Add(replica) };
+        return (larger.SparesOne ? Commit.OffsetOf(replica) != CommitRule.None : Commit.HasCaughtUp(replica)) && TryPropose(larger);
+    }
 
-    public bool TryRemove(Member replica) =>
-        replica.Node != Term.Node && Proposed.IsInSync(replica) && TryPropose(Proposed with { InSync = Proposed.InSync.Remove(replica) });
+    public bool TryRemove(params ImmutableArray<Member> replicas) =>
+        !replicas.IsEmpty && replicas.All(replica => replica.Node != Term.Node && Proposed.IsInSync(replica))
+        && TryPropose(Proposed with { InSync = Proposed.InSync.RemoveRange(replicas) });
 
     /// <summary>Proposes a record without a replica, and bars it, if at least <paramref name="copies"/> members stay.</summary>
     public bool TryRelease(Member replica, int copies)
@@ -104,7 +120,11 @@ internal sealed class Tenure
     public bool TrySwitchOn() =>
         Proposed.Mode == ShardMode.Starting && Commit.CoversMarker && TryPropose(Proposed with { Mode = ShardMode.On });
 
-    public bool TrySwitchOff() => Commit.HasBegun && Proposed.Moves.IsEmpty && TryPropose(Proposed with { Mode = ShardMode.Off });
+    public bool TrySwitchOff() =>
+        Commit.HasBegun && Proposed.Moves.IsEmpty && TryPropose(Proposed with { Mode = ShardMode.Off, Quorum = CommitQuorum.All });
+
+    public bool TrySetQuorum(CommitQuorum quorum) =>
+        Commit.HasBegun && Proposed.Mode == ShardMode.On && Proposed.Quorum != quorum && TryPropose(Proposed with { Quorum = quorum });
 
     public bool TrySetSlots(SlotRanges slots, ImmutableArray<Move> moves) =>
         Commit.HasBegun && TryPropose(Proposed with { Slots = slots, Moves = moves });
@@ -123,9 +143,21 @@ internal sealed class Tenure
         return null;
     }
 
+    // Where no member is spared, each has all that is committed, and so has any part of the set.
+    private bool KeepsCommits(ShardRecord changed) =>
+        !(Proposed.SparesOne || changed.SparesOne) || Commit.IsCoveredBy(changed)
+        || (changed.Quorum != Proposed.Quorum ? (_without & Rule.QuorumCommits) != 0
+            : changed.InSync.SequenceEqual(Proposed.InSync) || (_without & Rule.SetCommits) != 0);
+
     private bool TryPropose(ShardRecord changed)
     {
         if (!CanChange) return false;
+        if (!KeepsCommits(changed))
+        {
+            (Commit.Planned, Postponements) = (changed, Postponements + 1);
+            return false;
+        }
+
         (Proposed, StoredBy) = (changed with { Stamp = new Stamp(Term, Proposed.Stamp.Version + 1) }, []);
         Invariant.That(Proposed.IsWellFormed());
         if (Decided is not null) Commit.WaitFor(Decided, Proposed);

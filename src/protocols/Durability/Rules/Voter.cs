@@ -53,6 +53,9 @@ internal sealed class Voter(Register disk, Rule without = Rule.None)
     /// <summary>Whether other nodes may learn of a term of this node.</summary>
     public bool MayAnnounce(Term term) => Disk.Promised >= term || (without & Rule.OwnTermFirst) != 0;
 
+    /// <summary>Whether this member may confirm the stream of a term. The position in its promise must cover all that it has.</summary>
+    public bool MayConfirm(Term term) => Memory.Promised <= term || (without & Rule.Fence) != 0;
+
     /// <summary>An earlier value of <see cref="Memory"/> is on disk.</summary>
     public void Saved(Register written)
     {

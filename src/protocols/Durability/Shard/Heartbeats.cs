@@ -37,7 +37,8 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     private const int ForgetMs = 60_000;
 
     private readonly Dictionary<NodeId, Contact> _contacts = [];
-    private (Stamp Stamp, bool IsSettled, bool IsServing, int Guests, bool AsksForTest) _sent;
+    private (Stamp Stamp, bool IsSettled, bool IsServing, int Guests, bool AsksForTest, int CatchingUp) _sent;
+    private readonly Dictionary<NodeId, ReplicationOffset> _entries = [];
     private MonotonicMs _stalledUntil;
 
     public MonotonicMs NextAt { get; private set; }
@@ -57,10 +58,19 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     /// <summary>The nodes that replicate this one, as far as gossip knows.</summary>
     public IEnumerable<Peer> Replicas => routing.Peers().Where(peer => peer.Primary == local.Myself);
 
+    /// <summary>The replicas of the set that have yet to confirm the marker, or the commit offset of their entry.</summary>
+    public IEnumerable<NodeId> CatchingUp => !tenure.Proposed.SparesOne ? [] : tenure.Proposed.InSync
+        .Where(member => member.Node != local.Myself
+            && tenure.Commit.OffsetOf(member) < _entries.GetValueOrDefault(member.Node, tenure.Commit.Marker))
+        .Select(static member => member.Node);
+
     /// <summary>Whether this node has been paused lately: answers that look recent may have waited in its sockets since before.</summary>
     private bool WasStalled => IsOverdue || host.Now < _stalledUntil;
 
     private bool IsOverdue => NextAt.Value != 0 && host.Now - NextAt > host.TimeoutMs / 2;
+
+    /// <summary>A replica has been proposed for the set.</summary>
+    public void Entered(NodeId replica) => _entries[replica] = tenure.Commit.Committed;
 
     public Contact? Find(NodeId node) => _contacts.GetValueOrDefault(node);
 
@@ -99,7 +109,8 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     /// <summary>Sends heartbeats if they are due, or if there is news.</summary>
     public void Step(bool isServing)
     {
-        (Stamp, bool, bool, int, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count, local.Health.IsSuspect);
+        (Stamp, bool, bool, int, bool, int) news =
+            (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count, local.Health.IsSuspect, CatchingUp.Count());
         if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
         if (IsOverdue) _stalledUntil = host.Now + (host.TimeoutMs * 3L / 4);
         (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
@@ -117,7 +128,8 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
         local.Send(node, new ShardMessage(MessageKind.Heartbeat, tenure.Proposed.Shard)
         {
             Traits = (_sent.IsServing ? MessageTraits.Serving : 0) | (_sent.AsksForTest ? MessageTraits.AsksForTest : 0)
-                | (tenure.Decided?.LifeOf(node).IsNone == false ? MessageTraits.InSync : 0),
+                | (CatchingUp.Contains(node) ? MessageTraits.CatchingUp
+                    : tenure.Decided?.LifeOf(node).IsNone == false ? MessageTraits.InSync : 0),
             Term = tenure.Term,
             Stamp = tenure.Proposed.Stamp,
             Record = contact.Answer?.Stamp == tenure.Proposed.Stamp ? null : tenure.Proposed,

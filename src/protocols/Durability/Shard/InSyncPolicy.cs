@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Core;
 
 namespace Hexad.Durability;
@@ -44,6 +45,9 @@ internal sealed class InSyncPolicy(
     /// <summary>Whether a replica is about to enter or to leave the set.</summary>
     public bool IsUrgent { get; private set; }
 
+    /// <summary>The claim has had to keep a member that was away or unfit.</summary>
+    public void WasAbsent(Member member) => Of(member.Node).AbsentLife = member.Life;
+
     /// <summary>A replica wants to synchronize, and the set is in the way.</summary>
     public void NeedsSnapshot(Member replica) => Of(replica.Node).LifeToRemove = replica.Life;
 
@@ -60,13 +64,15 @@ internal sealed class InSyncPolicy(
         _lagNow += Math.Min(host.Now - _steppedAt, _wasBusy ? host.TimeoutMs / 16 : long.MaxValue);
         (_steppedAt, _wasBusy) = (host.Now, false);
         IsUrgent = false;
+        List<Removal> due = [];
         foreach (Member member in tenure.Proposed.InSync)
-            if (member.Node != local.Myself) Watch(member);
+            if (member.Node != local.Myself && Watch(member) is { } removal) due.Add(removal);
+        if (due.Count > 0) Remove(due);
         foreach (CommitRule.Progress progress in tenure.Commit.Replicas.ToArray())
             if (tenure.Proposed.LifeOf(progress.Member.Node).IsNone) Consider(progress);
     }
 
-    private void Watch(Member member)
+    private Removal? Watch(Member member)
     {
         Replica replica = Of(member.Node);
         ReplicationOffset confirmed = tenure.Commit.OffsetOf(member);
@@ -83,6 +89,7 @@ internal sealed class InSyncPolicy(
         if (beats.IsBusy(member.Node) && beats.AwaitsBusyVoters()) replica.Lag = default;
         replica.Lag.Update(confirmed, data.Position.Offset, _lagNow);
         IsUrgent |= isGone;
+        Pace(member.Node, replica, confirmed, isGone);
         // One that cannot store stays while it keeps up from memory: it is still a copy.
         bool isSick = beats.Find(member.Node)?.Answer?.Has(MessageTraits.CannotStore) == true;
         int patienceMs = isSick ? host.TimeoutMs / 4 : host.TimeoutMs;
@@ -90,15 +97,35 @@ internal sealed class InSyncPolicy(
         string? why = isGone && replica.Lag.PendingMs(_lagNow) >= GoneMs ? "its process is gone"
             : isSlow ? $"it {(isSick ? "cannot store, and " : "")}has not confirmed a write for {patienceMs} ms"
             : WhyItCannotConfirm(member, replica);
-        if (why is null || !tenure.TryRemove(member)) return;
-        Removals++;
-        Dismiss(member.Node, replica, isSlow);
-        host.Warn($"Removing {local.Name(member.Node)} from the in-sync set: {why}.", EventKind.Change);
+        return why is null ? null : new Removal(member, why, isSlow);
+    }
+
+    // A replica that falls out of the backlog needs a full copy after the next break. One that stands still is left to the timeout.
+    private void Pace(NodeId node, Replica replica, ReplicationOffset confirmed, bool isGone)
+    {
+        if (confirmed != replica.Confirmed || confirmed == data.Position.Offset)
+            (replica.Confirmed, replica.AdvancedAt) = (confirmed, _lagNow);
+        bool advances = !isGone && _lagNow - replica.AdvancedAt < host.TimeoutMs / 2;
+        tenure.Commit.Pace(node, advances ? Math.Min(host.BacklogBytes / 2, CommitRule.MaxLeadBytes) : long.MaxValue);
+    }
+
+    // A set that spares a member can only shrink to one that has all commits, so those that lack them must leave together.
+    private void Remove(List<Removal> due)
+    {
+        if (!tenure.Proposed.SparesOne) due = due[..1];
+        if (!tenure.TryRemove([.. due.Select(static removal => removal.Member)])) return;
+        foreach ((Member member, string why, bool isSlow) in due)
+        {
+            Removals++;
+            Dismiss(member.Node, Of(member.Node), isSlow);
+            host.Warn($"Removing {local.Name(member.Node)} from the in-sync set: {why}.", EventKind.Change);
+        }
     }
 
     private string? WhyItCannotConfirm(Member member, Replica replica)
     {
         if (replica.LifeToRemove == member.Life) return "it needs a snapshot";
+        if (replica.AbsentLife == member.Life && !HasConfirmed(member.Node)) return "it was away or unfit during the election";
         if (tenure.Commit.OffsetOf(member) == CommitRule.None && HasConfirmed(member.Node)) return "it has lost data";
         if (beats.Find(member.Node) is not { Answer: { } answer } contact || contact.HeardAt < replica.TrustedFrom) return null;
         if (answer.Has(MessageTraits.Stopping)) return local.IsStopping ? null : "it is shutting down";
@@ -121,9 +148,11 @@ internal sealed class InSyncPolicy(
 
         if (host.Now < replica.BackAt || beats.Recent(node, host.TimeoutMs) is not { } answer) return;
         if (!progress.IsAwaited && (Math.Max(replica.Lag.LastMs, pendingMs) > host.TimeoutMs / 4 || !tenure.CanChange)) return;
+        if (tenure.Proposed.Quorum == CommitQuorum.Majority && QuorumPolicy.WhyUnsuited(answer.Traits) is not null) return;
         IsUrgent = true;
-        tenure.Commit.Await(node, !tenure.TryAdd(progress.Member));
+        tenure.Commit.Await(node, !tenure.TryAdd(progress.Member) && !tenure.Proposed.SparesOne);
         if (!tenure.Proposed.IsInSync(progress.Member)) return;
+        beats.Entered(node);
         // An answer that is on its way may be from before the snapshot with which this life began.
         (replica.LifeToRemove, replica.TrustedFrom) = (default, host.Now + (answer.Life == progress.Member.Life ? 0 : host.TimeoutMs / 2));
         host.Notice($"Adding {local.Name(node)} to the in-sync set.", EventKind.Change);
@@ -153,10 +182,15 @@ internal sealed class InSyncPolicy(
         return replica;
     }
 
+    private readonly record struct Removal(Member Member, string Why, bool IsSlow);
+
     private sealed class Replica
     {
         public Lag Lag;
         public Life LifeToRemove;
+        public Life AbsentLife;
+        public ReplicationOffset Confirmed;
+        public MonotonicMs AdvancedAt;
         public MonotonicMs ProbeAt;
         public MonotonicMs TrustedFrom;
         public MonotonicMs BackAt;

@@ -14,6 +14,10 @@ internal sealed record Resignation(string Why, NodeId Successor = default, bool 
 /// <summary>A primary's term from its first proposal on: when it begins, which changes it proposes, and when it ends.</summary>
 internal sealed class Leadership : ITermCommit
 {
+    private const int PlanMs = 100;
+    private const int PreferenceTimeouts = 5;
+
+    private readonly Voter _own;
     private readonly LocalNode _local;
     private readonly IShardHost _host;
     private readonly IShardRouting _routing;
@@ -23,6 +27,7 @@ internal sealed class Leadership : ITermCommit
     private MonotonicMs _settledAt;
     private MonotonicMs? _outbidAt;
     private (Resignation Then, MonotonicMs Deadline)? _handOver;
+    private (long Count, MonotonicMs At) _postponed;
     private Lag _ownLag;
     private Lag _commitLag;
 
@@ -32,10 +37,11 @@ internal sealed class Leadership : ITermCommit
     public Leadership(Tenure tenure, Voter own, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
     {
         Invariant.That(tenure.Term.Node == local.Myself);
-        (Tenure, _local, _host, _routing, _data) = (tenure, local, host, routing, data);
+        (Tenure, _own, _local, _host, _routing, _data) = (tenure, own, local, host, routing, data);
         Beats = new Heartbeats(tenure, own, local, host, routing);
         InSync = new InSyncPolicy(tenure, Beats, local, host, routing, data);
         _voters = new VoterPolicy(tenure, Beats, local, host, routing);
+        Quorum = new QuorumPolicy(tenure, Beats, local, host, routing);
         Moves = new MoveRule(tenure);
         Exchange = new MoveExchange(tenure, Moves, local, host);
         _proposedAt = _settledAt = host.Now;
@@ -47,6 +53,8 @@ internal sealed class Leadership : ITermCommit
 
     public InSyncPolicy InSync { get; }
 
+    public QuorumPolicy Quorum { get; }
+
     public MoveRule Moves { get; }
 
     public MoveExchange Exchange { get; }
@@ -56,6 +64,9 @@ internal sealed class Leadership : ITermCommit
 
     /// <summary>The primary of the record that this term has claimed.</summary>
     public NodeId Predecessor { get; init; }
+
+    /// <summary>The member that its priority would have made the primary, had it not lacked writes; else none.</summary>
+    public NodeId PassedOver { get; set; }
 
     /// <summary>Whether the life that the record names has ended.</summary>
     public bool HasLostData { get; set; }
@@ -70,7 +81,7 @@ internal sealed class Leadership : ITermCommit
 
     public bool IsHandingOver => _handOver is not null;
 
-    public bool IsUrgent => !HasBegun || IsHandingOver || InSync.IsUrgent || Moves.HasOpen;
+    public bool IsUrgent => !HasBegun || IsHandingOver || InSync.IsUrgent || Moves.HasOpen || Tenure.Commit.Planned is not null;
 
     /// <summary>Whether a majority of the voters has recently confirmed this term.</summary>
     public bool IsCurrent => Beats.IsConfirmed(Tenure.Decided ?? Tenure.Proposed);
@@ -83,11 +94,16 @@ internal sealed class Leadership : ITermCommit
     public int InSyncReplicas =>
         IsFirst && Tenure.Proposed.Mode < ShardMode.On ? int.MaxValue : HasBegun ? Tenure.Decided!.InSync.Length - 1 : 0;
 
-    public bool NeedsOwnSync => !Tenure.Proposed.SparesOne;
+    // A commit needs both sets, so the stricter one counts.
+    int ITermCommit.InSyncReplicas => Tenure.Decided is not { SparesOne: true } ? InSyncReplicas
+        : Math.Clamp(Tenure.Proposed.InSync.Length - (Tenure.Proposed.SparesOne ? 2 : 1), InSyncReplicas - 1, InSyncReplicas);
+
+    public bool NeedsOwnSync => !Tenure.Commit.SparesPrimary;
 
     public ReplicationOffset Committed => Tenure.Commit.Committed;
 
-    public ReplicationOffset? CommitLimit => HasLogFailed ? Tenure.Commit.Own : null;
+    public ReplicationOffset? CommitLimit => !HasLogFailed || (!NeedsOwnSync && CommitLagMs < _host.TimeoutMs / 4) ? null
+        : Tenure.Commit.Own > Committed ? Tenure.Commit.Own : Committed;
 
     /// <summary>The voters and replicas that have yet to store the first record.</summary>
     public IEnumerable<NodeId> Unprepared =>
@@ -107,9 +123,13 @@ internal sealed class Leadership : ITermCommit
     // This node confirms nothing more. Unlike a log that stalls, one that has failed does not hold the stream back from the replicas.
     private bool HasLogFailed => !_data.CanConfirm && _data.Log.Done == _data.Log.Asked;
 
+    // So many members have promised a later term that this one commits nothing more.
+    private bool IsFenced => Tenure.Proposed.InSync.Count(member => Beats.Find(member.Node)?.Answer is { } answer
+        && answer.Term > Tenure.Term && answer.Has(MessageTraits.KnowsMajority)) > (Tenure.Commit.SparesPrimary ? 1 : 0);
+
     public void Refresh()
     {
-        if (!HasLostData) Tenure.Commit.Observe(StreamEnd, _data.Confirmable, _host.Now);
+        if (!HasLostData) Tenure.Commit.Observe(StreamEnd, _own.MayConfirm(Tenure.Term) ? _data.Confirmable : Tenure.Commit.Own, _host.Now);
     }
 
     public bool HasLease(MonotonicMs now)
@@ -126,6 +146,12 @@ internal sealed class Leadership : ITermCommit
         Refresh();
         _data.Probe();
         return StreamEnd;
+    }
+
+    /// <summary>The time of a step is read before its input, so only a later step knows a time after the promises.</summary>
+    public void TimeClaim()
+    {
+        if (_host.Now > _proposedAt) Tenure.TimeClaim(_host.Now);
     }
 
     /// <summary>Whether the marker may be appended now.</summary>
@@ -149,8 +175,18 @@ internal sealed class Leadership : ITermCommit
         : Preferred(static answer => answer.IsAble);
 
     /// <summary>The term ends when all is committed. The caller pauses the clients.</summary>
-    public void HandOver(Resignation then) =>
-        _handOver ??= (then, _host.Now + (!then.IsUnfit ? _host.TimeoutMs / 2 : _local.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
+    public void HandOver(Resignation then) => _handOver ??=
+        (then, _host.Now + (!then.IsUnfit || !NeedsOwnSync ? _host.TimeoutMs / 2 : _local.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
+
+    /// <summary>Hands over to <see cref="PassedOver"/>, once, if that catches up soon.</summary>
+    public void HandOverIfPreferred()
+    {
+        if (PassedOver.IsNone || _host.Now - _proposedAt > (long)PreferenceTimeouts * _host.TimeoutMs || !Tenure.IsSettled
+            || !Tenure.Commit.CoversMarker || Beats.CatchingUp.Any() || !CanElect(withMyVote: true)
+            || Preferred(static answer => answer.Has(MessageTraits.Eligible)) != PassedOver) return;
+        HandOver(new Resignation($"replica-priority prefers {_local.Name(PassedOver)}, which has caught up", PassedOver));
+        PassedOver = default;
+    }
 
     /// <summary>Hands over if this node cannot store, and an in-sync replica has just shown that it can.</summary>
     public void HandOverIfSick()
@@ -160,7 +196,7 @@ internal sealed class Leadership : ITermCommit
         if (!health.CannotStore || !CanElect(withMyVote: health.IsTested)) return;
         NodeId successor = Preferred(static answer => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested));
         // The write that has not fitted here may fit nowhere. A successor could then commit nothing, and would serve no read at all.
-        if (successor.IsNone || Tenure.Commit.OffsetOf(new Member(successor, Tenure.Proposed.LifeOf(successor))) < _failedAt) return;
+        if (successor.IsNone || OffsetOf(successor) < _failedAt) return;
         HandOver(new Resignation(health.Error, successor, IsUnfit: true));
     }
 
@@ -179,19 +215,26 @@ internal sealed class Leadership : ITermCommit
         _settledAt += Math.Clamp(durationMs - (_host.TimeoutMs / 16), 0, _host.Now - _settledAt);
     }
 
-    /// <summary>Proposes to release a replica. Returns why not, or null. Only copies that answer and can store count.</summary>
-    public string? Release(NodeId replica, int copies)
+    /// <summary>Why a replica cannot be released now, or null. Only copies that answer and can store count.</summary>
+    public string? WhyNotReleased(NodeId replica, int copies)
     {
-        if (Beats.Recent(replica, _host.TimeoutMs / 2) is not { Life.IsNone: false } answer || replica == _local.Myself)
+        if (Beats.Recent(replica, _host.TimeoutMs / 2) is not { Life.IsNone: false } || replica == _local.Myself)
             return $"{_local.Name(replica)} is no replica of this shard that answers and has loaded its data";
         int staying = Tenure.Proposed.InSync.Count(member => member.Node != replica && _routing.Find(member.Node) is { IsGone: false }
             && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } own && own.Life == member.Life
             && !own.Has(MessageTraits.CannotStore | MessageTraits.Stopping));
         if (staying < copies) return $"Fewer than {copies} healthy copies would stay in sync";
-        if (IsHandingOver || !IsCurrent || !Tenure.TryRelease(new Member(replica, answer.Life), copies))
-            return "The shard is changing its primary or its record";
+        return IsHandingOver || !IsCurrent || !Tenure.CanChange || Tenure.Proposed.Mode != ShardMode.On
+            ? "The shard is changing its primary or its record" : null;
+    }
+
+    /// <summary>Proposes to release a replica. That may have to wait until the members that stay have caught up.</summary>
+    public bool TryRelease(NodeId replica, int copies)
+    {
+        if (WhyNotReleased(replica, copies) is not null
+            || !Tenure.TryRelease(new Member(replica, Beats.Find(replica)!.Answer!.Life), copies)) return false;
         _host.Notice($"Releasing {_local.Name(replica)} from the shard.", EventKind.Change);
-        return null;
+        return true;
     }
 
     /// <summary>Whether a promise to a later term keeps a node from storing records, and no claim has followed it.</summary>
@@ -199,23 +242,30 @@ internal sealed class Leadership : ITermCommit
     {
         if (Beats.LatestPromise <= Tenure.Term) return false;
         _outbidAt ??= _host.Now;
+        // A candidate gets time to claim, unless it has given up and has left the writes stalled.
+        if (IsFenced && Beats.Find(Beats.LatestPromise.Node)?.Answer is { } answer && answer.Term == Beats.LatestPromise
+            && answer.Has(MessageTraits.HasNoTerm)) return true;
         return _host.Now - _outbidAt.Value >= _host.TimeoutMs / 2;
     }
 
     /// <summary>Proposes the change that is due, if any.</summary>
     public void Govern()
     {
+        // A change that has to wait is tried again in each step, for as long as it is wanted.
+        if (_postponed.Count != Tenure.Postponements) _postponed = (Tenure.Postponements, _host.Now);
+        else if (_host.Now - _postponed.At > PlanMs) Tenure.Commit.Planned = null;
         Refresh();
         Invariant.That(HasBegun && (HasLostData || Committed <= StreamEnd));
         if (Tenure.IsSettled) _settledAt = _host.Now;
         _ownLag.Update(_data.Confirmable, StreamEnd, _host.Now);
         _commitLag.Update(Committed, StreamEnd, _host.Now);
-        if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2 && !HasLogFailed) InSync.ResetLags();
+        if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2 && !HasLogFailed && NeedsOwnSync) InSync.ResetLags();
         if (Tenure.Decided!.Mode == ShardMode.Offered) return;
         if (Tenure.Decided.Mode == ShardMode.On && !HasLostData) _data.NoteCommitted(new Position(Tenure.Term, Committed));
         InSync.Step();
         if (IsHandingOver) return;
         if (Tenure.Proposed.Mode == ShardMode.Starting && MaySwitchOn()) Tenure.TrySwitchOn();
+        Quorum.Step();
         Exchange.Step();
         _voters.Step();
     }
@@ -249,8 +299,14 @@ internal sealed class Leadership : ITermCommit
         .ThenByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
 
     // Without an election to follow, the end of the term would also end the reads that this node still serves.
-    private bool CanElect(bool withMyVote) => Tenure.Proposed.HasMajority(voter => voter == _local.Myself ? withMyVote
-        : Beats.Recent(voter, _host.TimeoutMs / 2) is not null);
+    private bool CanElect(bool withMyVote)
+    {
+        bool Votes(NodeId node) => node == _local.Myself ? withMyVote : Beats.Recent(node, _host.TimeoutMs / 2) is not null;
+        ShardRecord record = Tenure.Proposed;
+        return record.HasMajority(Votes) && (!record.SparesOne || record.InSync.Count(member => Votes(member.Node)) >= 2);
+    }
+
+    private ReplicationOffset OffsetOf(NodeId replica) => Tenure.Commit.OffsetOf(new Member(replica, Tenure.Proposed.LifeOf(replica)));
 
     // A predecessor that did not wait for this node serves until it misses its voters: see WhyToEnd.
     private bool MaySwitchOn() =>
@@ -262,7 +318,10 @@ internal sealed class Leadership : ITermCommit
     private Resignation? FinishHandOver(Resignation then, MonotonicMs deadline)
     {
         bool isPossible = then.Successor.IsNone || !Tenure.Proposed.LifeOf(then.Successor).IsNone;
-        if (isPossible && (Committed == StreamEnd || (then.IsUnfit && _host.Now >= deadline))) return then;
+        if (then.Successor == _local.Myself && IsFenced) return then;
+        // A successor that the last commit has spared would find no second.
+        bool isLevel = then.Successor.IsNone || then.Successor == _local.Myself || OffsetOf(then.Successor) == StreamEnd;
+        if (isPossible && ((Committed == StreamEnd && isLevel) || (then.IsUnfit && _host.Now >= deadline))) return then;
         if (isPossible && _host.Now < deadline) return null;
         if (then.Successor.IsNone || then.Successor == _local.Myself) return then;
         _host.Warn($"No hand-over to {_local.Name(then.Successor)}: it has not confirmed all writes in time.", EventKind.Change);

@@ -26,6 +26,8 @@ internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberD
             return MessageTraits.Member | (IsStopping ? MessageTraits.Stopping : 0) | (WhyStuck is null ? 0 : MessageTraits.Unfit)
                 | (!isEligible ? 0 : health.State == StorageState.Ok ? MessageTraits.Eligible : MessageTraits.LastResort)
                 | (health.CannotStore ? MessageTraits.CannotStore : 0)
+                | (host.SyncsAlways ? 0 : MessageTraits.SyncsLate) | (host.MayFailOver ? 0 : MessageTraits.Barred)
+                | (data.HasCutEnd ? MessageTraits.CutEnd : 0)
                 | (health.IsTested && !health.IsSuspect ? 0 : MessageTraits.Untested);
         }
     }
@@ -36,6 +38,7 @@ internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberD
 
     public void Send(NodeId node, ShardMessage message)
     {
+        message = message with { Traits = message.Traits | MessageTraits.KnowsMajority };
         if (message.Shard == Joined)
         {
             message = message with

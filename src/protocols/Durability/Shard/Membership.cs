@@ -17,14 +17,15 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     private ShardMessage? _heartbeat;
     private Term _followed;
     private Term _forcedAgainst;
-    private bool _isInDecidedSet;
+    private Term _termOfOlderRelease;
+    private MessageTraits _lastBeat;
     private ShardRecord? _routed;
     private (Resignation Resignation, Term Term, MonotonicMs Until, MonotonicMs RepeatAt)? _handedOver;
     private bool _isPaused;
     private bool _takesOver;
     private MonotonicMs _lostAt = ports.Host.Now;
     private string? _stopReason;
-    private MessageTraits _reported;
+    private (MessageTraits Traits, Term Promised) _reported;
     private Release? _release;
 
     public ShardState State => state;
@@ -42,7 +43,11 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     /// <summary>Whether the node replicates a primary that it hears.</summary>
     public bool IsFollowing => !_followed.IsNone && state.Leader == _followed.Node && !witness.IsLeaderLost(state);
 
-    public bool IsInSync => Serving is not null || (IsFollowing && _isInDecidedSet && _data.IsLoaded && Record.IsInSync(Me));
+    public bool IsInSync =>
+        Serving is not null || (IsFollowing && (_lastBeat & MessageTraits.InSync) != 0 && _data.IsLoaded && Record.IsInSync(Me));
+
+    /// <summary>Whether the set names this replica, which has yet to confirm what was committed when it entered.</summary>
+    public bool IsCatchingUp => IsFollowing && (_lastBeat & MessageTraits.CatchingUp) != 0;
 
     /// <summary>Whether this replica is to drop its data. One that has lost its primary keeps it, as a last resort.</summary>
     public bool IsReleased => _release is { } release && IsFollowing && _data.IsLoaded && release.Frees(Me, _data.Position);
@@ -55,7 +60,8 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
 
     public int InSyncReplicas => Leadership?.InSyncReplicas ?? 0;
 
-    public bool MayConfirm => state.Voter.Memory.Promised <= _data.Position.Term;
+    // A primary before 0.8.0 spares no member, so the candidate alone stops it. It would be slow to renew a term that has stalled.
+    public bool MayConfirm => state.Voter.MayConfirm(_data.Position.Term) || _data.Position.Term == _termOfOlderRelease;
 
     private Member Me => new(local.Myself, _data.Life);
 
@@ -116,6 +122,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
             case MessageKind.Heartbeat when sender != local.Myself && message.Has(MessageTraits.Serving)
                 && message.Term >= state.Record!.Term && message.Term >= (_heartbeat?.Term ?? _followed):
                 _heartbeat = message;
+                if (!message.Has(MessageTraits.KnowsMajority)) _termOfOlderRelease = message.Term;
                 _data.NoteCommitted(new Position(message.Term, message.CommittedWrite));
                 if (message.Has(MessageTraits.AsksForTest) && local.Health.State == StorageState.Ok) local.Health.Test();
                 break;
@@ -164,9 +171,9 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         if (Leadership is { } leadership) Lead(leadership);
         if (Leadership is null && state.Last is null) Seek();
         RepeatHandOver();
-        ReportChange();
         Invariant.That(Leadership is null || Succession is null);
         witness.HasTerm = Leadership is not null || Succession?.Election is not null;
+        ReportChange();
         if (_isPaused != IsHandingOver) ports.Gate.Pause(_isPaused = IsHandingOver);
     }
 
@@ -205,6 +212,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     private void Lead(Leadership leadership)
     {
         Tenure tenure = leadership.Tenure;
+        leadership.TimeClaim();
         if (state.Last is null && leadership.MayBegin()) Begin(leadership);
         if (leadership.HasBegun)
         {
@@ -215,6 +223,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
                 leadership.HandOver(new Resignation("this node is shutting down", successor));
             if (local.Health.IsSuspect) local.Health.Test();
             leadership.HandOverIfSick();
+            leadership.HandOverIfPreferred();
             leadership.Govern();
         }
 
@@ -285,8 +294,9 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     // The primary may be looking for a successor, or waiting for this node, and its next heartbeat is far off.
     private void ReportChange()
     {
-        if (local.Traits == _reported || !IsFollowing) return;
-        _reported = local.Traits;
+        (MessageTraits, Term) news = (local.Traits, state.Voter.Answer.Promised > _followed ? state.Voter.Answer.Promised : default);
+        if (news == _reported || !IsFollowing) return;
+        _reported = news;
         witness.Answer(state, state.Leader, MessageKind.Stored);
     }
 
@@ -295,7 +305,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         if (_heartbeat is { } beat && beat.Term >= state.Record!.Term && (Succession?.IsForced != true || beat.Term > _forcedAgainst))
         {
             Follow(beat.Term);
-            _isInDecidedSet = beat.Has(MessageTraits.InSync);
+            _lastBeat = beat.Traits;
         }
 
         _heartbeat = null;
@@ -308,6 +318,10 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         if (succession.Election is { IsWon: true } election)
         {
             Propose(election.Claim(succession.IsPresent), election.Newest);
+            if (!election.Newest!.SparesOne) return;
+            Leadership!.PassedOver = succession.PassedOver();
+            foreach (Member member in election.Newest.InSync)
+                if (!succession.IsPresent(member)) Leadership.InSync.WasAbsent(member);
             return;
         }
 
@@ -361,7 +375,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
 
     private void Wait()
     {
-        (_followed, _isInDecidedSet) = (default, false);
+        (_followed, _lastBeat) = (default, default);
         _data.Detach();
         _routing.Wait(state.Shard);
     }

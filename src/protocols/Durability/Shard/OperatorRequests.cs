@@ -22,8 +22,15 @@ internal sealed class OperatorRequests(LocalNode local, IShardHost host)
         record => record is not null && slots.Without(record.Slots).IsEmpty,
         tenure => tenure.TrySetSlots(tenure.Proposed.Slots.With(slots), tenure.Proposed.Moves));
 
-    public void AwaitDecision(Stamp proposed, Action<string?> done) =>
-        Add(done, record => record?.Term == proposed.Term && record.Stamp >= proposed, static _ => { });
+    /// <summary>The caller has judged the present record, so the release is its next change or does not happen.</summary>
+    public void Release(Leadership serving, NodeId replica, int copies, Action<string?> done)
+    {
+        Stamp judged = serving.Tenure.Proposed.Stamp;
+        bool isProposed = serving.TryRelease(replica, copies);
+        Add(error => done(error ?? (isProposed ? null : "The shard is changing its primary or its record")),
+            record => record?.Term == judged.Term && record.Stamp > judged,
+            tenure => isProposed |= tenure.Proposed.Stamp == judged && serving.TryRelease(replica, copies));
+    }
 
     public void Step(Membership? member)
     {

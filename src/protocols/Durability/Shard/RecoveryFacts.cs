@@ -17,6 +17,10 @@ internal static class RecoveryFacts
             .Where(state => witness.IsAlive(state) && state.Leader != file.Node && !witness.IsLeaderLost(state))
             .Select(static state => state.Leader).Distinct()];
         if (heard.Length > 0 || member is not null) yield return ("durability_hears", string.Join(',', heard));
+        // A release before 0.8.0 does not start with such a record in its file.
+        int majorities = file.Shards.Count(static state => !state.IsLastSaved
+            && (state.Record?.Quorum == CommitQuorum.Majority || state.Voter.Disk.Record?.Quorum == CommitQuorum.Majority));
+        if (majorities > 0) yield return ("durability_majority_records", majorities.ToString(CultureInfo.InvariantCulture));
         if (member is null) yield break;
         ShardRecord record = member.Record;
         Term data = ports.Data.Position.Term;

@@ -218,8 +218,13 @@ public sealed class ShardMachine : IShardDecisions
             return "This node is not in sync, and may lack acknowledged writes. CLUSTER FAILOVER TAKEOVER accepts their loss";
         if (_local.Health.CannotStore && member.IsFollowing) return $"This node cannot store: {_local.Health.Error}";
         if (kind == FailoverKind.Planned && !member.IsFollowing) return "Master is down or failed, please use CLUSTER FAILOVER FORCE";
-        if (kind == FailoverKind.Planned) _local.Send(member.State.Leader, new ShardMessage(MessageKind.StepAside, Shard));
-        else if (member.Leadership is null) member.Force(member.Record.Term);
+        if (HasStopped && !member.Succession!.HasSecond)
+            return "No other in-sync member shows that this node has all acknowledged writes. CLUSTER FAILOVER TAKEOVER accepts their loss";
+        // A primary that works commits on without a candidate that it can spare, which then finds no second. So it is asked first.
+        bool asksPrimary = kind == FailoverKind.Planned || member is { IsFollowing: true, Record.SparesOne: true };
+        if (asksPrimary) _local.Send(member.State.Leader, new ShardMessage(MessageKind.StepAside, Shard));
+        if (kind == FailoverKind.Force && member.Leadership is null)
+            member.Force(member.Record.Term).HoldsBackUntil = asksPrimary ? _host.Now + (_host.TimeoutMs / 4) : default;
         return null;
     }
 
@@ -254,8 +259,8 @@ public sealed class ShardMachine : IShardDecisions
     public string? Release(NodeId replica, int copies, Action<string?> done)
     {
         if (_member?.Serving is not { } serving) return NoPrimary;
-        if (serving.Release(replica, copies) is { } refusal) return refusal;
-        _requests.AwaitDecision(serving.Tenure.Proposed.Stamp, done);
+        if (serving.WhyNotReleased(replica, copies) is { } refusal) return refusal;
+        _requests.Release(serving, replica, copies, done);
         _tickAt = default;
         return null;
     }
@@ -434,6 +439,7 @@ public sealed class ShardMachine : IShardDecisions
         bool isUrgent = member.IsHandingOver || !_requests.IsEmpty || member.Leadership?.IsUrgent == true
             || member.Succession?.IsUrgent == true;
         MonotonicMs next = _host.Now + (isUrgent ? UrgentTickMs : MemberTickMs), leaseEnd = _ports.Data.GrantedUntil;
+        if (member.Leadership?.Tenure.SecondsLeaseEnd is { } later && later > leaseEnd) leaseEnd = later;
         return member.Leadership is { HasBegun: false } && leaseEnd > _host.Now && leaseEnd < next ? leaseEnd : next;
     }
 

@@ -93,6 +93,24 @@ internal enum MessageTraits
 
     /// <summary>In a heartbeat: the sender looks for a successor, so members are to test their disks.</summary>
     AsksForTest = 2048,
+
+    /// <summary>The sender can parse a record in which a majority commits, keeps the rules for it, and sets the traits below.</summary>
+    KnowsMajority = 1 << 12,
+
+    /// <summary>It confirms writes that it has not synced.</summary>
+    SyncsLate = 1 << 13,
+
+    /// <summary>Its options forbid an election.</summary>
+    Barred = 1 << 14,
+
+    /// <summary>It has cut off a torn end, which it may have confirmed.</summary>
+    CutEnd = 1 << 15,
+
+    /// <summary>In an answer: it is a member that works on no term of its own.</summary>
+    HasNoTerm = 1 << 16,
+
+    /// <summary>In a heartbeat: the set names the receiver, which has yet to confirm what was committed when it entered.</summary>
+    CatchingUp = 1 << 17,
 }
 
 /// <summary>
@@ -163,6 +181,10 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
     }
 
     public bool Has(MessageTraits trait) => (Traits & trait) != 0;
+
+    /// <summary>What the sender says about its data; null if it cannot be a second.</summary>
+    public DataReport? DataOf(NodeId sender) => Life.IsNone || !Has(MessageTraits.KnowsMajority) ? null
+        : new DataReport(new Member(sender, Life), Position, Has(MessageTraits.CutEnd));
 
     public byte[] ToBytes() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
         $"{(int)Kind} {Shard} {(int)Traits} {Term} {Stamp} {Life} {Position}{CommittedField}\n{Record}\n{Move}{ReleasedLine}"));

@@ -16,7 +16,7 @@ public enum MemberState
     /// <summary>A replica in the decided set.</summary>
     InSync,
 
-    /// <summary>A replica outside the set.</summary>
+    /// <summary>A replica outside the set, or one that has entered it and is catching up.</summary>
     Syncing,
 
     /// <summary>It knows no primary that serves.</summary>
@@ -80,6 +80,12 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
 
     public string StopReason { get; init; } = "";
 
+    /// <summary>The members that have yet to confirm what was committed when they entered. A replica knows only of itself.</summary>
+    public ImmutableArray<NodeId> CatchingUp { get; init; } = [];
+
+    /// <summary>At the primary: why the record differs from <c>cluster-durable-commit</c>; else empty.</summary>
+    public string QuorumReason { get; init; } = "";
+
     /// <summary>The lines of INFO durability.</summary>
     public IEnumerable<(string Name, string Value)> Fields()
     {
@@ -112,6 +118,9 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
         yield return ("durability_warnings", string.Join(',', Warnings));
         yield return ("durability_waits_for", string.Join(',', WaitsFor));
         yield return ("durability_stop_reason", StopReason);
+        yield return ("durability_commit", record.Quorum == CommitQuorum.Majority ? "majority" : "all");
+        yield return ("durability_commit_reason", QuorumReason);
+        yield return ("durability_catching_up", string.Join(',', CatchingUp));
     }
 
     internal static ShardStatus Of(Membership member, int witnessOf, ShardPorts ports, ShardCounts counts, StorageHealth health)
@@ -151,6 +160,8 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
                 .. health.CannotStore ? ["cannot-store"] : (string[])[],
                 .. sickReplicas.Length > 0 ? ["replica-cannot-store"] : (string[])[],
             ],
+            CatchingUp = member.IsCatchingUp ? [ports.Routing.Myself] : [.. serving?.Beats.CatchingUp ?? []],
+            QuorumReason = serving?.Quorum.Reason ?? "",
             WaitsFor = [.. stop?.WaitsFor ?? []],
             StopReason = stop?.Reason ?? "",
         };

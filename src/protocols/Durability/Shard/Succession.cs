@@ -11,6 +11,8 @@ namespace Hexad.Durability;
 ///   inquiring ── a majority is willing, and no sibling is further ──▶ candidate ── a majority has promised ──▶ claim
 ///       ▲                                                                │
 ///       └───────────── a later term, or no majority in time ─────────────┘
+///
+/// If a commit spares one member, only a member with a second can win. Health and priority choose among those.
 /// </summary>
 internal sealed class Succession(ShardState state, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
 {
@@ -26,6 +28,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     private MonotonicMs? _possibleSince;
     private MonotonicMs _askAt;
     private MonotonicMs _broadcastAt = host.Now + host.TimeoutMs;
+    private MonotonicMs _stoodAt;
     private MonotonicMs _giveUpAt;
     private Stamp _asked;
     private Term _latest;
@@ -53,14 +56,20 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     /// <summary>The newest record that this node has seen. Its own promise may keep it from storing that one.</summary>
     public ShardRecord Record => _newest is { } newest && newest.Stamp > state.Record!.Stamp ? newest : state.Record!;
 
+    /// <summary>Whether this member needs no second, or a report shows one.</summary>
+    public bool HasSecond => SupportOf(local.Myself) != Support.None;
+
     private Member Me => new(local.Myself, data.Life);
+
+    private DataReport OwnData => new(Me, data.Position, data.HasCutEnd);
 
     // A member that is asked to take over yields only if it cannot store.
     private Fitness OwnFitness => local.Health.CannotStore ? Fitness.CannotStore
         : local.Health.State == StorageState.Ok || IsForced ? Fitness.Healthy : Fitness.Recovering;
 
-    // Its term would serve nothing, and its claim would drop the members that can help when they return.
-    private bool IsUseless => local.Health.IsBlocked && Record.Mode >= ShardMode.On && !IsForced
+    // Its term would serve nothing, and its claim would drop the members that can help when they return. A claim that keeps the set
+    // is of use: the term passes on the writes that the others lack, and then hands over.
+    private bool IsUseless => local.Health.IsBlocked && Record.Mode >= ShardMode.On && !IsForced && !Record.SparesOne
         && Record.InSync.Any(member => member.Node != local.Myself && MayHaveData(member));
 
     private MessageTraits Traits => IsForced ? MessageTraits.Forced : 0;
@@ -77,7 +86,8 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         if (answer.Term > _latest) _latest = answer.Term;
         if (answer.Record is { } record && record.Stamp > Record.Stamp) _newest = record;
         if (answer.Kind == MessageKind.Report) _reports[sender] = (answer, host.Now);
-        else if (answer.Stamp == (answer.Record?.Stamp ?? default)) Election?.Answered(sender, new Register(answer.Term, answer.Record));
+        else if (answer.Stamp == (answer.Record?.Stamp ?? default))
+            Election?.Answered(sender, new Register(answer.Term, answer.Record), answer.DataOf(sender));
     }
 
     /// <summary>Asks what is due. True if the node is to start an election now.</summary>
@@ -85,6 +95,8 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     {
         if (Election is { } election)
         {
+            // A third member has reported no more data than this one, but may be unable to store its promise.
+            if (host.Now - _stoodAt >= host.TimeoutMs / 4 && !IsOvertaken(election)) election.AcceptDoubt();
             if (!IsHopeless(election))
             {
                 if (state.Voter.MayAnnounce(election.Term))
@@ -97,7 +109,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         }
 
         Inquire();
-        if (!IsEligible() || !Record.HasMajority(voter => Recent(voter)?.Has(MessageTraits.Willing) == true))
+        if (!IsEligible() || !HasSecond || !Record.HasMajority(voter => Recent(voter)?.Has(MessageTraits.Willing) == true))
         {
             _possibleSince = null;
             return false;
@@ -116,7 +128,9 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     public void StartElection()
     {
         Invariant.That(Election is null && data.IsLoaded);
-        Election = new Election(state.Voter.NextTerm(local.Myself, Latest), data.Life);
+        Election = new Election(state.Voter.NextTerm(local.Myself, Latest), OwnData);
+        if (SupportOf(local.Myself) == Support.Doubtful) Election.AcceptDoubt();
+        _stoodAt = host.Now;
         (state.Leader, _askAt, _giveUpAt) = (local.Myself, default, host.Now + ((long)host.TimeoutMs << _failures));
         host.Notice($"Standing for term {Election.Term.Number} of the durable shard, at offset {data.Position.Offset}.");
     }
@@ -133,6 +147,12 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         && !known.Report.Has(MessageTraits.Stopping | MessageTraits.Unfit) && member.Node != Unfit
         && (!known.Report.Has(MessageTraits.CannotStore) || local.Health.CannotStore);
 
+    /// <summary>The healthy member that priority prefers to this one, unless this one was asked to stand; else none.</summary>
+    public NodeId PassedOver() => ForcedUntil > _stoodAt ? default : Record.InSync
+        .Where(member => IsPresent(member) && _reports[member.Node].Report.Has(MessageTraits.Eligible)
+            && routing.Find(member.Node)?.Priority < routing.Find(local.Myself)?.Priority)
+        .OrderBy(member => routing.Find(member.Node)?.Priority).FirstOrDefault().Node;
+
     private string Remedy => $"{host.Advice.Recover} shows the ways out, such as a TAKEOVER, and what each one loses";
 
     /// <summary>Why no election can succeed now, and the nodes that could change that; null if one can.</summary>
@@ -141,12 +161,24 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         Member[] possible = [.. Record.InSync.Where(MayHaveData)];
         if (possible.Length == 0 && Record.Mode >= ShardMode.On)
             return ("Every in-sync member has restarted without data that it had confirmed, or has left the shard. " + Remedy, []);
+        if (possible is [var last] && Record.SparesOne)
+        {
+            return ($"Every in-sync member but {local.Name(last.Node)} has lost its data or has left the shard. A majority commits, so " +
+                $"that one may lack the last acknowledged writes. {Remedy}", Recent(last.Node) is null ? [last.Node] : []);
+        }
+
         if (Election is not null || host.Now - _inquiringSince < host.TimeoutMs / 2) return null;
         // A node that would not promise hears a primary or a candidate: only this node is cut off.
         if (_reports.Keys.Any(node => Recent(node)?.Has(MessageTraits.Willing) == false)) return null;
         NodeId[] absent = [.. possible.Where(member => Recent(member.Node) is null).Select(static member => member.Node)];
         if (absent.Length == possible.Length && Record.Mode >= ShardMode.On)
             return ($"Only {local.Names(absent)} may have all acknowledged writes. {Remedy}", absent);
+        if (Record.SparesOne && possible.Length - absent.Length == 1)
+        {
+            return ("A majority commits, so the only in-sync member that answers may lack the last acknowledged writes: waiting for " +
+                $"{local.Names(absent)}. {Remedy}", absent);
+        }
+
         if (IsUseless && !possible.Any(member => Recent(member.Node)?.IsAble == true))
             return ($"No in-sync member that answers can store. On this one, {local.Health.Error}", absent);
         if (absent.Contains(Record.Primary) && LacksData())
@@ -154,7 +186,9 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         if (Record.HasMajority(voter => Recent(voter) is not null))
         {
             NodeId[] present = [.. possible.Select(static member => member.Node).Except(absent)];
-            if (Record.Mode < ShardMode.On || IsForced || !present.All(IsBarred)) return null;
+            // A member that is loading may yet be a second.
+            if (!present.Any(node => LifeOf(node).IsNone)) present = [.. present.Where(node => SupportOf(node) != Support.None)];
+            if (Record.Mode < ShardMode.On || IsForced || present.Length == 0 || !present.All(IsBarred)) return null;
             return ($"Of the members that answer, only {local.Names(present)} may have all acknowledged writes, and replica-priority 0 " +
                 $"or cluster-replica-no-failover forbids an election. CLUSTER FAILOVER FORCE there loses nothing. {Remedy}", absent);
         }
@@ -173,7 +207,21 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
 
     private bool IsHopeless(Election election) =>
         _latest > election.Term || state.Voter.Memory.Promised != election.Term || host.Now >= _giveUpAt || local.IsStopping
-        || (election.HasMajority && !election.IsWon);
+        || (election.HasMajority && !election.IsNamed) || (host.Now - _stoodAt >= SiblingsMs && IsOvertaken(election));
+
+    // A member has received more since its report, so that it is the one to stand.
+    private bool IsOvertaken(Election election) => Record.SparesOne
+        && election.Reports.Any(report => Record.IsInSync(report.Member) && report.Position > data.Position)
+        && OwnData.SupportIn(Record, election.Reports.Concat(UnansweredIn(election))) < election.Needs;
+
+    // The reports of the members whose promises are still to come.
+    private IEnumerable<DataReport> UnansweredIn(Election election) => _reports.Where(known => !election.Promises.Contains(known.Key))
+        .Select(static known => known.Value.Report.DataOf(known.Key)).OfType<DataReport>();
+
+    private DataReport? DataOf(NodeId node) => node == local.Myself && data.IsLoaded ? OwnData : Recent(node)?.DataOf(node);
+
+    private Support SupportOf(NodeId node) => !Record.SparesOne ? Support.Sound
+        : DataOf(node)?.SupportIn(Record, Record.InSync.Select(member => DataOf(member.Node)).OfType<DataReport>()) ?? Support.None;
 
     private bool IsEligible() =>
         data.IsLoaded && !local.IsStopping && host.Now >= HoldsBackUntil && Election.IsEligible(Record, Me) && !IsUseless
@@ -187,7 +235,9 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     // so that the others can continue its stream. Every wait ends, since that member may be unable to win.
     private bool DefersTo(Member sibling, long waitedMs)
     {
-        if (data.HasCutEnd && !IsForced && MayHaveWhatWasCut(sibling, waitedMs)) return true;
+        Support support = SupportOf(local.Myself);
+        bool isInDoubt = Record.SparesOne ? support == Support.Doubtful : data.HasCutEnd;
+        if (isInDoubt && !IsForced && MayHaveWhatWasCut(sibling, waitedMs)) return true;
         if (Recent(sibling.Node) is not { } report)
         {
             bool isLost = (sibling.Node == Record.Primary && !IsForced) || routing.Find(sibling.Node) is not { IsGone: false };
@@ -195,6 +245,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         }
 
         if (report.Life != sibling.Life || !report.Has(MessageTraits.Eligible | MessageTraits.LastResort)) return false;
+        if (SupportOf(sibling.Node) < support) return false;
         // While the shard is starting, only the furthest member is sure to have all data.
         if (FitnessOf(report) != OwnFitness && Record.Mode >= ShardMode.On)
             return FitnessOf(report) < OwnFitness && waitedMs < (long)HealthierTimeouts * host.TimeoutMs;

@@ -113,6 +113,7 @@ internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host,
         Register disk = state.Voter.Answer;
         local.Send(node, new ShardMessage(kind, state.Shard)
         {
+            Traits = state.Shard == file.Membership && !HasTerm ? MessageTraits.HasNoTerm : 0,
             Term = disk.Promised,
             Stamp = disk.Stamp,
             Record = kind == MessageKind.Promise ? disk.Record : null,
