@@ -39,6 +39,17 @@ public sealed class TextTests
     }
 
     [Fact]
+    public void Only_a_record_with_a_majority_has_a_field_that_older_releases_refuse()
+    {
+        string majority = (Record with { Quorum = CommitQuorum.Majority }).ToString();
+        Assert.Equal(7, Record.ToString().Split(' ').Length);
+        Assert.Equal($"{Record} commit=majority", majority);
+        Assert.True(ShardRecord.TryParse(majority, out ShardRecord? read));
+        Assert.Equal(CommitQuorum.Majority, read.Quorum);
+        Assert.False(ShardRecord.TryParse($"{Record} commit=one", out _));
+    }
+
+    [Fact]
     public void A_changed_or_cut_message_is_refused_or_well_formed()
     {
         byte[] bytes = Message.ToBytes();

@@ -1,4 +1,3 @@
-using System.Linq;
 using Hexad.Core;
 
 namespace Hexad.Durability.Tests.Exploration;
@@ -27,9 +26,18 @@ internal readonly record struct Digest(ulong Value)
 
     public Digest And(bool fact) => And(fact ? 1L : 0L);
 
-    public Digest And(Term term) => And((term.Number * 8) + Ids.IndexOf(term.Node));
+    public Digest And(Term term) => And((term.TakeoverTime * 1024) + (term.Number * 8) + Ids.IndexOf(term.Node));
 
     public Digest And(Stamp stamp) => And(stamp.Term).And(stamp.Version);
+
+    public Digest And(Position position) => And(position.Term).And(position.Offset.Value);
+
+    public Digest And(string text)
+    {
+        Digest digest = And(text.Length);
+        foreach (char letter in text) digest = digest.And((long)letter);
+        return digest;
+    }
 
     public Digest And(Member member) => And(Ids.IndexOf(member.Node)).And(member.Life.Value);
 
@@ -44,11 +52,17 @@ internal readonly record struct Digest(ulong Value)
         foreach (Member member in record.InSync) sum += new Digest(1).And(member).Value;
         foreach (NodeId voter in record.Voters) sum += new Digest(2).And(Ids.IndexOf(voter)).Value;
         foreach (Move move in record.Moves) sum += new Digest(3).And(move).Value;
-        return And(record.Stamp).And(sum).And(record.Slots.IsEmpty);
+        return And(record.Stamp).And(sum).And(record.Slots.IsEmpty).And((long)record.Quorum).And((long)record.Mode);
     }
 
-    public Digest And(Election? election) => election is null ? And(-1)
-        : And(election.Term).And(election.Newest?.Stamp ?? default).And(election.Promises.Sum(static node => 1 << Ids.IndexOf(node)));
+    public Digest And(Election? election)
+    {
+        if (election is null) return And(-1);
+        ulong sum = 0;
+        foreach (NodeId node in election.Promises) sum += new Digest(1).And(Ids.IndexOf(node)).Value;
+        foreach (DataReport data in election.Reports) sum += new Digest(2).And(data.Member).And(data.Position).And(data.HasCutEnd).Value;
+        return And(election.Term).And(election.Newest?.Stamp ?? default).And(sum);
+    }
 
     public Digest And(Tenure? tenure, MonotonicMs now)
     {
@@ -59,6 +73,6 @@ internal readonly record struct Digest(ulong Value)
         foreach (CommitRule.Progress replica in commit.Replicas) sum += new Digest(2).And(replica.Member).And(replica.Offset.Value).Value;
         foreach (Release release in tenure.Releases) sum += new Digest(3).And(release.Member).And(release.Stamp).Value;
         return And(tenure.Proposed).And(tenure.Decided).And(sum).And(commit.Marker.Value).And(commit.Own.Value).And(commit.Committed.Value)
-            .And(commit.Mark.Offset.Value).And(commit.Mark.Time == now).And(commit.LeaseEnd > now);
+            .And(commit.Mark.Offset.Value).And(commit.Mark.Time == now).And(commit.LeaseEnd > now).And(tenure.SecondsLeaseEnd > now);
     }
 }

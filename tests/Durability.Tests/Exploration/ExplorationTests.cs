@@ -1,5 +1,6 @@
 using System;
 using System.Globalization;
+using System.Linq;
 using Xunit;
 
 namespace Hexad.Durability.Tests.Exploration;
@@ -13,13 +14,14 @@ public sealed class ExplorationTests(ITestOutputHelper output)
     private static readonly Bounds Three = new(Nodes: 3, Members: 3, Terms: 5, Changes: 6, Writes: 4, Restarts: 3, Late: 4);
     private static readonly Bounds Five = new(Nodes: 5, Members: 2, Terms: 5, Changes: 8, Writes: 4, Restarts: 1, Late: 2);
 
-    private static readonly long Scale =
+    internal static readonly long Scale =
         long.Parse(Environment.GetEnvironmentVariable("HEXAD_EXPLORE") ?? "1", CultureInfo.InvariantCulture);
 
     public static TheoryData<string> SmallBounds => Environment.GetEnvironmentVariable("HEXAD_EXPLORE_BOUNDS") is { } bounds ? [bounds]
         : ["3,2,1,2,0,0,0", "3,2,1,0,1,1,0", "3,2,1,0,1,0,1", "3,2,1,1,0,0,0,1"];
 
-    public static TheoryData<string> Rules => [.. Enum.GetNames<Rule>()[1..]];
+    public static TheoryData<string> Rules =>
+        [.. Enum.GetValues<Rule>().Where(static rule => rule is > Rule.None and < Rule.AllButOne).Select(static rule => rule.ToString())];
 
     [Theory]
     [MemberData(nameof(SmallBounds))]

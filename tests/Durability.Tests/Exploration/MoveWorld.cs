@@ -162,7 +162,8 @@ internal sealed class MoveWorld : IWorld<MoveWorld>
     private void Elect(int shard)
     {
         Voter voter = _voters[shard];
-        var election = new Election(voter.NextTerm(Ids.Node(shard), default), new Life(1), _without);
+        var own = new DataReport(new Member(Ids.Node(shard), new Life(1)), default, HasCutEnd: false);
+        var election = new Election(voter.NextTerm(Ids.Node(shard), default), own, _without);
         election.Answered(Ids.Node(shard), voter.Memory);
         Tenure tenure = election.Claim(static _ => true);
         voter.Store(tenure.Proposed);

@@ -265,7 +265,7 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
         _left = _left with { Terms = _left.Terms - 1 };
         (me.Tenure, me.Link) = (null, default);
         Term known = _asked.Where(term => term.Node != Ids.Node(n)).DefaultIfEmpty().Max();
-        me.Election = new Election(me.Voter.NextTerm(Ids.Node(n), known), new Life(me.Life), _without);
+        me.Election = new Election(me.Voter.NextTerm(Ids.Node(n), known), new DataReport(MemberOf(n), PositionOf(n), false), _without);
     }
 
     private void Claim(int n, Func<Member, bool> keeps) =>

@@ -1,0 +1,79 @@
+using System;
+using System.Linq;
+using Xunit;
+
+namespace Hexad.Durability.Tests.Exploration;
+
+/// <summary>HEXAD_EXPLORE_MAJORITY="terms=2 writes;terms leases" visits all states within these <see cref="MajorityBounds"/>.</summary>
+public sealed class MajorityExplorationTests(ITestOutputHelper output)
+{
+    private const string Busy = "terms=5 writes=6 changes=8 crashes=3 tears losses late=2 moves leases";
+
+    // Member 2 lacks a committed write, and is the second of member 1.
+    private const string LaggingSecond = "0 writes, 10 syncs, 1 receives, 11 syncs, 1 stands, 2 promises";
+
+    public static TheoryData<string> SmallBounds =>
+        Environment.GetEnvironmentVariable("HEXAD_EXPLORE_MAJORITY") is { } bounds ? [.. bounds.Split(';')] :
+        [
+            "terms writes changes", "terms writes changes all", "terms writes changes in-sync=2", "terms writes crashes leases",
+            "terms writes tears losses", "terms writes witnesses=2", "terms writes members=4", "terms moves crashes",
+            "terms takeovers", "terms writes late leases",
+        ];
+
+    public static TheoryData<string> Rules => [.. Enum.GetValues<Rule>().Where(static rule => rule >= Rule.AllButOne)
+        .Concat([Rule.WaitOld, Rule.WaitNew, Rule.StagedFirst]).Select(static rule => rule.ToString())];
+
+    [Theory]
+    [MemberData(nameof(SmallBounds))]
+    public void No_state_within_small_bounds_breaks_a_promise(string bounds) =>
+        AssertSafe(Explorer.All(new MajorityWorld(bounds)), "states");
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData("terms=2 writes")]
+    [InlineData("terms writes takeovers")]
+    [InlineData("terms writes changes=2")]
+    [InlineData("terms writes changes crashes leases")]
+    [InlineData("terms writes changes tears")]
+    [InlineData("terms writes changes losses")]
+    [InlineData("terms writes changes members=4")]
+    [InlineData("terms writes changes witnesses")]
+    public void No_state_within_larger_bounds_breaks_a_promise(string bounds) => No_state_within_small_bounds_breaks_a_promise(bounds);
+
+    [Theory, Trait("length", "long")]
+    [InlineData(Busy)]
+    [InlineData(Busy + " members=4 witnesses voters=3")]
+    [InlineData(Busy + " takeovers voters=3")]
+    [InlineData(Busy + " all older")]
+    public void No_random_walk_beyond_these_bounds_breaks_a_promise(string bounds) =>
+        AssertSafe(Explorer.Walk(new MajorityWorld(bounds), 1000 * ExplorationTests.Scale), "walks");
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public void Without_any_one_rule_a_promise_is_broken(string name)
+    {
+        Rule rule = Enum.Parse<Rule>(name);
+        (string bounds, string? start) = rule switch
+        {
+            Rule.ThreeOrMore => ("terms writes in-sync=2", null),
+            Rule.SecondsLife => ("terms writes losses", null),
+            Rule.CutEnd => ("terms writes tears", null),
+            Rule.SecondsLease => ("terms writes leases", null),
+            Rule.SetCommits or Rule.QuorumCommits or Rule.WaitOld or Rule.WaitNew => ("terms writes changes", null),
+            Rule.StagedFirst => ("terms moves", null),
+            Rule.WholeClaim => ("terms=2 writes", LaggingSecond),
+            Rule.MarkerCommits => ("terms=2 writes changes", LaggingSecond + ", 1 claims, 1 stores, 2 stores, 1 begins"),
+            Rule.TermFirst => ("terms=2 writes", "0 writes, 1 stands, 2 promises, 1 claims, 1 stores, 2 stores, 1 begins"),
+            _ => ("terms writes", null),
+        };
+        var world = new MajorityWorld(bounds, rule);
+        Finding finding = Explorer.All(start is null ? world : Explorer.After(world, start));
+        output.WriteLine(finding.ToString());
+        Assert.NotNull(finding.Violation);
+    }
+
+    private void AssertSafe(Finding finding, string unit)
+    {
+        output.WriteLine($"{finding.Count} {unit}");
+        Assert.True(finding.Violation is null, $"{finding.Violation}: {finding.Trace}");
+    }
+}
