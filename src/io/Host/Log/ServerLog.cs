@@ -1,7 +1,6 @@
 using System;
 using System.Runtime.InteropServices;
 using System.Text;
-using System.Threading;
 
 using Hexad.Core;
 using Hexad.Host.Files;
@@ -45,9 +44,15 @@ public sealed unsafe class ServerLog : ILogSink, IDisposable
 {
     private const int PriorityDebug = 7, PriorityInfo = 6, PriorityNotice = 5, PriorityWarning = 4;
     private const int LogWithProcessId = 1, LogWithoutDelay = 8, LogWithoutWaiting = 16;
-    private readonly Lock _gate = new();
+    private readonly LogQueue _queue;
     private bool _usesSystemLog;
     private OpenFile? _lastFile;
+
+    public ServerLog() => _queue = new LogQueue(count =>
+        Prepare(LogLevel.Warning, LogRole.Primary, $"{count} lines are missing here, since the log could not be written in time.").Write());
+
+    /// <summary>Whether another thread writes the lines now, so that the caller does not wait for the disk.</summary>
+    public Func<bool> IsQueued { get; init; } = static () => false;
 
     /// <summary>Lines below this level are left out.</summary>
     public LogLevel Level { get; set; } = LogLevel.Notice;
@@ -80,18 +85,22 @@ public sealed unsafe class ServerLog : ILogSink, IDisposable
     public void Write(LogLevel level, LogRole role, string text)
     {
         if (level < Level) return;
-        Put(Encoding.UTF8.GetBytes(Style().Line(Environment.ProcessId, role, DateTimeOffset.Now, level, text)));
-        if (_usesSystemLog && Platform.IsNative) LibC.SystemLog(PriorityOf(level), "%s", text);
+        (Action write, int bytes) = Prepare(level, role, text);
+        if (IsQueued()) _queue.Add(write, bytes);
+        else _queue.Flush(write);
     }
+
+    /// <summary>Returns when all lines so far are written.</summary>
+    public void Flush() => _queue.Flush();
 
     /// <summary>
     /// Writes text of many lines: the banner and crash reports. In the format of Redis it has no time or level; in the others it is a
-    /// single message.
+    /// single message. It is written before this returns, after all earlier lines.
     /// </summary>
     public void WriteText(string text)
     {
-        if (Style().Format == LogFormat.Legacy) Put(Encoding.UTF8.GetBytes(text));
-        else Write(LogLevel.Warning, LogRole.Primary, text);
+        if (Style().Format == LogFormat.Legacy) _queue.Flush(() => Put(Encoding.UTF8.GetBytes(text)));
+        else _queue.Flush(Prepare(LogLevel.Warning, LogRole.Primary, text).Write);
     }
 
     /// <summary>Whether the log file can be written; if not, the system's words.</summary>
@@ -107,23 +116,34 @@ public sealed unsafe class ServerLog : ILogSink, IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        lock (_gate) Hold(null);
+        _queue.Flush(() => Hold(null));
+        _queue.Dispose();
+    }
+
+    // A line has the time of its event, however late it is written.
+    private (Action Write, int Bytes) Prepare(LogLevel level, LogRole role, string text)
+    {
+        byte[] line = Encoding.UTF8.GetBytes(Style().Line(Environment.ProcessId, role, DateTimeOffset.Now, level, text));
+        return (WriteLine, line.Length);
+
+        void WriteLine()
+        {
+            Put(line);
+            if (_usesSystemLog && Platform.IsNative) LibC.SystemLog(PriorityOf(level), "%s", text);
+        }
     }
 
     private void Put(byte[] bytes)
     {
-        lock (_gate)
+        if (File.Length == 0)
         {
-            if (File.Length == 0)
-            {
-                if (!IsSilent) LogOutput.Write(bytes);
-                return;
-            }
-
-            if (FileSystem.Shared.Open(File, OpenMode.Append, out _) is { } file) Hold(file);
-            // A log that cannot be written must not stop the server, as in Redis.
-            _lastFile?.Write(bytes);
+            if (!IsSilent) LogOutput.Write(bytes);
+            return;
         }
+
+        if (FileSystem.Shared.Open(File, OpenMode.Append, out _) is { } file) Hold(file);
+        // A log that cannot be written must not stop the server, as in Redis.
+        _lastFile?.Write(bytes);
     }
 
     private void Hold(OpenFile? file)

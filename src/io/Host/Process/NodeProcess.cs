@@ -50,6 +50,8 @@ internal sealed class NodeProcess : ILogSink, IDisposable
             IsSilent = isDaemon && options.LogFile.Length == 0,
             Level = LogLevel.Debug,
             Style = () => new LogStyle(options.LogFormat, options.LogTimestampFormat),
+            // Only majority commits can hide a stalled disk. Other nodes write a line before the reply that follows it, as Redis does.
+            IsQueued = () => options.ClusterDurableCommit == CommitQuorum.Majority,
         };
         if (options.SyslogEnabled) _log.UseSystemLog(options.SyslogIdent, options.SyslogFacility);
         SocketLayer sockets = portable ? new PortableSockets() : SocketLayer.Create();
@@ -127,6 +129,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
         finally
         {
             _loop.Dispose();
+            _log.Flush();
         }
     }
 
@@ -165,6 +168,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     internal void Insist()
     {
         Write(LogLevel.Warning, LogRole.Primary, "You insist... exiting now.");
+        _log.Flush();
         if (_options.PidFile is not null) FileSystem.Shared.Delete(PidPath);
     }
 
@@ -247,6 +251,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     /// <summary>The process dies of a signal.</summary>
     internal void Aborted()
     {
+        _log.Flush();
         if (_options.CrashLogEnabled) CrashReport.Write(_log, "SIGABRT", _node);
     }
 
@@ -264,6 +269,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
 
     private void Crashed(Exception failure)
     {
+        _log.Flush();
         if (_options.CrashLogEnabled) CrashReport.Write(_log, failure, _node);
         if (_options.PidFile is not null) FileSystem.Shared.Delete(PidPath);
         _crash = failure;
