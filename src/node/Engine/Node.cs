@@ -404,6 +404,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             if (Serving.Commit.Group.IsOn) Storage.Aof.Writer.EndBatch();
             Replication.Primary.FeedAll();
         }
+        else if (Serving.Commit.Group.IsAppendDue) Storage.Aof.Writer.EndBatch();
 
         Serving.Commit.Release();
         PubSub.EndBatch();

@@ -354,11 +354,16 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     // The source has given the slots away. They are claimed when everything that it has sent is safe.
     private string? Claim()
     {
-        bool isLate = _node.Now.Monotonic - _givenAt > ReplicaMs;
-        if (_replicas.Lacking(_appliedAt, isStored: true) is { Count: > 0 } lacking)
-            return isLate ? Lacking("a replica of the target has not confirmed the keys in time", lacking) : null;
-        if (!_replicas.HaveAcknowledged(_appliedAt) && !isLate) return null;
-        if (Storage.IsPending) return isLate ? "the files of the target do not have the keys in time" : null;
+        // Clients wait meanwhile. A record names a move only when its keys are committed, and a majority commits only what is on disk.
+        if (_move is null || !_serving.Commit.Gate.CommitsByMajority)
+        {
+            bool isLate = _node.Now.Monotonic - _givenAt > ReplicaMs;
+            if (_replicas.Lacking(_appliedAt, isStored: true) is { Count: > 0 } lacking)
+                return isLate ? Lacking("a replica of the target has not confirmed the keys in time", lacking) : null;
+            if (!_replicas.HaveAcknowledged(_appliedAt) && !isLate) return null;
+            if (Storage.IsPending) return isLate ? "the files of the target do not have the keys in time" : null;
+        }
+
         if (_move is not null)
         {
             _isClaimed = _move.Slots.ToSet().Equals(Task.Slots.Bits) && _cluster.Shards?.BeginReceiving(_move) == true;

@@ -348,6 +348,7 @@ public sealed class PrimarySide : IReplicaSessions
         replica.Stage = stage;
         session.Flags |= SessionFlags.Replica;
         session.Link!.SendsFirst = true;
+        if (replica.IsAdmitted) CommitPoint.NoteMember(session.Link);
         (Replica Replica, Session Session)? before = ConnectionBefore(replica);
         // The first replica is about to be sent something.
         if (Table.Count == 0) _pingedAt = _node.Now.Monotonic;

@@ -223,8 +223,10 @@ public static class ReplicationCommands
         }
 
         long? position = local == 1 ? session.LoggedTo : null;
+        // Where a majority commits, the reply may leave before this node's file has the write.
+        long counted = serving.Commit.Gate.CommitsByMajority ? session.LoggedTo : 0;
         Wait(ref call, session, serving, storage, replication,
-            new WaitGoal(WaitTable.OffsetOf(session), replicas, Synced: true, position), 3);
+            new WaitGoal(WaitTable.OffsetOf(session), replicas, Synced: true, position) { CountedPosition = counted }, 3);
     }
 
     private static bool MayWait(ref CommandContext call, Session session, StorageModule storage, ReplicationModule replication, string name)

@@ -118,6 +118,8 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     private bool MayDiffer => node.Options
         is { ReplicaReadOnly: false } or { ReplicaIgnoreMaxMemory: false } or { PropagationErrorBehavior: PropagationError.Ignore };
 
+    private bool MayConfirm => replication.Replica.IsAdmitted && _rules is { MayConfirm: true };
+
     private bool IsDamaged => storage.Damage.State == DamageState.Refused;
 
     private bool IsLeading => !_marker.Term.IsNone && !replication.IsReplica;
@@ -263,13 +265,13 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         if (!IsJoined) return;
         if (!_filesNameShard) NameShardInDump();
         replication.Primary.CountGood();
-        if ((Life, Confirmable) != _sent && _life.HasConfirmed && replication.Replica.IsAdmitted) replication.Replica.Acknowledge();
+        if ((Life, Confirmable) != _sent && _life.HasConfirmed && MayConfirm) replication.Replica.Acknowledge();
     }
 
-    /// <summary>Confirms what this replica may; false if its link does not count, or its life may confirm nothing yet.</summary>
+    /// <summary>Confirms what this replica may; false if its link does not count, or its promise or its life allows nothing.</summary>
     internal bool TryConfirm()
     {
-        if (!replication.Replica.IsAdmitted) return false;
+        if (!MayConfirm) return false;
         _life.Confirm(replication.Offset, storage.LifeFile.Log);
         return _life.HasConfirmed;
     }

@@ -14,6 +14,9 @@ namespace Hexad.Replicating;
 /// </summary>
 public readonly record struct WaitGoal(ReplicationOffset Offset, long Replicas, bool Synced = false, long? FilePosition = null)
 {
+    /// <summary>What this node's file must have for the reply to count it, even if the client does not wait for that file.</summary>
+    public long CountedPosition { get; init; }
+
     /// <summary>Whether the goal is reached.</summary>
     public bool IsMet(StorageModule storage, ReplicationModule replication) => IsInFile(storage) && Count(replication) >= Replicas;
 
@@ -30,7 +33,7 @@ public readonly record struct WaitGoal(ReplicationOffset Offset, long Replicas, 
         }
 
         reply.Array(2);
-        reply.Integer(storage.Aof.IsComplete && IsInFile(storage) ? 1 : 0);
+        reply.Integer(storage.Aof.IsComplete && IsInFile(storage) && storage.Aof.Writer.Synced >= CountedPosition ? 1 : 0);
         reply.Integer(Count(replication));
     }
 

@@ -36,6 +36,8 @@ public sealed class ReplyGateTests : ITermCommit
 
     public int InSyncReplicas => 1;
 
+    public bool NeedsOwnSync => true;
+
     public ReplicationOffset Committed { get; private set; }
 
     void ITermCommit.Refresh()

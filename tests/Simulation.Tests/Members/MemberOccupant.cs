@@ -24,6 +24,8 @@ internal sealed class MemberOccupant(NodeOptions options, Process process, ulong
 
     public int InSyncReplicas { get; set; }
 
+    public bool MayConfirm { get; set; } = true;
+
     public bool AdmitsSnapshots { get; set; } = true;
 
     public List<(Member Replica, Position Position, bool CanContinue)> Requests { get; } = [];

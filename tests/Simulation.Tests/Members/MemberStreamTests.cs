@@ -28,6 +28,19 @@ public sealed class MemberStreamTests : IDisposable
     }
 
     [Fact]
+    public void A_replica_applies_the_stream_and_confirms_none_of_it_while_its_rules_forbid_that()
+    {
+        (MemberSeat primary, MemberSeat replica) = _scene.Pair(Always);
+        Position before = primary.Member.Position;
+        replica.Rules.MayConfirm = false;
+        Assert.Equal("OK", _scene.Ask(primary, "SET", "k", "v"));
+        _scene.World.RunFor(2 * Second);
+        Assert.Equal((primary.Member.Position, before), (replica.Member.Position, ConfirmedBy(replica, primary)));
+        replica.Rules.MayConfirm = true;
+        _scene.AwaitConfirmed(replica, primary);
+    }
+
+    [Fact]
     public void With_synced_logs_a_write_is_confirmed_when_it_is_on_disk_and_a_probe_at_once()
     {
         (MemberSeat primary, MemberSeat replica) = _scene.Pair(Always);

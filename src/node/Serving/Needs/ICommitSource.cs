@@ -15,6 +15,6 @@ public interface ICommitSource
     /// <summary>Whether further writes have to wait for a sync that is under way.</summary>
     bool IsSyncing { get; }
 
-    /// <summary>Whether a durable shard commits only writes that have reached it.</summary>
+    /// <summary>Whether a commit that needs this node covers only writes that have reached it.</summary>
     bool HasAllCommitted { get; }
 }

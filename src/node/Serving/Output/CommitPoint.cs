@@ -9,6 +9,8 @@
 // members of a durable shard is decided by ReplyGate. There, output that shows no data does not wait for the file either, nor does
 // a read of committed writes if the file has all of these.
 //
+// Where a majority commits, the commit of a write stands in for this node's file (LogProgress), so nothing waits for that alone.
+//
 // The cluster bus, the web port and this node's own requests to other servers depend on nothing, so that a slow disk does not make the
 // node look dead. Neither do replies in the middle of a script, which cannot read data; but the bytes of a link keep their order.
 using System;
@@ -27,6 +29,8 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     private readonly List<Link> _open = [];
     private readonly List<Link> _held = [];
     private readonly List<Link> _clear = [];
+    private readonly LogProgress _progress = new(serving);
+    private readonly WriteThrottle _throttle = new(node, serving);
 
     // The least position and the least offset that the first hold of a link still waits for.
     private long _duePosition = long.MaxValue, _dueOffset = long.MaxValue;
@@ -51,7 +55,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     private static ReadOnlySpan<byte> Uncommitted =>
         "-UNCOMMITTED The shard has not confirmed this command: it may or may not have taken effect\r\n"u8;
 
-    private long SafePosition => Log.IsBehind ? Log.Safe : long.MaxValue - 1;
+    private long SafePosition => _progress.Advance();
 
     private bool HasTooFewReplicas => Gate.IsOn ? Gate.HasTooFewReplicas : (node.Conditions & (uint)NodeConditions.FewReplicas) != 0;
 
@@ -92,6 +96,9 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     /// <summary>Whether the output of a link acknowledges a write that a durable shard has yet to commit.</summary>
     public static bool HoldsWrites(Link link) =>
         (link.Commit.HasWrites && link.Commit.IsOpen) || link.Commit.WritesTo > link.Commit.ClearTo;
+
+    /// <summary>A link leads to a replica whose confirmations count, so its output must not wait for a commit.</summary>
+    public static void NoteMember(Link link) => link.Commit.IsOfMember = true;
 
     /// <summary>The calls of a link that did not reply at once have now done so, except the last <paramref name="openCount"/>.</summary>
     public static void NoteAnswered(Link link, int openCount) => link.Timer.Answered(openCount);
@@ -160,6 +167,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         if (serving.Services.Propagation.Count > 0 || serving.Atomic.IsAbandoned) return;
         if (Gate.HasTooFewReplicas) FailWrites(_open);
         if (Gate.IsOn) Gate.BeginSeal();
+        bool stopsWriters = _open.Count > 0 && _throttle.IsFull;
         for (int i = 0; i < _open.Count; i++)
         {
             Link link = _open[i];
@@ -167,6 +175,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
             long offset = Gate.IsOn ? Gate.OffsetOf(link) : ReplyGate.Nothing;
             bool waitsForLog = Log.IsBehind && (!Gate.IsOn || MayShowUnlogged(link, offset));
             if (link.Commit.HasWrites) link.Commit.WritesTo = link.Output.Written;
+            if (link.Commit.HasWrites && stopsWriters) _throttle.Stop(link);
             (link.Commit.IsOpen, link.Commit.HasNeeds, link.Commit.HasWrites) = (false, false, false);
             Seal(link, offset, waitsForLog);
         }
@@ -179,6 +188,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     {
         Gate.Refresh();
         if (serving.Services.Propagation.Count == 0) _changesAtRelease = serving.Services.Changes;
+        _throttle.Resume();
         if (HasDue) EndHolds();
         if (_held.Count > 0 && Gate.CommitLimit is { } limit) FailBeyond(limit);
         long nowUs = serving.Dispatcher.Clock.LatestUs;
@@ -195,11 +205,17 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     }
 
     /// <summary>The file cannot be written: those that wait for it learn by a closed connection that the outcome is unknown.</summary>
+    /// <remarks>Where a majority commits, output that also waits for the shard goes on waiting for that.</remarks>
     public void DropUnsafe()
     {
         foreach (Link link in (Link[])[.. _held, .. _open])
+        {
+            if (Gate.CommitsByMajority && (link.Commit.IsOfMember || IsGated(link))) continue;
             if (link.Commit.IsOpen ? Log.End > Log.Safe : link.Commit.IsHeld && link.Commit.LastPosition > Log.Safe)
                 Fail(link, Gate.IsOn);
+        }
+
+        _progress.Clear();
     }
 
     /// <summary>This node may have been replaced: clients must not take a write for done whose reply waits for the file.</summary>
@@ -229,12 +245,16 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
             if ((waits || link.Commit.HasNeeds) && link.Owner is not Session { IsClient: false }) Fail(link, mayReply: true);
         }
 
+        _progress.Clear();
         UncommittedFailed?.Invoke();
     }
 
     // The gate notes nothing for a client that does not wait for the shard, and one that has sent QUIT has no session to ask.
-    private bool MayShowUnlogged(Link link, long offset) => (link.Commit.HasNeeds && !(Gate.IsCommitted(offset) && Log.HasAllCommitted))
-        || SessionTable.Of(link) is not { IsClient: true } session || (session.Flags & SessionFlags.SkipsCommit) != 0;
+    private static bool IsGated(Link link) =>
+        SessionTable.Of(link) is { IsClient: true } session && (session.Flags & SessionFlags.SkipsCommit) == 0;
+
+    private bool MayShowUnlogged(Link link, long offset) => link.Commit.IsOfMember ? !Gate.CommitsByMajority
+        : !IsGated(link) || (link.Commit.HasNeeds && !(Gate.IsCommitted(offset) && (Log.HasAllCommitted || Gate.CommitsByMajority)));
 
     // These writes were admitted by a primary with enough replicas, which this node is no longer.
     private void FailWrites(List<Link> links)
@@ -263,6 +283,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         long from = commit.SealedTo;
         commit.SealedTo = link.Output.Written;
         bool waitsForTerm = offset != ReplyGate.Nothing && offset > Gate.Committed;
+        waitsForLog = waitsForLog && _progress.AwaitEnd();
         if ((waitsForTerm || waitsForLog) && commit.SealedTo > from)
         {
             if (!commit.IsListed) _held.Add(link);

@@ -29,6 +29,9 @@ internal struct LinkCommit
     /// <summary>Whether its output may have messages among the replies.</summary>
     public bool HasPushes;
 
+    /// <summary>Whether it carries the stream to a member of this node's durable shard.</summary>
+    public bool IsOfMember;
+
     /// <summary>The end of the output whose dependencies are known.</summary>
     public long SealedTo;
 

@@ -54,6 +54,12 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// <summary>Whether durability lets this node serve as a primary: a member of a durable shard may only in its own term.</summary>
     public bool MayServe => IsOn || !node.IsDurableMember;
 
+    /// <summary>Whether the replicas can commit without this node's own file, so that it may lack committed writes.</summary>
+    public bool CommitsByMajority => _term is { NeedsOwnSync: false };
+
+    /// <summary>The end of the stream when the running term began.</summary>
+    internal long TermStart { get; private set; }
+
     /// <summary>The number of terms that this node has lost.</summary>
     public long EndedTerms { get; private set; }
 
@@ -77,7 +83,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     public void TermBegan(ITermCommit term)
     {
         Invariant.That(_term is null && serving.Dispatcher.Depth == 0);
-        _term = term;
+        (_term, TermStart) = (term, term.StreamEnd.Value);
         _commitTimer.Clear();
         if (_writtenBySlot.Length == 0) _writtenBySlot = new long[SlotIndex.Count];
         Array.Fill(_writtenBySlot, Nothing);

@@ -222,6 +222,9 @@ public enum ReadingStop
 
     /// <summary>A session with too many requests that cannot run yet.</summary>
     WaitingRequests = 4,
+
+    /// <summary>The commit point: too many writes wait for a disk.</summary>
+    UnsafeWrites = 8,
 }
 
 /// <summary>An address at which connections are accepted.</summary>

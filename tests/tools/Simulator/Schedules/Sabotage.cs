@@ -212,6 +212,8 @@ internal sealed class Sabotage
 
         public int InSyncReplicas => term.InSyncReplicas;
 
+        public bool NeedsOwnSync => term.NeedsOwnSync;
+
         public void Refresh() => term.Refresh();
 
         public bool HasLease(MonotonicMs now) => term.HasLease(now) || bug == InjectedBug.ReadWithoutLease;
