@@ -1,8 +1,8 @@
 // The commit offset waits for a member that lags too far. That slows down a client that waits for its replies, but not a bulk load, which
 // sends without waiting. Its writes would pile up in the memory of the member with the slowest disk.
 //
-// So while too much is not committed, or not in this node's own file, a client that writes is not read on, and TCP slows it down. Clients
-// that only read are not affected. The calls of other nodes have a window of their own.
+// So while too much is not committed, a client that writes is not read on, and TCP slows it down. Clients that only read are not
+// stopped. The calls of other nodes have a window of their own.
 using System;
 using System.Collections.Generic;
 using Hexad.Core;
@@ -15,22 +15,11 @@ internal sealed class WriteThrottle(NodeState node, ServingModule serving)
 {
     private const long MaxUncommittedBytes = 4 << 20;
 
-    // The commit offset does not wait for a disk that has stalled.
-    private const long MaxUnloggedBytes = 64 << 20;
-
     private readonly List<Link> _stopped = [];
 
     /// <summary>Whether clients that write are to be stopped.</summary>
-    public bool IsFull
-    {
-        get
-        {
-            (ReplyGate gate, ICommitSource log) = (serving.Commit.Gate, serving.Commit.Log);
-            if (!gate.IsOn || node.Options.ClusterDurableCommit != CommitQuorum.Majority) return false;
-            return gate.StreamEnd - Math.Max(gate.Committed, gate.TermStart) > MaxUncommittedBytes
-                || (log.IsBehind && log.End - log.Safe > MaxUnloggedBytes);
-        }
-    }
+    public bool IsFull => serving.Commit.Gate is { IsOn: true } gate && node.Options.ClusterDurableCommit == CommitQuorum.Majority
+        && gate.StreamEnd - Math.Max(gate.Committed, gate.TermStart) > MaxUncommittedBytes;
 
     /// <summary>Stops reading from a client that has written.</summary>
     public void Stop(Link link)
