@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Text.Json;
 using Hexad.ChangeRules;
+using Hexad.Core;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Scale;
 using Hexad.Simulator.Schedules;
@@ -36,6 +37,7 @@ public sealed class Choices
                 case "--load": Loads = LoadsNamed(Next(arguments, ref i)); break;
                 case "--under": Under = ConditionsNamed(Next(arguments, ref i)); break;
                 case "--durable": IsDurable = true; break;
+                case "--commit": Quorum = QuorumNamed(Next(arguments, ref i)); break;
                 case "--standby": HasStandby = true; break;
                 case "--without": DisabledRule = RuleNamed(Next(arguments, ref i)); break;
                 case "--no-shrink": Shrinks = false; break;
@@ -87,6 +89,9 @@ public sealed class Choices
     /// <summary>The conditions of every schedule; null to leave them to the scenario.</summary>
     public Conditions? Under { get; }
 
+    /// <summary>The quorum of every durable cluster; null to leave it to the scenario.</summary>
+    public CommitQuorum? Quorum { get; }
+
     public int Variant { get; }
 
     public InjectedBug Bug { get; }
@@ -103,7 +108,7 @@ public sealed class Choices
     public bool HasStandby { get; }
 
     /// <summary>Whether the scenarios can reach all that is counted for one cluster, or for a durable one.</summary>
-    public bool DrawsEverything => ScenarioName is null && Loads is null && Under is null && !HasStandby;
+    public bool DrawsEverything => ScenarioName is null && Loads is null && Under is null && Quorum is null && !HasStandby;
 
     public bool Shrinks { get; } = true;
 
@@ -121,10 +126,12 @@ public sealed class Choices
     /// <summary>The scenario that is asked for, with a seed.</summary>
     public Scenario ScenarioOf(ulong seed)
     {
-        Scenario whole = ScenarioName is not null ? Scenarios.Find(ScenarioName)! with { Seed = seed }
-            : HasStandby ? Regions.StandbyPlan.Draw(seed)
-            : Bug != InjectedBug.None || (IsDurable && Loads is not null) ? Scenario.Draw(seed, IsDurable)
-            : Scenario.Draw(seed, IsDurable || Scenario.IsDurable(seed)).WithDrawnLoads();
+        bool isDrawn = ScenarioName is null && Bug == InjectedBug.None && DisabledRule == StandbyRule.None;
+        CommitQuorum quorum = Quorum ?? (isDrawn ? Scenario.QuorumOf(seed) : CommitQuorum.All);
+        Scenario whole = ScenarioName is not null ? (Scenarios.Find(ScenarioName)! with { Seed = seed }).With(quorum)
+            : HasStandby ? Regions.StandbyPlan.Draw(seed).With(quorum)
+            : Bug != InjectedBug.None || (IsDurable && Loads is not null) ? Scenario.Draw(seed, IsDurable).With(quorum)
+            : Scenario.Draw(seed, IsDurable || Scenario.IsDurable(seed)).With(quorum).WithDrawnLoads();
         if (Loads is not null) whole = whole.WithLoads(Loads);
         else if (ScenarioName is null && Bug >= InjectedBug.MessageBeforeCommit) whole = whole.WithLoads(Load.PortTransactions.Name);
         if (Under is { } conditions) whole = whole.Under(conditions);
@@ -138,6 +145,7 @@ public sealed class Choices
         (scenario.Faults.Count == 0 ? "none" : string.Join(',', scenario.Faults.Select(static fault => fault.Number))) +
         (Bug == InjectedBug.None ? "" : $" --bug {NameOf(Bug)}") + (IsDurable ? " --durable" : "") +
         (HasStandby ? " --standby" : "") + (DisabledRule == StandbyRule.None ? "" : $" --without {DisabledRule}") +
+        (Quorum is null ? "" : $" --commit {(Quorum == CommitQuorum.All ? "all" : "majority")}") +
         (Under is null ? "" : $" --under {$"{Under}".Replace(" ", "")}") +
         (Loads is null ? "" : $" --load {string.Join(',', Loads.DefaultIfEmpty("none"))}");
 
@@ -148,6 +156,13 @@ public sealed class Choices
     private static Conditions ConditionsNamed(string text) =>
         text.Split(',').Except(Enum.GetNames<Conditions>()).FirstOrDefault() is not { } name ? Enum.Parse<Conditions>(text)
             : throw new FormatException($"there is no condition \"{name}\"; there are: {string.Join(", ", Enum.GetNames<Conditions>())}");
+
+    private static CommitQuorum QuorumNamed(string name) => name switch
+    {
+        "all" => CommitQuorum.All,
+        "majority" => CommitQuorum.Majority,
+        _ => throw new FormatException($"--commit takes all or majority, not \"{name}\""),
+    };
 
     private static InjectedBug BugNamed(string name)
     {

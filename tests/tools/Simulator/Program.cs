@@ -9,7 +9,7 @@ namespace Hexad.Simulator;
 ///     run           [--seed N] [--schedules M | --minutes M] [--jobs J] [--report R] [--bug NAME] [--durable | --standby] [--no-shrink]
 ///     scenario NAME [--seed N] [--schedules M] [--bug NAME]
 ///     find-bug NAME [--seed N] [--schedules M] [--jobs J]
-///     with any:     [--faults 1,4] [--variant V] [--load A,B] [--under A,B] [--verbose] [--log] [--key NAME] [--twice]
+///     with any:     [--faults 1,4] [--variant V] [--load A,B] [--under A,B] [--commit Q] [--verbose] [--log] [--key NAME] [--twice]
 ///     scale NODES   [--seed N] [--log]
 ///     traffic SHARDS,SHARDS… [--seed N]
 ///     writes
@@ -19,6 +19,7 @@ namespace Hexad.Simulator;
 /// it again. <c>find-bug</c> puts a bug into the nodes and ends with 0 when a drawn scenario has found it. <c>--report</c> prints the
 /// counts after every R schedules. <c>--log</c> shows what the nodes log, and with <c>--key</c> also which nodes have a key.
 /// <c>--durable</c> draws only durable clusters. <c>--load</c> gives every schedule these side loads, or <c>none</c>.
+/// <c>--commit</c> gives every durable cluster the quorum <c>all</c> or <c>majority</c>; otherwise half of the drawn ones have each.
 /// <c>--under</c> gives every schedule these conditions of a comparison with one server, or <c>All</c> or <c>None</c>.
 /// <c>--standby</c> draws two clusters, of which one follows the other and is promoted in the end.
 /// <c>--without RULE</c> switches one of the rules of a standby off.

@@ -1,6 +1,6 @@
 // The promise of durable shards, judged without a history of clients:
 //
-//   - A primary commits only what each in-sync member has received.
+//   - A primary commits only what each in-sync member has received; where a majority commits, each but one.
 //   - A term begins with all writes that earlier terms commit, also if they do so later. The stream's pings need not survive a crash.
 //   - Only an operator's takeover breaks that chain of terms.
 //   - A shard gains no slot that another shard of its cluster serves, unless an operator has just ordered a takeover there.
@@ -87,10 +87,11 @@ public sealed class CommitCheck(World world, Verdict verdict)
 
     private void CheckCopies(Process primary, ShardRecord record, DataState committed)
     {
+        int spared = record is { Quorum: CommitQuorum.Majority, InSync.Length: >= 3 } ? 1 : 0;
         foreach (Member member in record.InSync)
         {
             ReplicationOffset received = _received.GetValueOrDefault(member);
-            if (received < committed.Offset)
+            if (received < committed.Offset && --spared < 0)
                 verdict.Violated($"{primary.Name} commits {committed}, but the in-sync member {member} has only offset {received}");
         }
     }

@@ -136,7 +136,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         string moves = record.Moves.IsEmpty && before.Moves.IsEmpty ? ""
             : $", {record.Slots.ToSet().Count} slots, {record.Moves.Length} moves";
         story.Add($"{process.Name} has decided: {record.ModeName}, in sync {Names(record.InSync.Select(static each => each.Node))}, " +
-            $"voters {Names(record.Voters)}{moves}");
+            $"voters {Names(record.Voters)}{moves}{(record.SparesOne ? ", a majority commits" : "")}");
     }
 
     private void TermBegan(Shard shard, Position primary)
@@ -149,6 +149,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         counters.Count(Counter.Terms);
         if (record.Primary == before.Primary) counters.Count(Counter.TermsOfTheSameNode);
         if (record.Mode == ShardMode.Starting) counters.Count(Counter.TermsBeforeThePromise);
+        if (record.SparesOne) counters.Count(Counter.TermsWithMajority);
         if (!record.Moves.IsEmpty) counters.Count(Counter.TermsWithOpenMoves);
         long takeoverGap = record.Term.TakeoverTime - before.Term.TakeoverTime;
         if (takeoverGap > 0 && _takeoverOrders == 0) verdict.Violated($"{primary} has taken over without an operator");
@@ -163,6 +164,8 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         counters.Count(Counter.InSyncAdditions, record.InSync.Except(before.InSync).Count());
         counters.Count(Counter.InSyncRemovals, before.InSync.Except(record.InSync).Count());
         if (record is { Mode: ShardMode.On, InSync.Length: 1 }) counters.Count(Counter.RecordsWithOneCopy);
+        if (record.Quorum != before.Quorum)
+            counters.Count(record.Quorum == Core.CommitQuorum.All ? Counter.SwitchedToAll : Counter.SwitchedToMajority);
         if (record.Voters.Length != before.Voters.Length) counters.Count(Counter.ShardVoterChanges);
         if (!before.Slots.Without(record.Slots).IsEmpty) counters.Count(Counter.SlotsGiven);
         foreach (Move move in before.Moves.Where(move => move.Target == record.Shard && record.Find(move) is null))

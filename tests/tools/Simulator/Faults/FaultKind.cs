@@ -78,4 +78,8 @@ public enum FaultKind
 
     /// <summary>It joins an episode of each durable cluster that has append-only files.</summary>
     FlippedBit,
+
+    /// <summary>From here on, only clusters that begin with majority commits have them.</summary>
+    LaggingMember,
+    SwitchedQuorum,
 }

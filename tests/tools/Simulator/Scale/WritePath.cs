@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Core;
 using Hexad.Options;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Schedules;
@@ -32,12 +33,13 @@ public sealed class WritePath : IDisposable
 
     private readonly VirtualCluster _cluster;
 
-    public WritePath(int shards, bool isSingleShard = false)
+    public WritePath(int shards, bool isSingleShard = false, CommitQuorum quorum = CommitQuorum.All)
     {
         _cluster = new VirtualCluster(1, new ClusterPlan
         {
             Primaries = shards,
-            ReplicasEach = shards == 1 ? 2 : 1,
+            ReplicasEach = shards == 1 || quorum == CommitQuorum.Majority ? 2 : 1,
+            Quorum = quorum,
             IsSingleShard = isSingleShard,
             HasPrimaryPort = true,
             Log = AppendFsync.Always,
@@ -48,6 +50,8 @@ public sealed class WritePath : IDisposable
         Require(_cluster.Create(), "the cluster has not formed");
         TellPrimaries("CLUSTER", "DURABILITY", "ON");
     }
+
+    public VirtualCluster Cluster => _cluster;
 
     private World World => _cluster.World;
 
@@ -82,12 +86,14 @@ public sealed class WritePath : IDisposable
     public (double Syncs, double Rate) MeasureHotKeys()
     {
         // As after hexad init. Steps are counted without it, since slow syncs would make its marks sync by themselves.
-        TellPrimaries("CLUSTER", "CHANGES", "ON", "1", "3600000", "1000000000");
+        LogChanges();
         SetDelays(UsualSyncUs, UsualRoundTripUs);
         (long syncsBefore, long beganUs) = (SyncCount, World.NowUs);
         double calls = Run(seat: 0, HotMulti, HotClients, HotRounds).Count;
         return ((SyncCount - syncsBefore) / calls, calls * Second / (World.NowUs - beganUs));
     }
+
+    public void LogChanges() => TellPrimaries("CLUSTER", "CHANGES", "ON", "1", "3600000", "1000000000");
 
     public void Dispose() => _cluster.End();
 
@@ -104,7 +110,7 @@ public sealed class WritePath : IDisposable
         World.RunFor(Second);
     }
 
-    private void SetDelays(int syncUs, int roundTripUs)
+    public void SetDelays(int syncUs, int roundTripUs)
     {
         foreach (Machine from in World.Machines)
         {
@@ -119,8 +125,8 @@ public sealed class WritePath : IDisposable
         World.RunFor(10 * SlowUs);
     }
 
-    // Returns the duration of each pipeline.
-    private List<long> Run(int seat, string[][] pipeline, int clientCount, int rounds)
+    /// <summary>Returns the duration of each pipeline.</summary>
+    public List<long> Run(int seat, string[][] pipeline, int clientCount, int rounds)
     {
         List<long> durationsUs = [];
         List<RepeatingClient> clients = [];

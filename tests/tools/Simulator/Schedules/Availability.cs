@@ -8,7 +8,8 @@ namespace Hexad.Simulator.Schedules;
 
 /// <summary>
 /// Waits in the middle of faults: a durable shard must acknowledge writes if one of its in-sync members works, and has working paths to a
-/// majority of the voters. Whatever has been troubled since the beginning of the wait does not count.
+/// majority of the voters. Where a majority commits, it takes two such members that reach each other.
+/// Whatever has been troubled since the beginning of the wait does not count.
 /// </summary>
 public sealed class Availability(VirtualCluster cluster)
 {
@@ -48,7 +49,7 @@ public sealed class Availability(VirtualCluster cluster)
             if (shards.Status is { CommitOffset: > 0 } status && status.CommitLagMs * 2000 < _timeoutUs) Probe(seat, shards.Shard);
         }
 
-        return cluster.Seats.Find(seat => Works(seat) && !_served.Contains(seat.Shards!.Shard) && CanLead(seat));
+        return cluster.Seats.Find(seat => Works(seat) && !_served.Contains(seat.Shards!.Shard) && CanLead(seat) && HasSecond(seat));
     }
 
     // FUNCTION FLUSH is a write that needs no slot. If the operator does not reach the primary, its committed stream has to do.
@@ -72,6 +73,10 @@ public sealed class Availability(VirtualCluster cluster)
         && record.HasMajority(id => cluster.Find(id) is { } voter && Works(voter) && (voter == seat || CanFind(seat, voter))
             && cluster.World.Network.IsCalm(seat.Machine, voter.Machine, _sinceUs)
             && !cluster.World.Network.Rejects.Any(rule => rule.From == seat.Machine || rule.To == seat.Machine));
+
+    private bool HasSecond(NodeSeat seat) => seat.Shards!.Status.Record is not { SparesOne: true } record || cluster.Seats.Exists(other =>
+        other != seat && Works(other) && CanLead(other) && record.IsInSync(new Member(other.View!.Myself.Id, other.Occupant.Member.Life))
+        && CanFind(seat, other) && cluster.World.Network.IsCalm(seat.Machine, other.Machine, _sinceUs));
 
     // Nodes that have all changed their addresses find each other only through one that has kept its own, and that they reach.
     private bool CanFind(NodeSeat from, NodeSeat to)

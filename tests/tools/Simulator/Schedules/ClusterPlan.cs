@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Hexad.Core;
 using Hexad.Histories;
@@ -26,6 +27,12 @@ public sealed record ClusterPlan
 
     /// <summary>cluster-durable-timeout; null unless the operator switches durability on.</summary>
     public int? DurableTimeoutMs { get; init; }
+
+    /// <summary>cluster-durable-commit at the start.</summary>
+    public CommitQuorum Quorum { get; init; }
+
+    /// <summary>aof-preallocate.</summary>
+    public bool Preallocates { get; init; }
 
     public bool FastSuspicion { get; init; } = true;
 
@@ -156,6 +163,7 @@ public sealed record ClusterPlan
         string.Concat(new (bool Holds, string Text)[]
         {
             (IsDurable, $"durable timeout {DurableTimeoutMs} ms"),
+            (Quorum == CommitQuorum.Majority, "a majority commits"), (Preallocates, "preallocated files"),
             (IsSingleShard, "a single shard"), (IsOverloaded, "overloaded"), (UsesTls, "TLS"),
             (!FastSuspicion, "no fast suspicion"), (!FullCoverage, "no full coverage"), (ScriptSteps > 0, "long scripts"),
             (InterruptsAtEachChance, "calls are interrupted at each chance"),
@@ -163,6 +171,15 @@ public sealed record ClusterPlan
             (DisksReorder, "disks reorder"), (LoadsSlowly, "slow loading"), (Bug != InjectedBug.None, $"bug {Bug}"),
             (DisabledRules != 0, $"without {DisabledRules}"), (!Renames.IsEmpty, $"renamed {Renames}"),
         }.Where(static each => each.Holds).Select(static each => $", {each.Text}"));
+
+    /// <summary>The same with majority commits, with all that they need, and with preallocated files.</summary>
+    public ClusterPlan WithMajority() => this with
+    {
+        Quorum = CommitQuorum.Majority,
+        Preallocates = true,
+        Log = AppendFsync.Always,
+        ReplicasEach = Math.Max(2, ReplicasEach),
+    };
 
     /// <summary>Draws a plan. Each feature is drawn by itself, so every seed can have any of them.</summary>
     public static ClusterPlan Draw(SeededRandom random)

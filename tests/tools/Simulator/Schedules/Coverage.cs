@@ -23,7 +23,7 @@ public sealed class Coverage
 
     /// <summary>What only durable clusters can reach, and was never reached.</summary>
     public Enum[] MissingOfDurable => Array.FindAll(Missing,
-        static each => each is >= Counter.DurableClusters or LoadEvent.Uncommitted
+        static each => each is >= Counter.DurableClusters or LoadEvent.Uncommitted or >= FaultKind.LaggingMember
             or (>= FaultKind.SwitchedDurability and < FaultKind.LossInTransaction));
 
     /// <summary>The count of a <see cref="FaultKind"/>, a <see cref="Counter"/> or a <see cref="LoadEvent"/>.</summary>

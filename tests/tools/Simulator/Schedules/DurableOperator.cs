@@ -69,6 +69,10 @@ public sealed class DurableOperator(VirtualCluster cluster)
     /// <summary>Notes a command that a node has to accept before the cluster is at rest.</summary>
     public void AtRest(NodeSeat seat, params string[] words) => _atRest[seat] = words;
 
+    /// <summary>Gives a running node the quorum of its seat.</summary>
+    public void OrderQuorum(NodeSeat seat) =>
+        Order(seat, null, "CONFIG", "SET", "cluster-durable-commit", seat.Quorum == CommitQuorum.All ? "all" : "majority");
+
     public void TakeOver(NodeSeat seat)
     {
         Watch.Overrules(seat.Shards?.Shard ?? default);
@@ -176,6 +180,12 @@ public sealed class DurableOperator(VirtualCluster cluster)
             return $"{seat.Name} needs {string.Join(' ', command)}";
         }
 
+        if (((HexadOccupant)seat.Occupant).Quorum != seat.Quorum)
+        {
+            if (IsFree(seat)) OrderQuorum(seat);
+            return $"{seat.Name} has missed a change of the quorum";
+        }
+
         bool awaitsShard = _joining.ContainsKey(seat) && !me.ServesSlots;
         if (status.State == MemberState.Off && me.IsPrimary && !awaitsShard && IsFree(seat))
             Order(seat, Counter.SwitchedOn, "CLUSTER", "DURABILITY", "ON");
@@ -184,6 +194,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
                 + Recovery.Refusal;
         if (cluster.Plan.Log == Options.AppendFsync.Always && !status.IsLifeStored) return $"{seat.Name} has not stored its life";
         if (status.State == MemberState.Primary && TendLog(seat) is { } lack) return lack;
+        if (record.InSync.Length >= 3 && record.Quorum != seat.Quorum) return $"the record of {seat.Name} has the quorum {record.Quorum}";
         if (seat.Shards.HasOpenMoves) return $"{seat.Name} has an open move";
         if (record.Voters.Length is not (3 or 5) || record.Voters.Any(_retired.Contains)) return $"{seat.Name} lacks a voter";
         return status.State == MemberState.Primary && record.InSync.Length != me.Replicas.Count + 1

@@ -59,6 +59,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
             BacklogSizeBytes = plan.BacklogBytes,
             AppendOnly = plan.Log is not null,
             AppendFsync = plan.Log ?? AppendFsync.EverySecond,
+            AppendPreallocate = plan.Preallocates,
+            ClusterDurableCommit = seat.Quorum,
             DamagedFiles = seat.DamagedFiles,
             AutoRewriteMinBytes = plan.RewriteMinBytes,
             ClusterAllowReadsWhenDown = plan.Bug == InjectedBug.ReadAfterLease,
@@ -103,6 +105,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     /// <summary>The name of the stream of changes; empty while the log is off.</summary>
     public string ChangeStream => _node.Changes!.StreamName;
+
+    public CommitQuorum Quorum => _node.State.Options.ClusterDurableCommit;
 
     public long ChangeStamp => _node.Serving.ChangeLog?.LastStamp ?? 0;
 

@@ -1,4 +1,5 @@
 using Hexad.Cluster;
+using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Options;
 using Hexad.Serving.Seam;
@@ -24,6 +25,9 @@ public sealed class NodeSeat(int index, Machine machine, int port)
 
     /// <summary>cluster-bus-accepted-secret.</summary>
     public string? AcceptedBusSecret { get; set; }
+
+    /// <summary>cluster-durable-commit.</summary>
+    public CommitQuorum Quorum { get; set; }
 
     /// <summary>damaged-files.</summary>
     public DamagedFiles DamagedFiles { get; set; }

@@ -69,13 +69,16 @@ public sealed class Recovery(VirtualCluster cluster, DurableOperator durable)
 
     private static bool MayRun(NodeSeat seat) => seat.IsAlive || seat.ShouldRun;
 
+    private bool HasKeptAllWrites(ShardRecord record) =>
+        record.InSync.Count(member => !cluster.Inspector.Durable!.MayBeLost(member)) >= (record.SparesOne ? 2 : 1);
+
     private void Send(NodeSeat heir, Order order, List<NodeSeat> reached)
     {
         if (heir.Shards is not { } shards) return;
         List<NodeSeat> members = reached.FindAll(seat => seat.Shards?.Shard == shards.Shard);
         if (members.TrueForAll(durable.IsHopeless) && durable.HasVoters(shards.Status.Record!)
-            && !shards.Status.Record!.InSync.All(cluster.Inspector.Durable!.MayBeLost))
-            cluster.Verdict.Violated($"an in-sync member has kept its data, but {heir.Name} says: {shards.Status.StopReason}");
+            && HasKeptAllWrites(shards.Status.Record!))
+            cluster.Verdict.Violated($"enough in-sync members have kept their data, but {heir.Name} says: {shards.Status.StopReason}");
         World.Counters.Count(reached.Count == cluster.Seats.Count ? Counter.AcceptedLosses : Counter.RecoveriesWithoutNodes);
         cluster.Inspector.Durable!.Recovers(shards.Shard, members.Select(static seat => seat.Process!));
         durable.Order(heir, null, [.. order.Arguments]);

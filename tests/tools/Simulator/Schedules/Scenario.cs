@@ -38,7 +38,11 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     /// <summary>
     /// Draws a scenario. It uses a random third of the kinds of faults, so that these meet each other more often than in a mix of all.
     /// </summary>
-    public static Scenario Draw(ulong seed) => Draw(seed, IsDurable(seed)).WithDrawnLoads().WithDrawnConditions();
+    public static Scenario Draw(ulong seed) => Draw(seed, IsDurable(seed)).With(QuorumOf(seed)).WithDrawnLoads().WithDrawnConditions();
+
+    /// <summary>In half of the durable clusters, a majority commits.</summary>
+    public static CommitQuorum QuorumOf(ulong seed) =>
+        new SeededRandom(seed ^ 0x20F3).Below(2) == 0 ? CommitQuorum.Majority : CommitQuorum.All;
 
     /// <summary>One cluster in three is durable.</summary>
     public static bool IsDurable(ulong seed) => seed % 3 == 0;
@@ -73,6 +77,23 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     ]);
 
     public Scenario With(InjectedBug bug) => this with { Cluster = Cluster with { Bug = bug } };
+
+    /// <summary>
+    /// The same with a quorum, if it is durable. With a majority, most episodes of a single cluster begin with a member that lags, or
+    /// with a change of the quorum.
+    /// </summary>
+    public Scenario With(CommitQuorum quorum)
+    {
+        if (quorum == CommitQuorum.All || !Cluster.IsDurable) return this;
+        Scenario changed = this with { Cluster = Cluster.WithMajority() };
+        if (Standby is not null) return changed with { Standby = Standby with { Cluster = Standby.Cluster.WithMajority() } };
+        var random = new SeededRandom(Seed ^ 0x1A6);
+        IEnumerable<PlannedFault> faults = Faults.Where(static fault => fault.Kind < FaultKind.SickShard)
+            .DistinctBy(static fault => fault.Episode).Where(_ => random.Below(3) != 0)
+            .Select(first => first with { Kind = random.Below(4) == 0 ? FaultKind.SwitchedQuorum : FaultKind.LaggingMember })
+            .Concat(Faults).OrderBy(static fault => fault.Episode);
+        return changed with { Faults = [.. faults.Select(static (fault, number) => fault with { Number = number })] };
+    }
 
     /// <summary>The same with nodes that do not obey some rules of a standby.</summary>
     public Scenario Without(ChangeRules.StandbyRule rules) => this with

@@ -60,7 +60,7 @@ public sealed class VirtualCluster
         {
             Machine machine = SeatMachine(i);
             int port = 7000 + (plan.HasEqualPorts ? Seats.FindAll(seat => seat.Machine == machine).Count : i);
-            Seats.Add(new NodeSeat(i, machine, port) { Name = $"{letter}{i}", BusSecret = plan.BusSecret });
+            Seats.Add(new NodeSeat(i, machine, port) { Name = $"{letter}{i}", BusSecret = plan.BusSecret, Quorum = plan.Quorum });
         }
 
         _clientMachines = [World.AddMachine($"{network}.1.1"), World.AddMachine($"{network}.1.3")];

@@ -99,6 +99,9 @@ public enum Counter
     AuditsOfChanges,
     NewEras,
     WaitsOfBatches,
+    TermsWithMajority,
+    SwitchedToMajority,
+    SwitchedToAll,
 
     /// <summary>From here on, a run need not reach them: gaps are rare, and the others need a standby.</summary>
     Gaps,
