@@ -15,10 +15,13 @@ internal static class AofLife
     private const int PieceBytes = 1 << 20;
     private const int OverlapBytes = 16;
 
+    /// <summary>Whether a member has written any of the files.</summary>
+    public static bool IsOfMember(string[] paths) => paths.Any(NamesMember);
+
     /// <summary>Notes the cut in the last file, if a member has written any of the files.</summary>
     public static void End(string[] paths)
     {
-        if (!paths.Any(NamesMember)) return;
+        if (!IsOfMember(paths)) return;
         using var last = new FileStream(paths[^1], FileMode.Append, FileAccess.Write);
         last.Write(MemberNote.Cut);
         PosixSync.Flush(last);
@@ -30,7 +33,7 @@ internal static class AofLife
     // A key or a value with the same text does no harm: the note means nothing outside a durable shard.
     private static bool NamesMember(string path)
     {
-        using FileStream file = File.OpenRead(path);
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         byte[] piece = new byte[PieceBytes];
         for (; ; file.Position -= OverlapBytes)
         {

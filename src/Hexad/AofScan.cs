@@ -4,6 +4,7 @@ using System.IO;
 using System.Text;
 using Hexad.Core;
 using Hexad.Engine;
+using Hexad.Persistence.Aof;
 using Hexad.Persistence.Checksums;
 
 namespace Hexad;
@@ -11,7 +12,7 @@ namespace Hexad;
 /// <summary>
 /// Reads the commands of an append-only file as far as they are valid. A transaction is valid when it is complete.
 /// </summary>
-internal sealed class AofScan(Stream file, long start, AofTimes? times)
+internal sealed class AofScan(Stream file, long start, long end, AofTimes? times)
 {
     private const int MaxLineLength = 64;
     private const int MaxNameLength = 32;
@@ -25,6 +26,9 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
 
     /// <summary>A range that is known to be damaged: the file is valid only up to the last command before it.</summary>
     public WrongSum? Wrong { get; init; }
+
+    /// <summary>The number of zeros at the end of the file, which are not read.</summary>
+    public long Zeros { get; private init; }
 
     /// <summary>The offset up to which the file is valid.</summary>
     public long ValidTo { get; private set; }
@@ -45,17 +49,20 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
     public long LaterCommands { get; private set; }
 
     /// <summary>Reads a file up to its end, its first fault, or the first range with a wrong checksum.</summary>
-    public static AofScan Of(Stream file, long start, AofTimes? times)
+    public static AofScan Of(Stream file, long start, AofTimes? times, bool mayBePadded)
     {
+        long size = file.Length;
+        long end = mayBePadded && start == 0 && AofPadding.DataLength(file) is > 0 and var dataLength ? dataLength : size;
         var sums = new SumCheck();
         byte[] piece = new byte[BlockSums.BlockBytes];
         file.Position = 0;
         // Commands behind a snapshot in the same file are of servers without checksums.
-        while (start == 0 && file.Read(piece) is > 0 and var length) sums.Add(piece.AsSpan(0, length));
-        var scan = new AofScan(file, start, times) { Sums = sums };
+        while (start == 0 && file.Read(piece, 0, (int)Math.Min(piece.Length, end - file.Position)) is > 0 and var length)
+            sums.Add(piece.AsSpan(0, length));
+        var scan = new AofScan(file, start, end, times) { Sums = sums, Zeros = Math.Max(0, size - end) };
         scan.Run();
         if ((sums.WrongOutsideValues(scan.ValidTo) ?? FirstWrongBlock(file, sums, piece)) is not { } wrong) return scan;
-        scan = new AofScan(file, start, times) { Sums = new SumCheck(), Wrong = wrong };
+        scan = new AofScan(file, start, end, times) { Sums = new SumCheck(), Wrong = wrong };
         scan.Run();
         return scan;
     }
@@ -189,20 +196,22 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
                 return text.ToString().TrimEnd('\r');
             }
 
+            if (next == 0) Fail("a line has zero bytes");
             text.Append((char)next);
         }
 
+        if (_position >= end && Zeros > 0) Fail("a line does not end");
         return "";
     }
 
     private void Fail(string why)
     {
-        if (Fault.Length == 0) Fault = _position >= file.Length ? "unexpected end of the file" : why;
+        if (Fault.Length == 0) Fault = _position >= end ? "unexpected end of the file" : why;
     }
 
     private int Byte()
     {
-        int next = _file.ReadByte();
+        int next = _position < end ? _file.ReadByte() : -1;
         if (next >= 0) _position++;
         return next;
     }

@@ -147,7 +147,7 @@ internal static class CheckAof
             if (kind == "BASE") Console.WriteLine($"Start to check BASE AOF ({(IsSnapshot(name) ? "RDB" : "RESP")} format).");
             else if (!announced) Console.WriteLine("Start to check INCR files.");
             announced |= kind == "INCR";
-            if (!(file == files[^1] ? CheckLast(paths, fixes, times) : CheckFile(name, isLast: false, fixes, times))) return false;
+            if (!(file == files[^1] ? CheckLast(paths, fixes, times) : CheckFile(name, paths, fixes, times))) return false;
             if (kind == "INCR" && file != files[^1] && !CheckLength(name, paths[Array.IndexOf(files, file) + 1])) return false;
             Console.WriteLine($"{kind} AOF {file.Name} is valid");
         }
@@ -185,7 +185,7 @@ internal static class CheckAof
     private static bool CheckLast(string[] paths, bool fixes, AofTimes? times)
     {
         long before = new FileInfo(paths[^1]).Length;
-        bool isValid = CheckFile(paths[^1], isLast: true, fixes, times);
+        bool isValid = CheckFile(paths[^1], paths, fixes, times);
         if (new FileInfo(paths[^1]).Length < before) AofLife.End(paths);
         return isValid;
     }
@@ -207,11 +207,12 @@ internal static class CheckAof
     }
 
     /// <param name="path">The file.</param>
-    /// <param name="isLast">Whether it is the last one, which may be cut.</param>
+    /// <param name="paths">All files. Only the last one may be cut.</param>
     /// <param name="fixes">Whether to cut it after its last valid command.</param>
     /// <param name="times">The time after which to cut it, and the times of the files before it; null to keep all times.</param>
-    private static bool CheckFile(string path, bool isLast, bool fixes, AofTimes? times)
+    private static bool CheckFile(string path, string[] paths, bool fixes, AofTimes? times)
     {
+        bool isLast = path == paths[^1];
         using var file = new FileStream(path, FileMode.Open, fixes || times is not null ? FileAccess.ReadWrite : FileAccess.Read);
         string name = Path.GetFileName(path);
         if (AofFile.FaultOfStart(name, StartOf(path)) is { } fault)
@@ -233,16 +234,17 @@ internal static class CheckAof
             Console.WriteLine("RDB preamble is OK, proceeding with AOF tail...");
         }
 
-        var scan = AofScan.Of(file, start, times);
+        var scan = AofScan.Of(file, start, times, MayBePadded(path, paths));
         if (isLast && times is { HasTimestamps: true })
             Console.WriteLine($"The AOF has the times from {AofTimes.Text(times.First)} to {AofTimes.Text(times.Last)}");
         if (times is not null && scan.LaterFrom is not null) return CutAfter(file, name, isLast, scan, times);
         if (scan.Fault.Length > 0) Console.WriteLine($"AOF {name} {scan.Fault}");
-        long damaged = file.Length - scan.ValidTo;
+        long damaged = scan.Fault.Length == 0 ? 0 : file.Length - scan.ValidTo;
         if (damaged == 0 && times is { HasTimestamps: true })
             Console.WriteLine($"Truncate nothing in AOF {name} to timestamp {AofTimes.Text(times.Until)}");
         else Console.WriteLine($"AOF analyzed: filename={name}, size={file.Length}, ok_up_to={scan.ValidTo}, ok_up_to_line={scan.Line}, " +
             $"diff={damaged}");
+        if (damaged == 0 && scan.Zeros > 0) ReportZeros(file, scan, fixes, paths);
         if (damaged == 0) return true;
         if (scan.HasUnknownCommand) Console.WriteLine("If rename-command has given it that name, a server with that line loads the file.");
         if (fixes) return Repair(file, name, isLast, scan.ValidTo);
@@ -251,6 +253,23 @@ internal static class CheckAof
                 + "load it there."
             : $"AOF {name} is not valid. Use the --fix option to try fixing it. That loses all writes in its last {damaged} bytes.");
         return false;
+    }
+
+    // A node cuts off the zeros of an increment before the next one gets a byte.
+    private static bool MayBePadded(string path, string[] paths) => !path.EndsWith(".base.aof", StringComparison.Ordinal)
+        && paths.Skip(Array.IndexOf(paths, path) + 1).All(static later => new FileInfo(later) is { Exists: true, Length: 0 });
+
+    // A member has to find its zeros: they tell it that the disk may have lost its last append.
+    private static void ReportZeros(FileStream file, AofScan scan, bool fixes, string[] paths)
+    {
+        string name = Path.GetFileName(file.Name);
+        if (fixes && !AofLife.IsOfMember(paths))
+        {
+            file.SetLength(scan.ValidTo);
+            Console.WriteLine($"Removed {scan.Zeros} zeros from the end of AOF {name}");
+        }
+        else Console.WriteLine($"AOF {name} ends with {scan.Zeros} zeros, as aof-preallocate writes them. Hexad loads it as it is. "
+            + "For Redis, let a node load it and shut down first.");
     }
 
     private static bool Repair(FileStream file, string name, bool isLast, long length)

@@ -129,5 +129,23 @@ public sealed class CheckAofTests : IDisposable
         Assert.Equal(code, outcome.Code);
     }
 
+    [Theory]
+    [InlineData(Set, "", "", 0, null)]
+    [InlineData(Set, "", "--fix", 0, Set)]
+    [InlineData("#MEMBER:x\r\n", "", "--fix", 0, null)]
+    [InlineData(Set + "#SU", "", "", 1, null)]
+    [InlineData(Set, Set, "", 1, null)]
+    [InlineData(Writes, "", "--truncate-to-timestamp 1628217480", 0, null)]
+    public void Zeros_are_valid_only_behind_the_last_whole_command(string data, string next, string flags, int code, string? changedTo)
+    {
+        string padded = data.PadRight(200_000, '\0');
+        File.WriteAllText(At("1.aof"), padded);
+        File.WriteAllText(At("2.aof"), next);
+        File.WriteAllText(At("manifest"), "file 1.aof seq 1 type i\nfile 2.aof seq 2 type i\n");
+        string[] arguments = ["check-aof", .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries), At("manifest")];
+        Assert.Equal(code, Shell.Run(SourceTree.Hexad, arguments).Code);
+        Assert.Equal(changedTo ?? padded, File.ReadAllText(At("1.aof")));
+    }
+
     private string At(string name) => Path.Combine(_folder, name);
 }

@@ -129,6 +129,28 @@ public sealed class FileTests : IDisposable
     }
 
     [Fact]
+    public void Appends_overwrite_their_zeros_until_these_are_cut_off()
+    {
+        using ScriptedNode node = new ScriptedNode("epoll").Start();
+        (long End, string Content) Do(FileVerb verb, string text = "", int unitBytes = 0) => (Submit(node, new FileWork
+        {
+            Worker = Worker.Log,
+            Verb = verb,
+            Path = At("log"),
+            Bytes = Encoding.ASCII.GetBytes(text),
+            PaddingUnitBytes = unitBytes,
+        }).Size, File.ReadAllText(At("log")));
+        Assert.Equal((1, "a\0\0\0"), Do(FileVerb.Append, "a", 4));
+        Assert.Equal((2, "ab\0\0"), Do(FileVerb.Append, "b"));
+        Assert.Equal((5, "abcde"), Do(FileVerb.Append, "cde"));
+        Assert.Equal((6, "abcde\0\0\0"), Do(FileVerb.Append, "\0", 4));
+        Assert.Equal("abcde\0", Do(FileVerb.CutZeros).Content);
+        Assert.Equal((7, "abcde\0f\0"), Do(FileVerb.Append, "f", 4));
+        Do(FileVerb.Truncate);
+        Assert.Equal((1, "g"), Do(FileVerb.Append, "g"));
+    }
+
+    [Fact]
     public void No_append_of_a_chain_is_done_after_one_has_failed()
     {
         using ScriptedNode node = new ScriptedNode("epoll").Start();

@@ -28,6 +28,9 @@ public sealed class WholeAppends : IStreamTarget
     /// <summary>The length of the whole commands and annotations that are held back.</summary>
     public long HeldBytes => _held.Length;
 
+    /// <summary>Whether the file has noted a synced length so far, perhaps in what is held back.</summary>
+    public bool NotesSyncs { get; private set; }
+
     /// <summary>The number of received bytes that are neither applied nor held back.</summary>
     public long Pending => _file.Pending + _released.Pending;
 
@@ -62,6 +65,7 @@ public sealed class WholeAppends : IStreamTarget
 
     void IStreamTarget.Applied(ReadOnlySpan<byte> unit)
     {
+        NotesSyncs = NotesSyncs || (unit[0] == '#' && AofNotes.GreatestSynced(unit) >= 0);
         // The checksum of an append follows its place.
         if (!Holds || (_held.Length == 0 && unit.StartsWith("#SUM:"u8)))
         {

@@ -67,6 +67,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     private readonly List<Listener> _listeners = [];
     private readonly HashSet<Worker> _hanging = [];
     private readonly List<Work> _hung = [];
+    private readonly Dictionary<string, int> _zeros = [];
     private int _life;
     private long _numbers;
     private long _readings;
@@ -174,6 +175,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         _listeners.Clear();
         _hung.Clear();
         _ends.Clear();
+        _zeros.Clear();
         HeldLocks.Clear();
         ExitCode = null;
         _ticksSoon = false;
@@ -466,6 +468,15 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         net.At(TickMs, () => Tick(life));
     }
 
+    private void Append(FileWork file)
+    {
+        int zeros = _zeros.GetValueOrDefault(file.Path), unit = file.PaddingUnitBytes;
+        ReadOnlySpan<byte> before = Disk.TryGetValue(file.Path, out byte[]? bytes) ? bytes.AsSpan(..^zeros) : [];
+        file.Size = before.Length + file.Bytes.Length;
+        _zeros[file.Path] = zeros = zeros > file.Bytes.Length ? zeros - file.Bytes.Length : unit > 0 ? unit - (int)(file.Size % unit) : 0;
+        Disk[file.Path] = [.. before, .. file.Bytes.Span, .. new byte[zeros]];
+    }
+
     private void Do(FileWork file)
     {
         if (file.Verb == FileVerb.Sync) Syncs++;
@@ -507,8 +518,10 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
                 Disk[file.Path] = Disk[file.Path][..(int)file.Offset];
                 break;
             case FileVerb.Append:
-                Disk[file.Path] = [.. Disk.GetValueOrDefault(file.Path, []), .. file.Bytes.Span];
-                file.Size = Disk[file.Path].Length;
+                Append(file);
+                break;
+            case FileVerb.CutZeros when _zeros.Remove(file.Path, out int zeros) && Disk.TryGetValue(file.Path, out byte[]? padded):
+                Disk[file.Path] = padded[..^zeros];
                 break;
             case FileVerb.Rename when !Disk.ContainsKey(file.Path):
                 (file.Fault, file.Error) = (FileFault.NotFound, "No such file or directory");

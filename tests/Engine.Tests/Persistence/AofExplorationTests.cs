@@ -21,13 +21,15 @@ public sealed class AofExplorationTests
 {
     private const int Walks = 100;
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("length", "long")]
-    public void No_order_of_writes_rewrites_switches_and_faults_loses_a_write_or_leaves_the_file_stuck()
+    public void No_order_of_writes_rewrites_switches_and_faults_loses_a_write_or_leaves_the_file_stuck(bool hasZeros)
     {
         HashSet<object> reached = [];
         int factor = int.TryParse(Environment.GetEnvironmentVariable("HEXAD_EXPLORE"), out int value) ? value : 1;
-        Assert.All(Enumerable.Range(1, Walks * factor), seed => new Walk(seed, reached).Run());
+        Assert.All(Enumerable.Range(1, Walks * factor), seed => new Walk(seed, reached) { HasZeros = hasZeros }.Run());
         Assert.All(Enum.GetValues<WriterState>(), state => Assert.Contains(state, reached));
         Assert.All(Enum.GetValues<AofMode>(), mode => Assert.Contains(mode, reached));
         Assert.All(Enum.GetValues<RewriteStage>(), stage => Assert.Contains(stage, reached));
@@ -47,10 +49,13 @@ public sealed class AofExplorationTests
         public Walk(int seed, HashSet<object> reached) =>
             (_random, _reached, _node) = (new SeededRandom((ulong)seed), reached, AofTests.Logging(_family));
 
+        public bool HasZeros { get; init; }
+
         private AofModule Aof => _node.Node.Storage.Aof;
 
         public void Run()
         {
+            if (HasZeros) Send("CONFIG SET aof-preallocate yes");
             for (int steps = 10 + _random.Below(50); steps > 0; steps--)
             {
                 _story.Add(Act());
@@ -73,6 +78,8 @@ public sealed class AofExplorationTests
         {
             FileVerb verb = _random.Pick(
                 FileVerb.Append, FileVerb.Append, FileVerb.Sync, FileVerb.Replace, FileVerb.Truncate, FileVerb.Rename, FileVerb.Reserve);
+            if (HasZeros && _random.Percent(8)) return Send($"CONFIG SET aof-preallocate {_random.Pick("yes", "yes", "no")}");
+            if (HasZeros && _random.Percent(20)) verb = FileVerb.CutZeros;
             switch (_random.Below(16))
             {
                 case 0 or 1: return Send("BGREWRITEAOF");

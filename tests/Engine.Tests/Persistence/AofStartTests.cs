@@ -19,7 +19,6 @@ public sealed class AofStartTests
     [InlineData("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\n")]
     [InlineData("*1\r\n$5\r\nMULTI\r\n*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n")]
     [InlineData("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\nab\0\0\0\0\0\0\0\0")]
-    [InlineData("\0\0\0")]
     public void An_incomplete_end_is_cut_off_or_refused(string end)
     {
         NetHost node = Logging();

@@ -27,7 +27,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
     private readonly Func<string> _folder = folder;
     private readonly FileSystem _files = FileSystem.Create();
     private readonly FolderSync _folders = new(warn);
-    private readonly Dictionary<string, OpenFile> _open = [];
+    private readonly Dictionary<string, AppendedFile> _open = [];
     private readonly Dictionary<string, OpenFile> _locked = [];
     private readonly HashSet<string> _settled = [];
     private readonly HashSet<string> _spoiled = [];
@@ -45,6 +45,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
             FileVerb.Reserve => Reserve(path, work),
             FileVerb.Truncate => Cut(path, 0, OpenMode.Create, work),
             FileVerb.CutTo => Cut(path, work.Offset, OpenMode.Write, work),
+            FileVerb.CutZeros => Opened(path)?.CutZeros() ?? SystemError.None,
             FileVerb.Sync => Sync(path, work),
             FileVerb.Rename => Rename(path, Absolute(work.OtherPath)),
             FileVerb.Delete => Delete(path),
@@ -66,7 +67,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
     {
         lock (_gate)
         {
-            foreach (OpenFile file in _open.Values) file.Dispose();
+            foreach (AppendedFile file in _open.Values) file.Dispose();
             foreach (OpenFile file in _locked.Values) file.Dispose();
             _open.Clear();
             _locked.Clear();
@@ -123,27 +124,18 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
             if (_spoiled.Contains(path)) return SystemError.InputOutput;
         }
 
-        if ((error = file.GetLength(out long before)) != SystemError.None) return error;
-        error = file.Write(work.Bytes.Span);
-        long length = before + work.Bytes.Length;
-        if (error != SystemError.None)
-        {
-            // A part that was written before the disk filled up would end the file in the middle of something.
-            file.Truncate(before);
-            file.GetLength(out length);
-        }
-
-        work.Size = length;
+        error = file.Append(work.Bytes.Span, work.PaddingUnitBytes, out long end);
+        work.Size = end;
         return error;
     }
 
     private SystemError Reserve(string path, FileWork work)
     {
         if (OpenToWrite(path, out SystemError error) is not { } file) return error;
-        if ((error = file.GetLength(out long length)) != SystemError.None) return error;
+        if ((error = file.GetEnd(out long length)) != SystemError.None) return error;
         for (long room = work.MaxBytes; room >= MinReservedBytes;)
         {
-            SystemError problem = file.Reserve(length, room);
+            SystemError problem = file.File.Reserve(length, room);
             if (problem == SystemError.Interrupted) continue;
             if (problem is SystemError.NoSpace or SystemError.QuotaExceeded)
             {
@@ -163,7 +155,8 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
     private SystemError Cut(string path, long size, OpenMode mode, FileWork work)
     {
         if (_files.Open(path, mode, out SystemError error) is not { } file) return error;
-        error = file.Truncate(size);
+        error = Opened(path)?.CutZeros() ?? SystemError.None;
+        if (error == SystemError.None) error = file.Truncate(size);
         if (error == SystemError.None && size == 0)
         {
             lock (_gate) _spoiled.Remove(path);
@@ -181,7 +174,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
         lock (_gate)
         {
             // Another thread may delete the file, which closes its descriptor.
-            file = _open.TryGetValue(path, out OpenFile? known) ? known.Duplicate(out error) : _files.Open(path, OpenMode.Write, out error);
+            file = Opened(path) is { } known ? known.File.Duplicate(out error) : _files.Open(path, OpenMode.Write, out error);
         }
 
         if (file is null) return error;
@@ -295,28 +288,31 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
 
     private SystemError SyncFolder(string path) => _folders.Sync(Path.GetDirectoryName(path) is { Length: > 0 } parent ? parent : "/");
 
-    private OpenFile? OpenToWrite(string path, out SystemError error)
+    private AppendedFile? Opened(string path)
+    {
+        lock (_gate) return _open.GetValueOrDefault(path);
+    }
+
+    private AppendedFile? OpenToWrite(string path, out SystemError error)
     {
         error = SystemError.None;
         lock (_gate)
         {
-            if (_open.TryGetValue(path, out OpenFile? known)) return known;
-            OpenFile? file = _files.Open(path, OpenMode.Append, out error);
-            if (file is not null) _open[path] = file;
-            return file;
+            if (_open.TryGetValue(path, out AppendedFile? known)) return known;
+            return _files.Open(path, OpenMode.Create, out error) is { } file ? _open[path] = new AppendedFile(file) : null;
         }
     }
 
     private SystemError Close(string path)
     {
-        OpenFile? file;
+        AppendedFile? file;
         lock (_gate)
         {
             if (!_open.Remove(path, out file)) return SystemError.None;
         }
 
-        SystemError error = file.GetLength(out long length);
-        if (error == SystemError.None) error = file.Truncate(length);
+        SystemError error = file.GetEnd(out long length);
+        if (error == SystemError.None) error = file.CutTo(length);
         file.Dispose();
         return error;
     }
@@ -325,7 +321,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
     {
         lock (_gate)
         {
-            if (_open.Remove(path, out OpenFile? file)) file.Dispose();
+            if (_open.Remove(path, out AppendedFile? file)) file.Dispose();
         }
     }
 

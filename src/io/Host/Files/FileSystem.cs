@@ -108,6 +108,9 @@ internal abstract class OpenFile : IDisposable
     /// <summary>Writes all bytes, behind those that were written before.</summary>
     internal abstract SystemError Write(ReadOnlySpan<byte> bytes);
 
+    /// <summary>Writes all bytes from an offset on. Not for <see cref="OpenMode.Append"/>.</summary>
+    internal abstract SystemError Write(long offset, ReadOnlySpan<byte> bytes);
+
     /// <summary>Sets its length.</summary>
     internal abstract SystemError Truncate(long length);
 

@@ -36,11 +36,17 @@ internal sealed class PortableFile(SharedHandle shared, bool appends) : OpenFile
 
     internal override SystemError Write(ReadOnlySpan<byte> bytes)
     {
+        SystemError error = appends ? GetLength(out _position) : SystemError.None;
+        if (error == SystemError.None) error = Write(_position, bytes);
+        if (error == SystemError.None) _position += bytes.Length;
+        return error;
+    }
+
+    internal override SystemError Write(long offset, ReadOnlySpan<byte> bytes)
+    {
         try
         {
-            if (appends) _position = RandomAccess.GetLength(shared.Handle);
-            RandomAccess.Write(shared.Handle, bytes, _position);
-            _position += bytes.Length;
+            RandomAccess.Write(shared.Handle, bytes, offset);
             return SystemError.None;
         }
         catch (Exception e) when (PortableErrors.Of(e) is { } error)

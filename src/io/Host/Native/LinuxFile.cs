@@ -32,6 +32,21 @@ internal sealed unsafe class LinuxFile(int fd) : OpenFile
 
     internal override SystemError Write(ReadOnlySpan<byte> bytes) => LinuxFiles.Write(fd, bytes);
 
+    internal override SystemError Write(long offset, ReadOnlySpan<byte> bytes)
+    {
+        fixed (byte* start = bytes)
+        {
+            for (int written = 0; written < bytes.Length;)
+            {
+                nint took = LibC.WriteAt(fd, start + written, (nuint)(bytes.Length - written), offset + written);
+                if (took >= 0) written += (int)took;
+                else if (LibC.Error != SystemError.Interrupted) return LibC.Error;
+            }
+        }
+
+        return SystemError.None;
+    }
+
     internal override SystemError Truncate(long length) => LibC.ErrorOf(LibC.Truncate(fd, length));
 
     internal override SystemError Reserve(long offset, long bytes) =>

@@ -139,6 +139,8 @@ internal sealed class FileScan(NodeState node, LogFile file, string path, long o
     // Returns the length of the first command or annotation.
     private int TakeNext(ReadOnlySpan<byte> bytes)
     {
+        // A file that has failed may have kept its zeros.
+        if (bytes[0] == 0) return bytes.ContainsAnyExcept((byte)0) ? Damaged : CutOff;
         if (bytes[0] == '#')
         {
             int length = bytes.IndexOf((byte)'\n') + 1;

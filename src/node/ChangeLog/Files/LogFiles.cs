@@ -308,7 +308,8 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
         Read(PathOf(file), 1, start =>
         {
             if (!_files.Contains(file)) return;
-            (file.Bytes, file.Stage) = (start.Size, IndexStage.Complete);
+            // The writer's worker may have yet to cut off the zeros.
+            (file.Bytes, file.Stage) = (file.IsWrittenHere ? Math.Min(start.Size, file.Sums.End) : start.Size, IndexStage.Complete);
             if (file.IsWrittenHere) node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Close, Path = PathOf(file) });
             // Without the index, the next start scans the file.
             if (file.HasFalseSums) return;

@@ -121,6 +121,12 @@ public enum FileVerb
 
     /// <summary>Stores the free space of the disk with this directory in <see cref="FileWork.Size"/>.</summary>
     FreeSpace,
+
+    /// <summary>
+    /// Removes the zeros that this node's appends have added (<see cref="FileWork.PaddingUnitBytes"/>), and the reserved space with them.
+    /// It does nothing if there are none.
+    /// </summary>
+    CutZeros,
 }
 
 /// <summary>The result of a file operation.</summary>
@@ -166,7 +172,13 @@ public sealed class FileWork : Work
     /// <summary>For an append: whether its worker gets a sync next. The host may start and report both together.</summary>
     public bool PrecedesSync { get; init; }
 
-    /// <summary>For an append or a sync: the chain that it belongs to, if any.</summary>
+    /// <summary>
+    /// For an append that reaches the end of the file: zeros follow it up to the next multiple of this length, as far as there is room.
+    /// Later appends of this node overwrite them, and the <see cref="Size"/> of an append leaves them out. 0 adds none.
+    /// </summary>
+    public int PaddingUnitBytes { get; init; }
+
+    /// <summary>For an append, a cut of zeros or a sync: the chain that it belongs to, if any.</summary>
     public WriteChain? Chain { get; init; }
 
     /// <summary>The bytes to write, which must not change until the work is done.</summary>

@@ -8,6 +8,7 @@ namespace Hexad.Storage;
 /// <summary>
 /// Decides whether a power failure explains the damage in an increment: a sector reads as zeros, and nothing in the rest of the file says
 /// that it had been synced (<see cref="AofNotes"/>). Then no reply has depended on what follows, and it may be cut off.
+/// Zeros that no data follows explain nothing: a file may be padded with them, and the parser has not got them.
 /// </summary>
 /// <param name="node">The node.</param>
 /// <param name="path">The file.</param>
@@ -20,6 +21,7 @@ internal sealed class AofHole(NodeState node, string path, long start, long end,
     private const int PieceBytes = 512 * SectorBytes;
     private byte[] _lastBytes = [];
     private bool _sectorHasData;
+    private bool _hasEmptySector;
     private bool _isFound;
 
     /// <summary>The first sector counts from the damaged command on: it may have been synced up to there.</summary>
@@ -49,13 +51,15 @@ internal sealed class AofHole(NodeState node, string path, long start, long end,
 
     private void FindEmptySector(ReadOnlySpan<byte> piece, long offset)
     {
-        while (!_isFound && !piece.IsEmpty && offset < end + SectorBytes)
+        while (!_hasEmptySector && !piece.IsEmpty && offset < end + SectorBytes)
         {
             int length = Math.Min(piece.Length, SectorBytes - (int)(offset % SectorBytes));
             _sectorHasData |= piece[..length].ContainsAnyExcept((byte)0);
             piece = piece[length..];
             offset += length;
-            if (offset % SectorBytes == 0) (_isFound, _sectorHasData) = (!_sectorHasData, false);
+            if (offset % SectorBytes == 0) (_hasEmptySector, _sectorHasData) = (!_sectorHasData, false);
         }
+
+        _isFound |= _hasEmptySector && piece.ContainsAnyExcept((byte)0);
     }
 }

@@ -8,6 +8,9 @@
 // a hole on, if that had not been synced (AofHole). A member of a durable shard also cuts off an append that lacks its end
 // (WholeAppends), so that its data is exactly that of a term and an offset.
 //
+// Zeros behind a whole append are usual with aof-preallocate, so cutting them needs no warning and no permission. They still count as a
+// torn end (TornEnd), since a disk that has lost the last append leaves the same bytes.
+//
 // Damage can look like any of these ends, so nothing is cut off before the checksums have been compared (SumCheck).
 using System;
 using System.Collections.Generic;
@@ -57,7 +60,6 @@ internal sealed class AofLoad : IStreamTarget
     private MemberNote _announced;
     private long _offset;
     private long _zeros;
-    private bool _notesSyncs;
     private bool _endsWithPlace;
 
     /// <param name="node">The node.</param>
@@ -96,6 +98,10 @@ internal sealed class AofLoad : IStreamTarget
     // Where the first command or transaction begins that has not been applied.
     private long Position => _offset - _zeros - (_commands?.Pending ?? 0);
 
+    // Whether nothing but zeros follows the last whole append.
+    private bool IsAtPadding => _file!.Type == AofFileType.Increment && _zeros > 0 && Position > 0
+        && _commands is { Pending: 0, HeldBytes: 0, Fault: "" };
+
     private WrongSum? Wrong => _reader!.Sums.WrongOutsideValues(Position - (_commands?.HeldBytes ?? 0));
 
     /// <summary>The last place in the replication history that the files name.</summary>
@@ -129,7 +135,6 @@ internal sealed class AofLoad : IStreamTarget
         _file = next;
         _reader = new CheckedFile(_node, FilePath);
         _offset = _zeros = 0;
-        _notesSyncs = false;
         _history = default;
         _snapshot = null;
         _commands = null;
@@ -207,7 +212,6 @@ internal sealed class AofLoad : IStreamTarget
         else if (MemberNote.TryRead(unit, out MemberNote note)) _announced = note;
         else if (unit.SequenceEqual(MemberNote.Cut)) EndLife();
         else if (AofNotes.ReadFollows(unit) is { } length) _previous.NotedBytes = length;
-        else _notesSyncs |= AofNotes.GreatestSynced(unit) >= 0;
     }
 
     // The note about the member comes before the annotation with the replication id, and holds until the next one.
@@ -375,7 +379,7 @@ internal sealed class AofLoad : IStreamTarget
 
     // Of a file that does not note its syncs, nothing says whether a hole was ever on disk. The first note comes soon.
     private bool MayHaveHole =>
-        _commands!.IsDamaged && _file!.Type == AofFileType.Increment && (_notesSyncs || Position < AofNotes.SyncedEveryBytes);
+        _commands!.IsDamaged && _file!.Type == AofFileType.Increment && (_commands.NotesSyncs || Position < AofNotes.SyncedEveryBytes);
 
     private void CutHoleOrRefuse(bool isHole)
     {
@@ -423,7 +427,7 @@ internal sealed class AofLoad : IStreamTarget
             return;
         }
 
-        if (Position == _offset && _commands is { HeldBytes: > 0 })
+        if (_commands is { Pending: 0, HeldBytes: > 0 })
         {
             CutEndOr(ApplyHeld);
             return;
@@ -467,7 +471,7 @@ internal sealed class AofLoad : IStreamTarget
     private void CutEndOr(Action refuse)
     {
         var rest = new Queue<AofFile>(_files);
-        if (_node.Options.AppendLoadTruncated && (_file!.Type != AofFileType.Base || rest.Count == 0)) Look();
+        if ((_node.Options.AppendLoadTruncated || IsAtPadding) && (_file!.Type != AofFileType.Base || rest.Count == 0)) Look();
         else refuse();
 
         void Look()
@@ -490,19 +494,26 @@ internal sealed class AofLoad : IStreamTarget
         }
 
         LastFile = kept.Value;
+        LoadedBytes -= _offset - LastFile.Length;
         _storage.TornEnd.Note(Truncate);
     }
 
-    private void Truncate()
+    private void WarnOfCut()
     {
         _node.Host.Log(LogLevel.Warning, $"!!! Warning: short read while loading the AOF file {_file!.Name}!!!");
         _node.Host.Log(LogLevel.Warning, $"AOF {_file.Name} loaded anyway because aof-load-truncated is enabled");
         _node.Host.Log(LogLevel.Warning, $"Truncating the AOF {_file.Name} at offset {LastFile.Length}");
+    }
+
+    private void Truncate()
+    {
+        if (IsAtPadding) _node.Host.Log(LogLevel.Notice, $"Removing {_zeros} zeros from the end of the AOF {_file!.Name}");
+        else WarnOfCut();
         _node.Host.Submit(new FileWork
         {
             Worker = Worker.Log,
             Verb = FileVerb.CutTo,
-            Path = _folder + "/" + _file.Name,
+            Path = _folder + "/" + _file!.Name,
             Offset = LastFile.Length,
             WhenDone = work =>
             {

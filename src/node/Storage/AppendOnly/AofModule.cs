@@ -210,6 +210,7 @@ public sealed class AofModule : IModule
 
         // With "always", only an append is followed by a sync: what was appended before has to be synced now.
         if (Options.AppendFsync == AppendFsync.Always && Writer.Synced < Writer.End) Writer.Flush();
+        if (!Options.AppendPreallocate) Writer.CutZeros();
         _files.RemoveHistory();
     }
 
@@ -301,6 +302,7 @@ public sealed class AofModule : IModule
     public void Reload(Action then)
     {
         Writer.Flush();
+        Writer.CutZeros();
         LoadFiles(() =>
         {
             _load = null;
@@ -574,7 +576,7 @@ public sealed class AofModule : IModule
     {
         _retryAt = new MonotonicMs(long.MaxValue);
         if (Writer.State == WriterState.DiskFull) Writer.Retry();
-        else if (Writer.IsShortOfSpace && !Writer.HasFailed) Writer.Reserve();
+        else if (Writer.IsShortOfSpace && !Writer.HasFailed) Writer.Space.Reserve();
         else if (!TryRewrite()) _retryAt = _node.Now.Monotonic + RetryMs;
     }
 

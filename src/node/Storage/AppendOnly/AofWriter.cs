@@ -10,9 +10,6 @@
 // annotations tell a hole that a power failure has left from data and from damage (AofNotes). In a durable shard, a checksum
 // of the file so far comes last (RunningSum).
 //
-// Disk space is reserved ahead of the commands. So when the disk fills up, there is still room for the writes that have been executed, and
-// clients are refused the next ones with an error, instead of losing replies.
-//
 // A replica cannot refuse the writes of its primary. If too many wait for a disk that is full or has stalled, it drops them and all later
 // ones, and needs a new base, as after a failed sync.
 using System;
@@ -34,9 +31,6 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     : IPropagationSink, ICommitSource, IMemoryUser
 {
     private const int SyncEveryMs = 1000;
-    private const int MinReservedBytes = 1 << 20;
-    private const int MaxReservedBytes = 16 << 20;
-    private const int MinSpareBytes = 64 << 10;
     private const int StalledMs = 10_000;
     private CommandEncoder _filling = new() { GrowsInPlace = true };
     private CommandEncoder _appending = new() { GrowsInPlace = true };
@@ -61,8 +55,6 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private KeyGroups? _notedGroups;
     private bool _hasNotedNames;
     private MonotonicMs _flushAt;
-    private long _reservedTo;
-    private int _largestAppend;
     private FileFault _lastFault;
     private long _dropped;
     private MonotonicMs _submittedAt;
@@ -152,7 +144,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public bool IsGivenUp => State == WriterState.GivenUp;
 
     /// <summary>Whether the disk has no room for more than the writes that are on their way: the next ones have to be refused.</summary>
-    public bool IsShortOfSpace { get; private set; }
+    public bool IsShortOfSpace => Space.IsShort;
 
     /// <summary>When <see cref="Tick"/> has something to do.</summary>
     public MonotonicMs NextWake =>
@@ -173,15 +165,15 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <inheritdoc/>
     public bool WantsOwn => IsOpen && !storage.Aof.IsLoading;
 
+    /// <summary>The reserved space and the zeros of the file.</summary>
+    internal IncrementSpace Space => field ??= new IncrementSpace(node, this, whenSafer, Report);
+
     private bool IsInTransaction => _transaction != OpenTransaction.None;
 
     private bool IsWaiting => End > Safe && !HasFailed && (IsOpen || _appends + PendingSyncs > 0);
 
-    // Space that must be reserved beyond the last append. An iteration is rarely twice as large as all before it.
-    private int SpareBytes => Math.Clamp(_largestAppend, MinSpareBytes / 2, int.MaxValue / 8) * 2;
-
-    // More for a longer file: appends that follow a reservation wait for it.
-    private long ReservedAtOnce => Math.Clamp(FileBytes / 16, MinReservedBytes, MaxReservedBytes);
+    // A loader takes zeros for the sign of a crash.
+    private bool WantsZeros => node.Options.AppendPreallocate && !storage.Aof.IsLoading;
 
     // A member of a durable shard cuts off what no note follows, and confirms a new term only when a note on disk names it.
     private bool LacksNote => storage.DataHistory.Place is { Id.IsNone: false } place && (End != _notedEnd || !place.IsNamedLike(_noted));
@@ -203,6 +195,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>Continues at the end of a file, or begins one, and drops what an earlier file has not got.</summary>
     public void Open(string path, RunningSum content = default)
     {
+        Space.CutZeros(_chain);
         _filling.Clear();
         Written = Synced = _submitted;
         (_dropped, _chain) = (0, new WriteChain());
@@ -229,7 +222,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         Invariant.That(!_isSyncingInBackground);
         storage.ChangeMarks?.FileEnds();
         NotePlace();
-        Flush();
+        Flush(endsFile: true);
         // With any policy: a power failure must not keep commands of the next file, and lose earlier ones.
         if (IsOpen && !HasFailed && node.Options.AppendFsync == AppendFsync.No) SyncAppended();
         if (storage.Damage.WantsSums) Note(AofNotes.FollowsNote(_sum.Length));
@@ -240,9 +233,19 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>Puts the rest on disk and ends.</summary>
     public void Close()
     {
-        Flush();
+        Flush(endsFile: true);
         Path = "";
-        (State, IsShortOfSpace) = (State.After(WriterEvent.Closed), false);
+        State = State.After(WriterEvent.Closed);
+        Space.Reset();
+    }
+
+    /// <summary>Removes the zeros of a file that stays in use, if any, and syncs that.</summary>
+    public void CutZeros()
+    {
+        if (!Space.HasZeros) return;
+        Space.CutZeros(_chain);
+        Space.Reserve();
+        SyncAppended();
     }
 
     /// <summary>An iteration has ended.</summary>
@@ -264,9 +267,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         (_filling, _appending) = (_appending, _filling);
         _filling.Clear();
         _submittedPlace = storage.DataHistory.Place;
-        _largestAppend = Math.Max(_largestAppend, _appending.Length);
-        if (!IsShortOfSpace && FileBytes + _appending.Length + SpareBytes > _reservedTo) Reserve(_appending.Length);
-        Append(_appending.Memory, precedesSync: SyncsAlways);
+        int paddingUnitBytes = Space.Prepare(_appending.Length, WantsZeros);
+        Append(_appending.Memory, precedesSync: SyncsAlways, paddingUnitBytes);
         if (SyncsAlways) SyncAppended();
         node.Statistics.AofNs += OwnTicks() - began;
     }
@@ -348,34 +350,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         (State, _chain) = (State.After(WriterEvent.Retried), new WriteChain());
         _submitted -= _appending.Length;
-        Reserve(_appending.Length);
+        Space.Reserve(_appending.Length);
         Append(_appending.Memory);
         SyncAppended();
-    }
-
-    /// <summary>
-    /// Reserves disk space for an append that follows, if any, and for the next ones. Reports a failure if there is not enough.
-    /// </summary>
-    public void Reserve(int appendBytes = 0)
-    {
-        string path = Path;
-        long needed = FileBytes + appendBytes + SpareBytes;
-        node.Host.Submit(new FileWork
-        {
-            Worker = Worker.Log,
-            Verb = FileVerb.Reserve,
-            PassesScripts = true,
-            Path = path,
-            MaxBytes = (int)Math.Min(int.MaxValue, (long)appendBytes + Math.Max(ReservedAtOnce, 2 * SpareBytes)),
-            WhenDone = work =>
-            {
-                if (path != Path) return;
-                _reservedTo = ((FileWork)work).Size;
-                IsShortOfSpace = ((FileWork)work).Fault == FileFault.NoSpace && _reservedTo < needed;
-                if (IsShortOfSpace) Report((FileWork)work);
-                else whenSafer();
-            },
-        });
     }
 
     /// <inheritdoc/>
@@ -406,9 +383,10 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     // What is written and not synced is at the end of this file, or in an earlier one: so the noted length is never too great.
     private void NoteSynced()
     {
-        if (FileBytes + _filling.Length - _syncedNotedAt < AofNotes.SyncedEveryBytes) return;
+        if (FileBytes + _filling.Length - _syncedNotedAt < AofNotes.SyncedEveryBytes && !Space.NeedsSyncedNote) return;
         _syncedNotedAt = FileBytes;
         AofNotes.NoteSynced(_filling, Math.Max(0, FileBytes - Math.Max(0, Written - Synced)));
+        Space.SyncedNoted();
     }
 
     // A cluster node can become a member in the middle of a file, so it always follows the sum.
@@ -428,8 +406,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         (_noted, _notedGroups, _hasNotedNames) = (default, null, false);
         _syncedNotedAt = 0;
         _syncDue = node.Now.Monotonic + SyncEveryMs;
-        IsShortOfSpace = false;
-        Reserve();
+        Space.Reset();
+        Space.Reserve();
     }
 
     private void Prepare(int database)
@@ -472,7 +450,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     }
 
     /// <summary>Puts the commands so far on disk. They are copied, since an append may be under way.</summary>
-    public void Flush()
+    public void Flush() => Flush(endsFile: false);
+
+    private void Flush(bool endsFile)
     {
         if (!IsOpen || HasFailed) return;
         if (_filling.Length > 0)
@@ -485,10 +465,11 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
         _filling.Clear();
         _transactionStart = 0;
+        if (endsFile) Space.CutZeros(_chain);
         if (node.Options.AppendFsync != AppendFsync.No) SyncAppended();
     }
 
-    private void Append(ReadOnlyMemory<byte> bytes, bool precedesSync = false)
+    private void Append(ReadOnlyMemory<byte> bytes, bool precedesSync = false, int paddingUnitBytes = 0)
     {
         _submitted += bytes.Length;
         _submittedAt = node.Now.Monotonic;
@@ -505,6 +486,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             Chain = _chain,
             Bytes = bytes,
             PrecedesSync = precedesSync,
+            PaddingUnitBytes = paddingUnitBytes,
             WhenDone = work =>
             {
                 _appendEndTicks = ((FileWork)work).EndTicks ?? node.Host.Ticks();
@@ -593,6 +575,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private void Report(FileWork failed)
     {
         _lastFault = failed.Fault;
+        // Neither a rewrite nor a shutdown comes back to a file that has failed.
+        if (HasFailed) Space.CutZeros(_chain);
         whenFailed(failed);
     }
 }

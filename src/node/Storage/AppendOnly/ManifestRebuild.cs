@@ -67,13 +67,21 @@ internal sealed class ManifestRebuild(NodeState node, string folder, Action<AofM
             return;
         }
 
-        Read(file, 0, EndBytes, start => Read(file, Math.Max(0, start.Size - EndBytes), EndBytes, end =>
+        Read(file, 0, EndBytes, start => ReadEnd(file, start.Size, end =>
         {
             bool continues = AofNotes.FindFollows(start.Result) is not null;
             if (start.Size > 0) _examined.Add(new IncrementEnds(file, continues, LastOffset(end.Result, isNewest: _unread.Count == 0)));
             ExamineNext();
         }));
     }
+
+    // Reads the last bytes before the zeros, with which a crash may have left the file.
+    private void ReadEnd(AofFile file, long length, Action<FileWork> take) =>
+        Read(file, Math.Max(0, length - EndBytes), (int)Math.Min(length, EndBytes), end =>
+        {
+            if (end.Result is [.., 0]) ReadEnd(file, end.Offset + end.Result.AsSpan().TrimEnd((byte)0).Length, take);
+            else take(end);
+        });
 
     private void End(AofFile[]? increments)
     {

@@ -16,6 +16,7 @@ namespace Hexad.Simulator.Virtual;
 ///
 /// At a power failure a file keeps its durable image and, of bytes appended since, any number, perhaps with zeros at
 /// the end; of the journal any prefix is kept, as ext4 does it. A disk that <see cref="Reorders"/> keeps no more than POSIX promises.
+/// Of appends that overwrite zeros, every disk keeps any sectors.
 /// </summary>
 public sealed class Disk
 {
@@ -116,6 +117,7 @@ public sealed class Disk
     /// <summary>Writes as much as fits, from an offset that is not beyond the end; false when not all did.</summary>
     public bool Write(string path, DiskFile file, int offset, ReadOnlySpan<byte> bytes)
     {
+        file.ForgetPadding();
         int inPlace = Math.Min(bytes.Length, file.Length - offset);
         file.Overwrite(offset, bytes[..inPlace]);
         return Append(path, file, bytes[inPlace..]);
@@ -125,11 +127,19 @@ public sealed class Disk
     internal bool Append(string path, DiskFile file, ReadOnlySpan<byte> bytes)
     {
         long taken = file.TakenBytes;
-        int fits = (int)Math.Clamp(FreeBytes(path) + taken - file.Length, 0, bytes.Length);
+        int fits = (int)Math.Clamp(FreeBytes(path) + taken - file.End, 0, bytes.Length);
         file.WrittenAtUs = _machine.Clock.WallUs;
         file.Append(bytes[..fits]);
         UsedBytes += file.TakenBytes - taken;
         return fits == bytes.Length;
+    }
+
+    /// <summary>Adds zeros up to the next multiple of a length, as far as they fit.</summary>
+    internal void Pad(string path, DiskFile file, int unitBytes)
+    {
+        long taken = file.TakenBytes;
+        file.Pad((int)Math.Clamp(FreeBytes(path) + taken - file.Length, 0, unitBytes - file.Length % unitBytes));
+        UsedBytes += file.TakenBytes - taken;
     }
 
     /// <summary>Reserves space after the end of a file, as much as there is; the length up to which it is reserved.</summary>
@@ -137,7 +147,7 @@ public sealed class Disk
     {
         long taken = file.TakenBytes;
         long free = Math.Max(0, FreeBytes(path));
-        file.ReservedTo = (int)Math.Max(taken, Math.Min(file.Length + (long)bytes, taken + free));
+        file.ReservedTo = (int)Math.Max(taken, Math.Min(file.End + (long)bytes, taken + free));
         UsedBytes += file.TakenBytes - taken;
         return file.ReservedTo;
     }

@@ -10,6 +10,10 @@ public sealed class DiskFile
     private byte[] _durableImage = [];
     private bool _rewritten;
     private int _durableLength;
+    private int _padding;
+
+    // The length on the platter, if that includes padding. Sectors before it are overwritten, and reach the platter in any order.
+    private int _durablePaddedLength;
     private (int From, int To) _dropped;
     private (int Holders, bool IsExclusive) _lock;
 
@@ -25,6 +29,9 @@ public sealed class DiskFile
     public byte[] Content { get; private set; } = [];
 
     public int Length { get; private set; }
+
+    /// <summary>The offset of the next append: the length without the padding.</summary>
+    public int End => Length - _padding;
 
     /// <summary>The length up to which the content is on the platter.</summary>
     public int SyncedLength => _durableLength;
@@ -68,23 +75,28 @@ public sealed class DiskFile
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
-        if (Length + bytes.Length > Content.Length)
-        {
-            byte[] grown = new byte[Math.Max(Length + bytes.Length, Content.Length * 2)];
-            Bytes.CopyTo(grown);
-            Content = grown;
-        }
-
-        bytes.CopyTo(Content.AsSpan(Length));
-        Length += bytes.Length;
+        int end = End + bytes.Length;
+        Extend(end);
+        bytes.CopyTo(Content.AsSpan(end - bytes.Length));
+        _padding = Length - end;
     }
+
+    /// <summary>Adds zeros, which the next appends overwrite.</summary>
+    public void Pad(int count)
+    {
+        Extend(Length + count);
+        _padding += count;
+    }
+
+    /// <summary>To any process but the one that has added it, the padding is content.</summary>
+    public void ForgetPadding() => _padding = 0;
 
     public void Cut(int length)
     {
         KeepDurableImage(length);
         _durableLength = Math.Min(_durableLength, length);
-        if (length > Length) Append(new byte[length - Length]);
-        Length = length;
+        Extend(length);
+        (Length, _padding) = (length, 0);
         _dropped = (_dropped.From, Math.Min(_dropped.To, length));
         IsSpoiled &= length > 0;
     }
@@ -95,7 +107,7 @@ public sealed class DiskFile
     public void DropUnsynced()
     {
         IsSpoiled = true;
-        _dropped = (_dropped.To > 0 ? _dropped.From : _durableLength, Length);
+        _dropped = (_dropped.To > 0 ? _dropped.From : _durableLength, End);
     }
 
     public void Sync() => Sync(Length);
@@ -104,14 +116,17 @@ public sealed class DiskFile
     public void Sync(int length)
     {
         // Of two syncs at a time, the one that began with less may end later.
-        _durableLength = Math.Max(_durableLength, Math.Min(length, Length));
+        _durableLength = Math.Max(_durableLength, Math.Min(length, End));
+        _durablePaddedLength = _padding > 0 ? Length : 0;
         _rewritten = false;
         _durableImage = [];
     }
 
-    /// <summary>Keeps what was synced, and a part of the rest: a prefix, or any sectors if the disk reorders writes.</summary>
+    /// <summary>Keeps what was synced, and a part of the rest: a prefix, or any sectors if the disk reorders or overwrites.</summary>
     public void PowerFailure(SeededRandom random, bool reorders, Counters counters)
     {
+        int end = End;
+        ForgetPadding();
         if (_rewritten && random.Below(2) == 0)
             (Content, Length, _durableLength) = (_durableImage, _durableImage.Length, _durableImage.Length);
         (int from, int to) = (_dropped.From, Math.Min(_dropped.To, Length));
@@ -121,10 +136,13 @@ public sealed class DiskFile
         int unsynced = Length - _durableLength;
         int kept = random.Below(unsynced + 1);
         if (kept < unsynced) counters.Count(Counter.TornWrites);
-        Length = _durableLength + kept;
-        if (reorders && random.Below(2) == 0)
+        bool isPadded = _durablePaddedLength > _durableLength;
+        // A cut of the padding that was not synced may be undone.
+        if (isPadded && random.Below(2) == 0) Extend(_durablePaddedLength);
+        Length = Math.Max(_durableLength + kept, Math.Min(Length, _durablePaddedLength));
+        if (isPadded || (reorders && random.Below(2) == 0))
         {
-            LoseSectors(random, counters);
+            LoseSectors(Math.Min(end, Length), random, counters);
         }
         else if (kept > 0 && random.Below(4) == 0)
         {
@@ -136,6 +154,20 @@ public sealed class DiskFile
         Sync();
     }
 
+    private void Extend(int length)
+    {
+        if (length <= Length) return;
+        if (length > Content.Length)
+        {
+            byte[] grown = new byte[Math.Max(length, Content.Length * 2)];
+            Bytes.CopyTo(grown);
+            Content = grown;
+        }
+
+        Content.AsSpan(Length..length).Clear();
+        Length = length;
+    }
+
     private void KeepDurableImage(int changedFrom)
     {
         if (changedFrom >= _durableLength || _rewritten) return;
@@ -143,13 +175,13 @@ public sealed class DiskFile
         _durableImage = Content[.._durableLength];
     }
 
-    private void LoseSectors(SeededRandom random, Counters counters)
+    private void LoseSectors(int writtenTo, SeededRandom random, Counters counters)
     {
         int oneIn = 2 + random.Below(8);
         bool isAnyLost = false, hasHole = false;
-        for (int start = _durableLength, end; start < Length; start = end)
+        for (int start = _durableLength, end; start < writtenTo; start = end)
         {
-            end = Math.Min(Length, (start / SectorBytes + 1) * SectorBytes);
+            end = Math.Min(writtenTo, (start / SectorBytes + 1) * SectorBytes);
             bool isLost = random.Below(oneIn) == 0;
             if (isLost) Content.AsSpan(start, end - start).Clear();
             hasHole |= isAnyLost && !isLost;

@@ -23,6 +23,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     private readonly int[] _generation = new int[Workers];
     private readonly int[] _lengthAtStart = new int[Workers];
     private readonly HashSet<string> _settled = [];
+    private readonly HashSet<DiskFile> _padded = [];
     private bool _dead;
 
     public bool IsIdle
@@ -87,7 +88,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     {
         if (!_waiting[lane].TryDequeue(out _current[lane])) return;
         _step[lane] = 0;
-        if (_current[lane] is FileWork work) _lengthAtStart[lane] = Disk.Find(process.Absolute(work.Path))?.Length ?? 0;
+        if (_current[lane] is FileWork work) _lengthAtStart[lane] = Disk.Find(process.Absolute(work.Path))?.End ?? 0;
         Schedule(lane);
     }
 
@@ -126,6 +127,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 Disk.SyncFolder(path);
                 return true;
             case FileVerb.CutTo: return Disk.Find(path) is { } file ? Cut(work, file, (int)work.Offset) : Fail(work, FileFault.NotFound);
+            case FileVerb.CutZeros: return CutZeros(work, path);
             case FileVerb.Sync: return Sync(work, path);
             case FileVerb.Rename: return Rename(work, path, step);
             case FileVerb.Delete:
@@ -208,19 +210,29 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     {
         DiskFile file = Disk.Find(path) ?? Disk.Make(path);
         if (file.IsSpoiled) return Fail(work, FileFault.Other);
-        int before = file.Length;
+        if (!_padded.Contains(file)) file.ForgetPadding();
+        int before = file.End;
         bool fits = Disk.Append(path, file, work.Bytes.Span);
         // As the real host does it: a part of a command would be in the middle of the file.
         if (!fits) Disk.Cut(file, before);
-        work.Size = file.Length;
+        else if (work.PaddingUnitBytes > 0 && file.End == file.Length)
+        {
+            Disk.Pad(path, file, work.PaddingUnitBytes);
+            _padded.Add(file);
+        }
+
+        work.Size = file.End;
         return fits || Fail(work, FileFault.NoSpace);
     }
+
+    private bool CutZeros(FileWork work, string path) =>
+        Disk.Find(path) is not { } file || !_padded.Remove(file) || Cut(work, file, file.End);
 
     private bool Reserve(FileWork work, string path)
     {
         DiskFile file = Disk.Find(path) ?? Disk.Make(path);
         work.Size = Disk.Reserve(path, file, work.MaxBytes);
-        return work.Size >= file.Length + (long)work.MaxBytes || Fail(work, FileFault.NoSpace);
+        return work.Size >= file.End + (long)work.MaxBytes || Fail(work, FileFault.NoSpace);
     }
 
     private bool Cut(FileWork work, DiskFile file, int length)
