@@ -19,9 +19,9 @@ internal enum FlipOutcome
 }
 
 /// <summary>Flips single bits in the files of simulated machines, and prints a tally. Each cluster has the next seed.</summary>
-internal sealed class FlipTrial(TextWriter output, bool isVerbose = false)
+internal sealed class FlipTrial(TextWriter output, bool isVerbose = false, bool hasZeros = false)
 {
-    public const string Usage = "Usage: Hexad.Life bit-flips COUNT [SEED [--verbose]]";
+    public const string Usage = "Usage: Hexad.Life bit-flips [--zeros] COUNT [SEED [--verbose]]";
 
     private const int FlipsPerCluster = 25;
 
@@ -30,11 +30,13 @@ internal sealed class FlipTrial(TextWriter output, bool isVerbose = false)
     /// <summary>Returns the exit code.</summary>
     public static int Run(string[] arguments)
     {
+        bool hasZeros = arguments is ["--zeros", ..];
+        if (hasZeros) arguments = arguments[1..];
         bool isVerbose = arguments is [_, _, "--verbose"];
         if (!int.TryParse(arguments.FirstOrDefault(), out int count) || count <= 0 || (arguments.Length > 2 && !isVerbose)
             || !ulong.TryParse(arguments.ElementAtOrDefault(1) ?? "1", out ulong seed))
             throw new FormatException(Usage);
-        return new FlipTrial(Console.Out, isVerbose).Play(count, seed) ? 0 : 1;
+        return new FlipTrial(Console.Out, isVerbose, hasZeros).Play(count, seed) ? 0 : 1;
     }
 
     /// <summary>Whether no flip has failed.</summary>
@@ -63,17 +65,19 @@ internal sealed class FlipTrial(TextWriter output, bool isVerbose = false)
             world.Run(() =>
             {
                 cluster.Form();
+                if (hasZeros) cluster.Preallocate();
                 for (; number <= count; number++)
                 {
                     FlipOutcome outcome = cluster.FlipOne();
-                    _results.Add((cluster.Flipped!.Kind, outcome));
+                    _results.Add((cluster.Flipped!.Kind + (cluster.WasPadded ? " with zeros" : ""), outcome));
                 }
             });
         }
         catch (ViolationException violation)
         {
             _results.Add((cluster.Flipped?.Kind ?? "(the set-up)", FlipOutcome.Failed));
-            output.WriteLine($"FAILED: {cluster.Flipped?.Path}: {violation.Message}\n  To repeat it: bit-flips {number} {seed} --verbose");
+            string command = $"bit-flips {(hasZeros ? "--zeros " : "")}{number} {seed} --verbose";
+            output.WriteLine($"FAILED: {cluster.Flipped?.Path}: {violation.Message}\n  To repeat it: {command}");
         }
     }
 }

@@ -18,6 +18,9 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
     /// <summary>The file of the last flip.</summary>
     public StoredFile? Flipped { get; private set; }
 
+    /// <summary>Whether that was an increment with zeros at its end.</summary>
+    public bool WasPadded { get; private set; }
+
     private KnownKeys Keys => field ??= new KnownKeys(_machines[0]);
 
     public void Form()
@@ -28,6 +31,8 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
         Achieve(_machines[0], "status", "--wait");
         Keys.Write(KnownKeys.PortOf(_machines[0]), 60);
     }
+
+    public void Preallocate() => Achieve(_machines[0], "cli", "-e", "config", "set", "aof-preallocate", "yes");
 
     public FlipOutcome FlipOne()
     {
@@ -42,6 +47,7 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
         StoredFile file = Flipped = StoredFile.Draw(dice, StoredFile.AllOn(machine.Disk).Where(each => each.IsOfNode == isOfNode));
         (byte[] original, int bit) = (file.Bytes!, file.DrawBit(dice));
         story.WriteLine($"! bit {bit % 8} of byte {bit / 8} flips in {file.Path} on {machine.Address}");
+        WasPadded = file.IsPadded;
         file.Flip(bit);
         byte[] damaged = file.Bytes!;
 

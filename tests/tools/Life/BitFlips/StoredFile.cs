@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
@@ -20,6 +21,8 @@ internal sealed partial record StoredFile(Disk Disk, string Path)
 
     public byte[]? Bytes => Disk.Peek(Path);
 
+    public bool IsPadded => Path.EndsWith(".incr.aof", StringComparison.Ordinal) && Disk.Find(Path)!.Bytes is [not 0, .., 0];
+
     /// <summary>All that have content, and are not set aside.</summary>
     public static StoredFile[] AllOn(Disk disk) =>
         [.. PathsBelow(disk, Server.Root).Where(path => disk.Find(path)!.Length > 0).Select(path => new StoredFile(disk, path))];
@@ -36,7 +39,12 @@ internal sealed partial record StoredFile(Disk Disk, string Path)
         Disk.Place(Path, bytes);
     }
 
-    public int DrawBit(Dice dice) => dice.Below(8 * Disk.Find(Path)!.Length);
+    /// <summary>Most bits are drawn from the data, also if the file has far more zeros.</summary>
+    public int DrawBit(Dice dice)
+    {
+        ReadOnlySpan<byte> bytes = Disk.Find(Path)!.Bytes;
+        return dice.Below(8 * (IsPadded && !dice.OneIn(4) ? bytes.TrimEnd((byte)0) : bytes).Length);
+    }
 
     private static IEnumerable<string> PathsBelow(Disk disk, string folder) => disk.List(folder).Select(name => $"{folder}/{name}")
         .Concat(disk.ListFolders(folder).Except([SetAside.FolderName]).SelectMany(name => PathsBelow(disk, $"{folder}/{name}")));
