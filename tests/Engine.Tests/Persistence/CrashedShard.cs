@@ -21,12 +21,14 @@ internal sealed class CrashedShard
     private readonly Dictionary<string, byte[]> _files;
 
     public CrashedShard(
-        DamagedFiles policy = DamagedFiles.Wait, bool hasRdbBase = true, string lastWrite = "SET last " + Balance, bool preallocates = false)
+        DamagedFiles policy = DamagedFiles.Wait, bool hasRdbBase = true, string lastWrite = "SET last " + Balance,
+        bool preallocates = false)
     {
         Scene = new ShardScene(isDurable: true, options =>
         {
             MemberFiles.Always(options);
-            (options.DamagedFiles, options.AppendRdbPreamble, options.AppendPreallocate) = (policy, hasRdbBase, preallocates);
+            (options.DamagedFiles, options.AppendRdbPreamble) = (policy, hasRdbBase);
+            options.AppendPreallocate = preallocates;
         });
         Scene.Write(0, 1);
         Scene.Ask(Victim, "BGREWRITEAOF");
