@@ -13,8 +13,10 @@ namespace Hexad.Durability;
 /// </summary>
 internal sealed class CommitRule(Term term, Rule without)
 {
-    /// <summary>How far the commit offset runs ahead of a member at most. The bytes between them are kept in memory.</summary>
-    public const long MaxLeadBytes = 16 << 20;
+    /// <summary>
+    /// How far the commit offset runs ahead of a member at most. It appends that much at once, which must not look like a stall.
+    /// </summary>
+    public const long MaxLeadBytes = 4 << 20;
 
     /// <summary>Before every offset: nothing has been confirmed.</summary>
     public static readonly ReplicationOffset None = new(-1);
