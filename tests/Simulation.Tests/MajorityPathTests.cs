@@ -6,6 +6,7 @@ using Hexad.Engine;
 using Hexad.Simulator.Scale;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
+using Hexad.Storage;
 using Xunit;
 
 namespace Hexad.Simulation.Tests;
@@ -128,6 +129,23 @@ public sealed class MajorityPathTests
         Assert.InRange(mostBytes, ValueBytes, LoadBytes / 3);
         Assert.Equal(copies, cluster.Seats[0].Occupant.FullResyncs);
         AssertAllInSync(path);
+    }
+
+    [Fact]
+    public void A_replica_keeps_no_load_for_its_stalled_disk_beyond_the_timeout_and_returns_without_a_full_copy()
+    {
+        using WritePath path = Start();
+        (World world, NodeSeat primary) = (path.Cluster.World, path.Cluster.Seats[0]);
+        AofWriter writer = ((Node)path.Cluster.Seats[1].Occupant.Node).Storage.Aof.Writer;
+        writer.MaxWaitingBytes = 100_000;
+        long copies = primary.Occupant.FullResyncs;
+        Sicken(path, 1, Ailment.Stalled);
+        path.Run(seat: 0, [["SET", "b", new string('v', 10_000)]], clientCount: 1, rounds: 30);
+        world.RunFor(2_500_000);
+        Assert.InRange(writer.BufferedBytes, 0, writer.MaxWaitingBytes);
+        path.Cluster.Machines[1].Disk.Ailments.Clear();
+        Assert.True(world.RunUntil(() => !writer.HasFailed && primary.Shards!.Leading is { SparesOne: true }, 20_000_000));
+        Assert.Equal(copies, primary.Occupant.FullResyncs);
     }
 
     private static WritePath Start(int shards = 1)

@@ -31,7 +31,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     : IPropagationSink, ICommitSource, IMemoryUser
 {
     private const int SyncEveryMs = 1000;
-    private const int StalledMs = 10_000;
+    private const int UsualStalledMs = 10_000;
     private CommandEncoder _filling = new() { GrowsInPlace = true };
     private CommandEncoder _appending = new() { GrowsInPlace = true };
     private WriteChain _chain = new();
@@ -177,6 +177,11 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
     // A member of a durable shard cuts off what no note follows, and confirms a new term only when a note on disk names it.
     private bool LacksNote => storage.DataHistory.Place is { Id.IsNone: false } place && (End != _notedEnd || !place.IsNamedLike(_noted));
+
+    private bool IsOfMajority => node.IsDurableMember && node.Options.ClusterDurableCommit == CommitQuorum.Majority;
+
+    // A shard that commits without this disk does not slow down for it.
+    private int StalledMs => IsOfMajority ? Math.Min(node.Options.ClusterDurableTimeoutMs, UsualStalledMs) : UsualStalledMs;
 
     private bool SyncsAlways => node.Options.AppendFsync == AppendFsync.Always;
 
@@ -460,7 +465,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             if (!IsInTransaction && JsonPlan.HasRunCommands(node.Databases)) MarkAsOwn();
             if (!IsInTransaction) NoteSynced();
             NoteSum();
-            Append(_filling.Bytes.ToArray());
+            // The host may do other short appends on its loop, where a stalled disk would stop the node.
+            Append(_filling.Bytes.ToArray(), precedesSync: SyncsAlways && IsOfMajority);
         }
 
         _filling.Clear();
