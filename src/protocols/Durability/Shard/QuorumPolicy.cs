@@ -40,6 +40,7 @@ internal sealed class QuorumPolicy(Tenure tenure, Heartbeats beats, LocalNode lo
         if (host.Quorum == CommitQuorum.All) return "cluster-durable-commit is all";
         if (tenure.Proposed.Mode != ShardMode.On) return "durability is being switched";
         if (host.MinReplicas > 1) return "min-replicas-to-write is above 1";
+        if (CanOneMachineCommit()) return "all in-sync members but one are on one machine";
         foreach (Peer peer in routing.Peers())
         {
             // Any node of the cluster may be needed as a voter.
@@ -52,6 +53,10 @@ internal sealed class QuorumPolicy(Tenure tenure, Heartbeats beats, LocalNode lo
 
         return null;
     }
+
+    // Its loss would take writes that the last member has if all commit.
+    private bool CanOneMachineCommit() => tenure.Proposed.InSync is { Length: >= 3 } set
+        && set.CountBy(member => routing.Find(member.Node)?.Machine ?? "").Any(machine => machine.Value == set.Length - 1);
 
     private string? Uncertainty() =>
         tenure.Proposed.Nodes.FirstOrDefault(node => beats.Recent(node, host.TimeoutMs) is null) is { IsNone: false } silent

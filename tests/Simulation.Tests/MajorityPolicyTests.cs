@@ -1,0 +1,226 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+using Hexad.Simulator.Schedules;
+using Hexad.Simulator.Virtual;
+using Xunit;
+using static Hexad.Simulation.Tests.DurableScene;
+
+namespace Hexad.Simulation.Tests;
+
+/// <summary>Elections and changes of the record where a majority commits. Node 0 is the first primary of the only shard.</summary>
+public sealed class MajorityPolicyTests
+{
+    private static readonly ClusterPlan Three = new ClusterPlan { Primaries = 1, IsSingleShard = true }.WithMajority();
+
+    [Theory, InlineData(1, 2), InlineData(2, 1)]
+    public void The_replica_with_the_write_is_elected_and_hands_over_to_the_preferred_one(int ahead, int behind)
+    {
+        using DurableScene scene = Start(Three);
+        Assert.Equal("OK", scene.Ask(behind, "CONFIG", "SET", "replica-priority", "1"));
+        scene.World.RunFor(Second);
+        WriteWithout(scene, behind);
+        scene[0].Machine.PowerFailure();
+        scene.AwaitStatus(behind, "state", "primary");
+        Assert.Equal(("1", "new"), (scene.Status(ahead, "elections"), scene.Ask(behind, "GET", Key)));
+    }
+
+    [Fact]
+    public void A_killed_primary_is_replaced_and_removed_without_a_timeout()
+    {
+        using DurableScene scene = Start(Three);
+        scene.Kill(0);
+        scene.Await(() => scene.Status(1, "copies") == "2", Second / 4, "the successor has removed it");
+        Assert.Equal("OK", scene.Ask(1, "SET", Key, "new"));
+    }
+
+    [Fact]
+    public void One_member_alone_waits_for_a_second_and_after_two_losses_for_an_operator()
+    {
+        using DurableScene scene = Start(Three);
+        scene.Kill(0, 1);
+        scene.AwaitStatus(2, "state", "stopped");
+        Assert.Contains("may lack the last acknowledged writes: waiting for", scene.Status(2, "stop_reason"));
+        scene[0].DeleteData();
+        scene[1].DeleteData();
+        scene.Start(0, 1);
+        scene.World.RunFor(15 * Second);
+        Assert.StartsWith("Every in-sync member but", scene.Status(2, "stop_reason"));
+        Assert.StartsWith("ERR No other in-sync member", scene.Ask(2, "CLUSTER", "FAILOVER", "FORCE"));
+        Assert.Equal("OK", scene.Ask(2, "CLUSTER", "FAILOVER", "TAKEOVER"));
+        scene.AwaitStatus(2, "copies", "1");
+        AwaitMajority(scene, 2);
+    }
+
+    [Theory, InlineData("CLUSTER FAILOVER"), InlineData("CLUSTER FAILOVER FORCE")]
+    public void A_failover_to_a_slow_replica_leaves_no_write_in_doubt(string command)
+    {
+        using DurableScene scene = Start(Three with { IsSingleShard = false });
+        scene[1].Machine.Disk.FixedSyncUs = 30_000;
+        List<List<string>> writes = KeepWriting(scene, 0);
+        Assert.Equal("OK", scene.Ask(1, command.Split(' ')));
+        scene.AwaitStatus(1, "state", "primary", Second);
+        scene.World.RunFor(Second / 2);
+        Assert.All(writes.SelectMany(static replies => replies), static reply => Assert.Matches("^(OK|MOVED)", reply));
+        Assert.Equal(("3", "0"), (scene.Status(1, "copies"), scene.Status(1, "removals")));
+    }
+
+    [Theory, InlineData(Ailment.Stalled), InlineData(Ailment.Failing)]
+    public void A_primary_that_cannot_store_hands_over_what_the_replicas_have_committed(Ailment ailment)
+    {
+        using DurableScene scene = Start(Three);
+        scene[0].Machine.Disk.Ailments.Add("/data/", ailment);
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "new"));
+        scene.AwaitStatus(1, "copies", "2", 3 * Second);
+        Assert.Equal("new", scene.Ask(1, "GET", Key));
+        scene[0].Machine.Disk.Ailments.Clear();
+        AwaitMajority(scene, 0);
+    }
+
+    [Theory, InlineData(0, 1, 2), InlineData(1, 0, 2), InlineData(2, 1, 0)]
+    public void Members_that_have_shut_down_one_by_one_start_again_without_a_wait(int first, int second, int third)
+    {
+        using DurableScene scene = Start(Three);
+        foreach (int seat in (int[])[first, second, third])
+        {
+            scene.Send(seat, "SHUTDOWN");
+            scene.Await(() => !scene[seat].IsAlive, 3 * Second, $"node {seat} has ended");
+        }
+
+        scene.Start(first, third);
+        scene.AwaitValue("old", 3 * Second, third);
+    }
+
+    [Theory]
+    [InlineData(0, "cluster-durable-commit", "all", "majority", "")]
+    [InlineData(0, "min-replicas-to-write", "2", "1", "min-replicas-to-write")]
+    [InlineData(2, "appendfsync", "everysec", "always", "appendfsync always")]
+    [InlineData(2, "replica-priority", "0", "100", "replica-priority 0")]
+    public void An_option_returns_a_busy_shard_to_all(int seat, string option, string against, string allowing, string reason)
+    {
+        using DurableScene scene = Start(Three);
+        scene[1].Machine.Disk.FixedSyncUs = 30_000;
+        KeepWriting(scene, 0);
+        Assert.Equal("1", scene.Status(1, "majority_records"));
+        Assert.Equal("OK", scene.Ask(seat, "CONFIG", "SET", option, against));
+        for (int node = 0; node < 3; node++)
+        {
+            scene.AwaitStatus(node, "majority_records", "", Second);
+            Assert.DoesNotContain("majority", scene.File(node, "nodes.conf.records"));
+        }
+
+        Assert.Contains(reason, scene.Status(0, "commit_reason"));
+        Assert.Equal("OK", scene.Ask(seat, "CONFIG", "SET", option, allowing));
+        AwaitMajority(scene, 0);
+    }
+
+    [Fact]
+    public void A_released_member_learns_that_the_shard_has_returned_to_all()
+    {
+        using DurableScene scene = Start(Three with { ReplicasEach = 3, Machines = 4, IsSingleShard = false });
+        int leaving = Enumerable.Range(1, 3).Single(seat => !scene[0].Shards!.Leading!.Voters.Contains(scene[seat].View!.Myself.Id));
+        scene[0].Machine.Disk.FixedSyncUs = 30_000;
+        string? outcome = "open";
+        Assert.Null(scene[0].Shards!.Release(scene[leaving].View!.Myself.Id, copies: 3, error => outcome = error));
+        scene.AwaitStatus(leaving, "state", "off");
+        Assert.Null(outcome);
+        scene.World.RunFor(3 * Second);
+        Assert.Equal("1", scene.Status(leaving, "majority_records"));
+        Assert.Equal("OK", scene.Ask(0, "CONFIG", "SET", "cluster-durable-commit", "all"));
+        scene.AwaitStatus(leaving, "majority_records", "", 8 * Second);
+    }
+
+    [Fact]
+    public void A_release_and_switching_off_let_a_slow_member_catch_up()
+    {
+        using DurableScene scene = Start(Three with { IsSingleShard = false });
+        scene[1].Machine.Disk.FixedSyncUs = 30_000;
+        KeepWriting(scene, 0);
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", "OFF"));
+        Assert.DoesNotContain("majority", scene.File(0, "nodes.conf.records"));
+        scene.World.RunFor(Second);
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "DURABILITY", "ON"));
+        AwaitMajority(scene, 0);
+        scene.World.RunFor(Second / 4);
+        string? outcome = "open";
+        Assert.Null(scene[0].Shards!.Release(scene[2].View!.Myself.Id, copies: 2, error => outcome = error));
+        scene.Await(() => outcome is null, Second / 2, "the release is decided");
+    }
+
+    [Fact]
+    public void A_slow_member_enters_a_busy_shard_before_it_counts_as_ready()
+    {
+        using DurableScene scene = Start(Three);
+        string id = scene[1].View!.Myself.Id.ToString();
+        scene.Kill(1);
+        scene.AwaitStatus(0, "copies", "2");
+        scene[1].Machine.Disk.FixedSyncUs = 100_000;
+        KeepWriting(scene, 0);
+        scene.Start(1);
+        Assert.True(scene.World.RunUntil(() => scene[1].Shards?.Status.CatchingUp.Length == 1, 10 * Second));
+        Assert.False(scene[1].Shards!.IsReady);
+        Assert.Equal(id, scene.Status(0, "catching_up"));
+        scene.AwaitStatus(1, "state", "in-sync", Second);
+        Assert.Equal(("", ""), (scene.Status(0, "catching_up"), scene.Status(1, "catching_up")));
+    }
+
+    [Theory, InlineData(1, 2), InlineData(1, 0)]
+    public void Two_promises_to_a_candidate_that_has_given_up_end_the_term_without_a_timeout(int candidate, int second)
+    {
+        using DurableScene scene = Start(Three);
+        NodeId id = scene[candidate].View!.Myself.Id;
+        byte[] forcedCandidacy = Encoding.Latin1.GetBytes($"4 {scene[0].Shards!.Shard} 16 0.9.{id} 0.0.{id}:0 {0:x16} 0.0.{id}:0\n\n");
+        scene[candidate].Shards!.Receive(id, forcedCandidacy);
+        scene[second].Shards!.Receive(id, forcedCandidacy);
+        Assert.StartsWith("UNCOMMITTED", scene.Ask(0, "SET", Key, "fenced"));
+        scene.Await(() => Enumerable.Range(0, 3).Any(seat => scene.Ask(seat, "SET", Key, "new") == "OK"), Second / 2, "a term serves");
+        Assert.NotEqual("1", scene.Status(0, "term"));
+    }
+
+    [Fact]
+    public void Reads_go_on_when_all_disks_are_full()
+    {
+        using DurableScene scene = Start(Three with { IsSingleShard = false });
+        scene.World.RunFor(Second);
+        scene.Cluster.Machines.ForEach(static machine => machine.Disk.Ailments.Add("/data/", Ailment.Full));
+        Assert.NotEqual("OK", scene.Ask(0, "SET", "large", new string('v', 300_000)));
+        scene.AwaitValue("old", 5 * Second, 0);
+        scene.Cluster.Machines.ForEach(static machine => machine.Disk.Ailments.Clear());
+        AwaitMajority(scene, 1);
+    }
+
+    [Fact]
+    public void All_commit_while_one_machine_could_commit_alone()
+    {
+        using var scene = new DurableScene(Three with { Machines = 2 });
+        Assert.Equal(("3", "all"), (scene.Status(0, "copies"), scene.Status(0, "commit")));
+        Assert.Contains("one machine", scene.Status(0, "commit_reason"));
+    }
+
+    private static DurableScene Start(ClusterPlan plan)
+    {
+        var scene = new DurableScene(plan);
+        AwaitMajority(scene, 0);
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "old"));
+        return scene;
+    }
+
+    private static void AwaitMajority(DurableScene scene, int seat) =>
+        scene.Await(() => scene[seat].Shards is { IsReady: true, Record.SparesOne: true }, 20 * Second, "a majority commits");
+
+    private static void WriteWithout(DurableScene scene, int seat)
+    {
+        scene.World.Network.Cut(scene[0].Machine, scene[seat].Machine, 1);
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "new"));
+        Assert.Equal("3", scene.Status(0, "copies"));
+    }
+
+    private static List<List<string>> KeepWriting(DurableScene scene, int seat)
+    {
+        List<List<string>> writes = [];
+        scene.Cluster.Every(5_000, () => writes.Add(scene.Send(seat, "SET", Key, "busy")));
+        scene.World.RunFor(Second / 10);
+        return writes;
+    }
+}
