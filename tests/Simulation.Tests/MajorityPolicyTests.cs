@@ -184,7 +184,7 @@ public sealed class MajorityPolicyTests
         using DurableScene scene = Start(Three with { IsSingleShard = false });
         scene.World.RunFor(Second);
         scene.Cluster.Machines.ForEach(static machine => machine.Disk.Ailments.Add("/data/", Ailment.Full));
-        Assert.NotEqual("OK", scene.Ask(0, "SET", "large", new string('v', 300_000)));
+        Assert.StartsWith("UNCOMMITTED", scene.Ask(0, "EVAL", "return redis.call('SET', KEYS[1], string.rep('v', 300000))", "1", "large"));
         scene.AwaitValue("old", 5 * Second, 0);
         scene.Cluster.Machines.ForEach(static machine => machine.Disk.Ailments.Clear());
         AwaitMajority(scene, 1);

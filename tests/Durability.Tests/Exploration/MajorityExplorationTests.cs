@@ -7,7 +7,7 @@ namespace Hexad.Durability.Tests.Exploration;
 /// <summary>HEXAD_EXPLORE_MAJORITY="terms=2 writes;terms leases" visits all states within these <see cref="MajorityBounds"/>.</summary>
 public sealed class MajorityExplorationTests(ITestOutputHelper output)
 {
-    private const string Busy = "terms=5 writes=6 changes=8 crashes=3 tears losses late=2 moves leases";
+    private const string Busy = "terms=5 writes=6 changes=8 crashes=3 losses late=2 moves leases";
 
     // Member 2 lacks a committed write, and is the second of member 1.
     private const string LaggingSecond = "0 writes, 10 syncs, 1 receives, 11 syncs, 1 stands, 2 promises";
@@ -40,9 +40,9 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
     public void No_state_within_larger_bounds_breaks_a_promise(string bounds) => No_state_within_small_bounds_breaks_a_promise(bounds);
 
     [Theory, Trait("length", "long")]
-    [InlineData(Busy)]
-    [InlineData(Busy + " members=4 witnesses voters=3")]
-    [InlineData(Busy + " takeovers voters=3")]
+    [InlineData(Busy + " tears")]
+    [InlineData(Busy + " tears members=4 witnesses voters=3")]
+    [InlineData(Busy + " tears takeovers voters=3")]
     [InlineData(Busy + " all older")]
     public void No_random_walk_beyond_these_bounds_breaks_a_promise(string bounds) =>
         AssertSafe(Explorer.Walk(new MajorityWorld(bounds), 1000 * ExplorationTests.Scale), "walks");

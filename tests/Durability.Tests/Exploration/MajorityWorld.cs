@@ -165,6 +165,8 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         {
             int candidate = c;
             if (_nodes[c].Election is not { } election || election.Term < known.Promised) continue;
+            // A candidate asks only the nodes of its record, and after a takeover each of those has stored a record of it first.
+            if (election.Term.TakeoverTime > known.Stamp.Term.TakeoverTime) continue;
             if (!election.Promises.Contains(Ids.Node(n)) || (n < _left.Members && !election.Reports.Contains(ReportOf(n))))
                 steps.Add(new("promises", n, 1, w => w.Promise(n, candidate)));
         }
