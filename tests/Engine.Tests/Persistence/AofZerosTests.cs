@@ -137,6 +137,13 @@ public sealed class AofZerosTests
     }
 
     [Fact]
+    public void Some_flipped_bits_before_and_in_the_zeros_are_found_or_harmless() => FlipBits(step: 499);
+
+    [Fact]
+    [Trait("stage", "soak")]
+    public void A_flipped_bit_in_any_byte_before_the_zeros_or_at_their_start_is_found_or_harmless() => FlipBits(step: 7);
+
+    [Fact]
     public void A_hole_far_into_the_first_append_of_a_member_is_a_torn_end()
     {
         var shard = new CrashedShard();
@@ -179,6 +186,22 @@ public sealed class AofZerosTests
         scene.Net.Run(5000);
         Assert.Equal(6, scene.Read(start).Count);
         Assert.DoesNotContain(scene[0].Lines, static line => line.StartsWith("Warning The log of changes", StringComparison.Ordinal));
+    }
+
+    private static void FlipBits(int step)
+    {
+        var shard = new CrashedShard(preallocates: true);
+        string path = shard.PathOf(".incr.aof");
+        byte[] file = shard.Victim.Disk[path];
+        for (int bit = 0; bit < 8 * (DataLengthOf(file) + 2 * SectorBytes); bit += step)
+        {
+            byte[] flipped = [.. file];
+            flipped[bit / 8] ^= (byte)(1 << (bit % 8));
+            shard.StartWith(path, flipped);
+            bool isRight = shard.IsRefused ? shard.Victim.Disk[path].SequenceEqual(flipped)
+                : CrashedShard.DataOf(shard.Victim) == shard.Written;
+            Assert.True(isRight, $"bit {bit % 8} of byte {bit / 8}");
+        }
     }
 
     private static int DataLengthOf(byte[] file) => file.AsSpan().TrimEnd((byte)0).Length;
