@@ -5,7 +5,6 @@ using System.Linq;
 using System.Threading;
 using Hexad.Client;
 using Hexad.ClusterTool;
-using Hexad.Persistence.Aof;
 
 namespace Hexad.Backup;
 
@@ -116,26 +115,8 @@ internal sealed class DumpServer : IDisposable
         }
 
         string copy = Files.CreateFolder(Path.Combine(_folder, "appendonlydir"));
-        foreach (string file in Files.ListFiles(path)) Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        foreach (string file in Files.ListFiles(path)) Files.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         return ["--appendonly", "yes", "--appendfilename", Path.GetFileNameWithoutExtension(manifest)];
-    }
-
-    // A running node may overwrite the zeros of an increment meanwhile, which would leave a hole. So the copy keeps them.
-    private static void Copy(string source, string target)
-    {
-        if (!source.EndsWith(".incr.aof", StringComparison.Ordinal))
-        {
-            Files.Copy(source, target);
-            return;
-        }
-
-        using Stream original = Files.Open(source, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        (long length, long dataLength) = (original.Length, AofPadding.DataLength(original));
-        using Stream copy = Files.Create(target);
-        original.Position = 0;
-        original.CopyTo(copy);
-        copy.SetLength(dataLength);
-        if (length > dataLength) copy.SetLength(length);
     }
 
     // As an append-only file, in which nothing expires before its end. The server writes only to the last file.
