@@ -263,7 +263,9 @@ internal static class CheckAof
     private static void ReportZeros(FileStream file, AofScan scan, bool fixes, string[] paths)
     {
         string name = Path.GetFileName(file.Name);
-        if (fixes && !AofLife.IsOfMember(paths))
+        // The command may have named an increment, which has no lock of its own. A cut would take the appends since the scan.
+        bool HasWriter() => Directory.EnumerateFiles(Path.GetDirectoryName(file.Name)!, "*.manifest").Any(IsInUse);
+        if (fixes && !HasWriter() && !AofLife.IsOfMember(paths))
         {
             file.SetLength(scan.ValidTo);
             Console.WriteLine($"Removed {scan.Zeros} zeros from the end of AOF {name}");

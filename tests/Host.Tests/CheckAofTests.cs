@@ -147,5 +147,16 @@ public sealed class CheckAofTests : IDisposable
         Assert.Equal(changedTo ?? padded, File.ReadAllText(At("1.aof")));
     }
 
+    [Fact]
+    public void An_increment_keeps_its_zeros_while_a_node_holds_the_lock_of_its_manifest()
+    {
+        string padded = Set.PadRight(1000, '\0');
+        File.WriteAllText(At("a.1.incr.aof"), padded);
+        File.WriteAllText(At("a.manifest"), "file a.1.incr.aof seq 1 type i\n");
+        using var held = new FileStream(At("a.manifest.lock"), FileMode.Create, FileAccess.ReadWrite, FileShare.None);
+        Assert.Equal(0, Shell.Run(SourceTree.Hexad, ["check-aof", "--fix", At("a.1.incr.aof")]).Code);
+        Assert.Equal(padded, File.ReadAllText(At("a.1.incr.aof")));
+    }
+
     private string At(string name) => Path.Combine(_folder, name);
 }
