@@ -216,6 +216,15 @@ public sealed class DamagedCopyTests
         Assert.True(new FlipTrial(tally).Play(count: 6, seed: 1), tally.ToString());
     }
 
+    [Theory]
+    [InlineData("/identity$", 3)]
+    [InlineData("machine-key$", 1)]
+    public void A_flipped_bit_in_what_identifies_a_machine_is_mended_or_named(string pattern, int count)
+    {
+        using var tally = new StringWriter();
+        Assert.True(new FlipTrial(tally) { FilePattern = pattern }.Play(count, seed: 1), tally.ToString());
+    }
+
     private static PrintedFinding AwaitLossAlone(SimulatedMachines machines)
     {
         PrintedFinding[] Problems() => Array.FindAll(

@@ -30,6 +30,15 @@ public sealed class EditedMachineTests
     });
 
     [Fact]
+    public void An_absent_address_that_has_changed_in_the_file_is_named_with_the_former_one() => Play(static machines =>
+    {
+        machines.Type(1, "init");
+        machines.Reboot(1);
+        Write(machines, 1, "machine.conf", machines.FileOn(1, "machine.conf")!.Replace("10.1.0.1", "10.1.0.9"));
+        Assert.Contains($"{Root}/machine.conf had 10.1.0.1", machines.Type(1, "service start", exitCode: 1));
+    });
+
+    [Fact]
     public void A_new_address_stops_nothing_if_the_start_would_fail() => Play(static machines =>
     {
         machines.Type(1, "init");

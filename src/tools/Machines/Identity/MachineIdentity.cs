@@ -45,10 +45,15 @@ internal sealed class MachineIdentity(MachineDirectory machine)
     /// <summary>Gives it an id that no machine has had.</summary>
     public void Create() => MachineDirectory.Write(IdFile, $"{Convert.ToHexStringLower(Ambient.RandomBytes(IdBytes))}\n");
 
-    /// <summary>Stores a presumed id, which must happen before the nodes run at another address.</summary>
-    public void Keep() => MachineDirectory.Write(IdFile, $"{Id}\n");
+    /// <summary>Stores a presumed id, which must happen before the nodes run at another address. It also mends a damaged id.</summary>
+    public void Keep() => MachineDirectory.Write(IdFile, $"{(Roster.Find(Id) ?? OwnerOfKey())?.Id ?? Id}\n");
 
     public void Remember(Roster roster) => MachineDirectory.Write(RosterFile, roster.Encode());
+
+    // Under another id, the machine would replace this member, and so revoke its own key.
+    private KnownMachine? OwnerOfKey() =>
+        MachineKey.Find(machine) is { } key && new SecretStore(machine).Read().PinOf(key.Public) is { } pin
+            ? Roster.FindMember(pin.Id) : null;
 
     private IEnumerable<StoredNode> OwnNodes() =>
         Enumerable.Range(0, machine.Settings.NodeCount).SelectMany(machine.NodesKnownTo).Where(static node => node.IsMyself);

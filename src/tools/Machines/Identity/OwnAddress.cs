@@ -32,8 +32,10 @@ internal static class OwnAddress
         string address = machine.Settings.Address;
         if (IsPresent(address)) return null;
         AdvisedCommand change = commands.ForMachine("address", Placeholder.Ip).If(Precondition.AddressChanged, address);
+        string edit = machine.AcceptedSettings is { } former && former.Address != address
+            ? $" At its last start, {machine.SettingsFile} had {former.Address}." : "";
         return Finding.Fault(FindingCode.AddressAbsent, address, $"This machine does not have its address {address}.",
-            "Its service waits for that before it starts the nodes.", "If the machine has a new one, run '" + change + "'.");
+            "Its service waits for that before it starts the nodes." + edit, "If the machine has a new one, run '" + change + "'.");
     }
 
     public static void Require(MachineDirectory machine, CommandText commands)

@@ -13,6 +13,7 @@ internal static class SecretFindings
     {
         string address = machine.Settings.Address;
         if (Readmission.RefusalOf(machine) is not { } reason) yield break;
+        if (HasReplacedKey(machine)) reason += $" {MachineKey.FileOf(machine)} was damaged or missing, so the service has made a new key.";
         yield return Finding.Risk(FindingCode.MachineShutOut, address, $"The other machines give {address} no new secrets.", reason,
             "If it is still a member, " + Readmission.Advice(address, commands));
     }
@@ -36,5 +37,12 @@ internal static class SecretFindings
                 (pins.Length == 0 ? "Its key is unknown. Unless it is just joining, " : "It catches up when it runs. If it does not, ")
                 + Readmission.Advice(service.Host, commands));
         }
+    }
+
+    // Its own ledger then pins both keys.
+    private static bool HasReplacedKey(MachineDirectory machine)
+    {
+        string id = new MachineIdentity(machine).Id;
+        return new SecretStore(machine).Read().Pins.Count(pin => pin.Id == id) > 1;
     }
 }

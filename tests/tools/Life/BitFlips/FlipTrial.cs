@@ -21,22 +21,27 @@ internal enum FlipOutcome
 /// <summary>Flips single bits in the files of simulated machines, and prints a tally. Each cluster has the next seed.</summary>
 internal sealed class FlipTrial(TextWriter output, bool isVerbose = false, bool hasZeros = false)
 {
-    public const string Usage = "Usage: Hexad.Life bit-flips [--zeros] COUNT [SEED [--verbose]]";
+    public const string Usage = "Usage: Hexad.Life bit-flips [--zeros] [--files REGEX] COUNT [SEED [--verbose]]";
 
     private const int FlipsPerCluster = 25;
 
     private readonly List<(string Kind, FlipOutcome Outcome)> _results = [];
+
+    /// <summary>A regular expression for the paths of the files to draw from; null for all.</summary>
+    public string? FilePattern { get; init; }
 
     /// <summary>Returns the exit code.</summary>
     public static int Run(string[] arguments)
     {
         bool hasZeros = arguments is ["--zeros", ..];
         if (hasZeros) arguments = arguments[1..];
+        string? pattern = arguments is ["--files", var typed, ..] ? typed : null;
+        if (pattern is not null) arguments = arguments[2..];
         bool isVerbose = arguments is [_, _, "--verbose"];
         if (!int.TryParse(arguments.FirstOrDefault(), out int count) || count <= 0 || (arguments.Length > 2 && !isVerbose)
             || !ulong.TryParse(arguments.ElementAtOrDefault(1) ?? "1", out ulong seed))
             throw new FormatException(Usage);
-        return new FlipTrial(Console.Out, isVerbose, hasZeros).Play(count, seed) ? 0 : 1;
+        return new FlipTrial(Console.Out, isVerbose, hasZeros) { FilePattern = pattern }.Play(count, seed) ? 0 : 1;
     }
 
     /// <summary>Whether no flip has failed.</summary>
@@ -58,7 +63,7 @@ internal sealed class FlipTrial(TextWriter output, bool isVerbose = false, bool 
     private void PlayCluster(ulong seed, int count)
     {
         using var world = new VirtualWorld(seed, isVerbose ? output : null);
-        var cluster = new FlippedCluster(world, new Dice(seed), isVerbose ? output : TextWriter.Null);
+        var cluster = new FlippedCluster(world, new Dice(seed), isVerbose ? output : TextWriter.Null, FilePattern);
         int number = 1;
         try
         {
@@ -76,7 +81,8 @@ internal sealed class FlipTrial(TextWriter output, bool isVerbose = false, bool 
         catch (ViolationException violation)
         {
             _results.Add((cluster.Flipped?.Kind ?? "(the set-up)", FlipOutcome.Failed));
-            string command = $"bit-flips {(hasZeros ? "--zeros " : "")}{number} {seed} --verbose";
+            string flags = (hasZeros ? "--zeros " : "") + (FilePattern is null ? "" : $"--files '{FilePattern}' ");
+            string command = $"bit-flips {flags}{number} {seed} --verbose";
             output.WriteLine($"FAILED: {cluster.Flipped?.Path}: {violation.Message}\n  To repeat it: {command}");
         }
     }

@@ -2,6 +2,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Control;
 using Hardware = Hexad.Simulator.Virtual.Machine;
@@ -9,7 +10,7 @@ using Hardware = Hexad.Simulator.Virtual.Machine;
 namespace Hexad.Life;
 
 /// <summary>Three machines of a <see cref="FlipTrial"/>, and their operator.</summary>
-internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter story)
+internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter story, string? filePattern)
 {
     private const int CommandMs = 300_000, MendMs = 90_000;
 
@@ -40,11 +41,11 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
         if (dice.OneIn(2))
             Keys.Call(KnownKeys.NodeOf(machine, dice.Below(Region.ShardedNodesPerServer)), dice.OneIn(4) ? "BGSAVE" : "BGREWRITEAOF");
         Keys.Write(KnownKeys.PortOf(machine), 12);
-        Stop(machine);
+        // A shutdown removes the zeros.
+        bool aimsAtPadded = StoredFile.AllOn(machine.Disk).Any(static each => each.IsPadded) && dice.OneIn(2);
+        Stop(machine, isOrderly: !aimsAtPadded && dice.OneIn(2));
 
-        // Most kinds of files are not the nodes', but most bytes are.
-        bool isOfNode = !dice.OneIn(3);
-        StoredFile file = Flipped = StoredFile.Draw(dice, StoredFile.AllOn(machine.Disk).Where(each => each.IsOfNode == isOfNode));
+        StoredFile file = Flipped = StoredFile.Draw(dice, Candidates(StoredFile.AllOn(machine.Disk), aimsAtPadded));
         (byte[] original, int bit) = (file.Bytes!, file.DrawBit(dice));
         story.WriteLine($"! bit {bit % 8} of byte {bit / 8} flips in {file.Path} on {machine.Address}");
         WasPadded = file.IsPadded;
@@ -60,9 +61,23 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
         return outcome;
     }
 
-    private void Stop(Hardware machine)
+    private StoredFile[] Candidates(StoredFile[] files, bool aimsAtPadded)
     {
-        if (dice.OneIn(2))
+        if (filePattern is not null)
+        {
+            return Array.FindAll(files, file => Regex.IsMatch(file.Path, filePattern)) is [_, ..] matching
+                ? matching : throw new FormatException($"No file matches {filePattern}.");
+        }
+
+        if (aimsAtPadded && Array.FindAll(files, static file => file.IsPadded) is [_, ..] padded) return padded;
+        // Most kinds of files are not the nodes', but most bytes are.
+        bool isOfNode = !dice.OneIn(3);
+        return Array.FindAll(files, file => file.IsOfNode == isOfNode);
+    }
+
+    private void Stop(Hardware machine, bool isOrderly)
+    {
+        if (isOrderly)
         {
             Achieve(machine, "service", "stop");
             return;
@@ -98,14 +113,15 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
         }
 
         ClusterLife.Require(finding is { Commands: [_, ..] }, Rule.NoDeadEnd, $"no command mends it\n{start.Output}");
-        foreach (PrintedCommand command in finding!.Commands) Follow(machine, command);
+        foreach (PrintedCommand command in finding!.Commands) Follow(machine, command, finding.Remedy);
         return true;
     }
 
-    private void Follow(Hardware machine, PrintedCommand command)
+    private void Follow(Hardware machine, PrintedCommand command, string remedy = "")
     {
         machine = Array.Find(_machines, other => other.Address == command.Machine) ?? machine;
-        string? ValueOf(Placeholder name) => name == Placeholder.Token ? Achieve(_machines.First(it => it != machine), "token") : null;
+        string[] token = remedy.Contains($"hexad token --for {machine.Address}") ? ["token", "--for", machine.Address] : ["token"];
+        string? ValueOf(Placeholder name) => name == Placeholder.Token ? Achieve(_machines.First(it => it != machine), token) : null;
         Achieve(machine, command.Fill(ValueOf) ?? throw new ViolationException(Rule.NoDeadEnd, $"nobody can complete {command.Text}"));
     }
 
