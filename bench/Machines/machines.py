@@ -47,10 +47,11 @@ class Address(NamedTuple):
 class Machines:
     """Clients can connect without TLS at the port, and with it at the one below. The services stop with the stack."""
 
-    def __init__(self, stack: contextlib.ExitStack, program: str, port: int, *init_flags: object, network: str = "127.0.0") -> None:
+    def __init__(self, stack: contextlib.ExitStack, program: str, port: int, *init_flags: object, network: str = "127.0.0",
+                 verb: str = "init") -> None:
         self.stack, self.program, self.port, self.network = stack, program, port, network
         self.root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        self.set_up(1, "init", "--port", port, "--no-client-tls", *init_flags)
+        self.set_up(1, verb, "--port", port, "--no-client-tls", *init_flags)
         for number in NUMBERS[1:]:
             self.join(number)
         self.run(1, "status", "--wait", 90)

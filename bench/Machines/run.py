@@ -105,8 +105,8 @@ def start_servers(stack: contextlib.ExitStack) -> dict[str, tuple[Address, Addre
     """Hexad's address and that of Redis, for each column."""
     folder = stack.enter_context(tempfile.TemporaryDirectory())
     if not options.undelayed:
-        output_of("cc", "-shared", "-fPIC", "-o", f"{folder}/slow_sync.so", HERE / "slow_sync.c")
-        os.environ["LD_PRELOAD"] = f"{folder}/slow_sync.so"
+        output_of("cc", "-shared", "-fPIC", "-o", f"{folder}/slow_disk.so", HERE / "slow_disk.c")
+        os.environ["LD_PRELOAD"] = f"{folder}/slow_disk.so"
     single = Machines(stack, options.hexad, options.port + 1, "--single-shard")
     primary, peer = single.first_primary(), Address(HOST, options.port + 200)
     redis(stack, options.peer, peer.port, with_replica=True, more=SYNCED)
