@@ -50,7 +50,7 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     }
 
     /// <summary>Bytes that count against the limit, with the room that is reserved for clients.</summary>
-    public long UsedBytes => AllBytes - UncountedBytes + serving.ClientMemory.ReservedBytes;
+    public long UsedBytes => Counted(AllBytes);
 
     /// <summary>Whether the last slice ended before enough was freed: the next one is background work.</summary>
     public bool IsPending { get; private set; }
@@ -68,7 +68,14 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     public bool IsOverLimit => WouldExceedLimit(0);
 
     /// <summary>Whether this many bytes more would exceed the limit.</summary>
-    public bool WouldExceedLimit(long bytes) => node.Options.MaxMemoryBytes is > 0 and ulong limit && (ulong)(UsedBytes + bytes) > limit;
+    public bool WouldExceedLimit(long bytes)
+    {
+        ulong limit = node.Options.MaxMemoryBytes;
+        if (limit == 0) return false;
+        // Each call asks this. Far from the limit, neither what is uncounted nor what is reserved can change the answer.
+        long all = AllBytes + bytes;
+        return (ulong)(all + serving.ClientMemory.MaxReservedBytes) > limit && (ulong)Counted(all) > limit;
+    }
 
     /// <summary>The highest memory usage since the start.</summary>
     public long PeakBytes => Math.Max(_peakBytes, AllBytes);
@@ -122,11 +129,14 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     public bool EnsureCapacity()
     {
         IsPending = WaitsForLocks = false;
-        bool enough = !IsOverLimit || Reduce();
+        bool canReduce = MayEvict || serving.ClientMemory.MayExceedLimit;
+        bool enough = !canReduce || !IsOverLimit || Reduce();
         _settledBytes = node.Databases.UsedBytes;
         HasFailed = !enough;
         return enough;
     }
+
+    private long Counted(long allBytes) => allBytes - UncountedBytes + serving.ClientMemory.ReservedBytes;
 
     private bool Reduce()
     {

@@ -15,7 +15,6 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     private const int LoginMs = 500, MaxLoginBytes = 1024;
 
     private long _limitedBytes;
-    private bool _mayExceedLimit;
 
     /// <summary>What is on its way between nodes, which <see cref="Bytes"/> does not include.</summary>
     public TransitMemory Transit { get; } = new(serving);
@@ -29,10 +28,13 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     /// The part of <c>maxmemory</c> that keys must leave to clients, as far as these do not use it: the whole <c>maxmemory-clients</c>, but
     /// never more than 1/16. Without it, keys would take that room whenever clients are quiet, and busy clients would exceed the limit.
     /// </summary>
-    internal long ReservedBytes =>
-        LimitBytes is > 0 and var bytes && node.Options.MaxMemoryBytes is > 0 and var limit
-            ? Math.Max(0, Math.Min(bytes, (long)(limit / 16)) - NormalBytes)
-            : 0;
+    internal long ReservedBytes => MaxReservedBytes is > 0 and var bytes ? Math.Max(0, bytes - NormalBytes) : 0;
+
+    /// <summary>The same while clients use nothing.</summary>
+    internal long MaxReservedBytes => Math.Min(LimitBytes, (long)(node.Options.MaxMemoryBytes / 16));
+
+    /// <summary>Whether <see cref="Enforce"/> has anything to check.</summary>
+    internal bool MayExceedLimit { get; private set; }
 
     /// <summary>
     /// Whether free buffers take memory that keys need: they are given back at once. 1/64 of <c>maxmemory</c> always stays for them.
@@ -83,7 +85,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     internal void LimitChanged()
     {
         node.Set(NodeConditions.ClientsLimited, node.Options.MaxMemoryClientsBytes != 0);
-        _mayExceedLimit = true;
+        MayExceedLimit = true;
     }
 
     /// <summary>
@@ -98,14 +100,14 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
             : SessionText.MemoryOf(session) - session.PendingCapacity + session.NeededBytes + SessionText.MemoryBeyond(session);
         _limitedBytes += bytes - session.LimitedBytes;
         session.LimitedBytes = bytes;
-        if (_limitedBytes > LimitBytes) _mayExceedLimit = true;
+        if (_limitedBytes > LimitBytes) MayExceedLimit = true;
     }
 
     /// <summary>A part of a request has arrived. If it alone is longer than the limit, there is nothing to wait for.</summary>
     internal void RequestGrew(Session session)
     {
         Changed(session);
-        if (_mayExceedLimit && session.NeededBytes >= LimitBytes) Evict();
+        if (MayExceedLimit && session.NeededBytes >= LimitBytes) Evict();
     }
 
     /// <summary>
@@ -113,7 +115,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     /// </summary>
     public void Enforce()
     {
-        if (_mayExceedLimit) Evict();
+        if (MayExceedLimit) Evict();
     }
 
     /// <summary>
@@ -122,7 +124,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     /// </summary>
     internal void Evict()
     {
-        _mayExceedLimit = false;
+        MayExceedLimit = false;
         long limit = LimitBytes;
         if (limit == 0) return;
         _limitedBytes = 0;
@@ -134,7 +136,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
             if (session.LimitedBytes > 0) counted.Add(session);
         }
 
-        _mayExceedLimit = false;
+        MayExceedLimit = false;
         if (_limitedBytes <= limit) return;
         counted.Sort(static (a, b) => b.LimitedBytes.CompareTo(a.LimitedBytes));
         for (int i = 0; i < counted.Count && _limitedBytes > limit; i++)
