@@ -40,9 +40,7 @@ namespace Hexad.Engine;
 /// <summary>One node.</summary>
 public sealed class Node : INode, IEngineCommands, IDisposable
 {
-    private readonly IModule[] _modules;
     private readonly OpenLinks _links;
-    private readonly ConvertedMember? _converted;
     private readonly SentinelModule? _sentinel;
     private readonly OverdueScripts? _overdueScripts;
     private bool _clockStarted;
@@ -97,23 +95,12 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Listeners = new Listeners(State);
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable, Calls);
         Connect();
-        IModule[] cluster = Cluster is null ? [] : [Cluster, Cluster.KeyGroups, Durable!, SlotMigrations!, Calls!, CrossShard!, Changes!];
-        if (Standby is not null) cluster = [.. cluster, Standby, Facts!];
-        if (SingleShard is not null) cluster = [.. cluster, SingleShard];
-        if (OneServer is not null) cluster = [.. cluster, OneServer];
-        if (options is { IsSharded: true, PrimaryPort: > 0 })
-            cluster = [.. cluster, _converted = new ConvertedMember(State, Serving, Cluster!)];
+        if (options is { IsSharded: true, PrimaryPort: > 0 }) Converted = new ConvertedMember(State, Serving, Cluster!);
         if (Cluster is not null && options.PrimaryPort > 0)
         {
-            Action<Predicate<Link>> endRelays = SingleShard is null ? _converted!.EndRelays : SingleShard.EndRelays;
-            cluster = [.. cluster, ClientPorts = new TransientListeners(Serving, Cluster, Listeners, endRelays)];
+            Action<Predicate<Link>> endRelays = SingleShard is null ? Converted!.EndRelays : SingleShard.EndRelays;
+            ClientPorts = new TransientListeners(Serving, Cluster, Listeners, endRelays);
         }
-
-        _modules =
-        [
-            Tls, Listeners, Web, Serving.Cron, Serving.Background, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication,
-            Serving.KeyWaits, Migrations, PubSub, Tracking, Search, Revocation,
-        ];
     }
 
     /// <summary>Options, time, keys and counters.</summary>
@@ -203,6 +190,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     /// <summary>Writes the replies of INFO.</summary>
     public InfoReport Info => field ??= new InfoReport(this);
 
+    /// <summary>Takes the clients of <c>primary-port</c> in a sharded cluster; null for others.</summary>
+    internal ConvertedMember? Converted { get; }
+
     /// <summary>The listening sockets.</summary>
     internal Listeners Listeners { get; }
 
@@ -223,9 +213,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             if (Serving.Sessions.AnyWaiting || Serving.LongScripts.AnyKept) return State.Now.Monotonic;
             MonotonicMs next = Serving.Pause.NextWake;
             if (Serving.Commit.Group.NextWake < next) next = Serving.Commit.Group.NextWake;
-            foreach (IModule module in _modules)
-                if (module.NextWake is var wake && wake < next) next = wake;
-            return next;
+            return ModuleOrder.NextWake(this, next);
         }
     }
 
@@ -240,7 +228,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         State.StartedAt = now;
         Begin(now);
         OptionChanges.Apply(this, OptionUpdates.All);
-        foreach (IModule module in _modules) module.Start();
+        ModuleOrder.Start(this);
         new Startup(State, StoredUsers, Tls, Storage, Replication, Cluster, Durable, Listeners) { Facts = Facts }.Begin();
     }
 
@@ -266,7 +254,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (link.Owner is { } owner) owner.Opened(link);
         else if (ClientPorts?.Excludes(link) == true) link.Close(State.Host, CloseMode.Now);
         else if (link.Listener is { LeadsToPrimary: true } && SingleShard is not null) SingleShard.Connected(link);
-        else if (link.Listener is { LeadsToPrimary: true }) _converted!.Connected(link);
+        else if (link.Listener is { LeadsToPrimary: true }) Converted!.Connected(link);
         else if (link.Kind == LinkKind.Sentinel) _sentinel!.Accept(link);
         else if (link.Kind == LinkKind.Client) Serving.Sessions.Accept(link);
         else if (link.Kind == LinkKind.BusInbound) Cluster!.Accepted(link);
@@ -349,14 +337,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         }
 
         Serving.Pause.Tick();
-        foreach (IModule module in _modules)
-        {
-            module.Tick();
-            // The next module may begin a snapshot or change the role: keys that have expired must be in the stream by then.
-            Serving.Dispatcher.PropagatePending();
-            // A long step has let inputs in, and the data has yet to follow what they have changed.
-            if (Serving.LongScripts.HasEffects || Serving.Atomic.IsAbandoned) return;
-        }
+        ModuleOrder.Tick(this);
     }
 
     /// <inheritdoc/>
@@ -371,7 +352,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         //    that are queued, which could take their elements. Serving a client queues it.
         SingleShard?.EndBatch();
         _sentinel?.EndBatch();
-        _converted?.EndBatch();
+        Converted?.EndBatch();
         OneServer?.EndBatch();
         Serving.KeyWaits.Serve();
         Calls?.Run();
