@@ -48,6 +48,7 @@ internal sealed class FormerPrimary
         bool isLast = _isLastDue && _node.Now.Monotonic - _namedAt >= ConnectMs;
         if (isLast || (_isLastDue && isReplica && !_wasReplica)) DisconnectApplications();
         (_isLastDue, _wasReplica) = (_isLastDue && !isLast, isReplica);
+        if (_refused.Count + _loggingIn.Count == 0) return;
         foreach (Session session in _refused)
             if (!isServing) Disconnect(session);
         _refused.Clear();

@@ -20,7 +20,8 @@ public readonly record struct TermMarker(ShardId Shard, Term Term)
     public static bool TryRead(ReadOnlySpan<byte> unit, out TermMarker marker)
     {
         marker = default;
-        return unit.StartsWith(Command) && Encoding.ASCII.GetString(unit).Split("\r\n") is [_, _, _, _, var argument, ""]
+        return unit.StartsWith(Command) && HasName(unit[Command.Length..])
+            && Encoding.ASCII.GetString(unit).Split("\r\n") is [_, _, _, _, var argument, ""]
             && argument.StartsWith(Name, StringComparison.Ordinal) && TryParse(argument[Name.Length..], out marker);
     }
 
@@ -45,4 +46,8 @@ public readonly record struct TermMarker(ShardId Shard, Term Term)
     }
 
     public override string ToString() => $"{Shard}:{Term}";
+
+    // Most PINGs of a stream are marks of the log of changes, and need not be decoded.
+    private static bool HasName(ReadOnlySpan<byte> bulk) => bulk[(bulk.IndexOf((byte)'\n') + 1)..] is var argument
+        && argument.Length >= Name.Length && Ascii.Equals(argument[..Name.Length], Name);
 }
