@@ -51,10 +51,12 @@ internal sealed class CommandLine
 
     public CommandLine(MachineCommand command, string[] arguments, ToolConsole console)
     {
-        Console = console;
+        (Verb, Console) = (command.Name, console);
         (Arguments, _flags) = new VerbParser(command).Parse(arguments);
         Directory = MachineDirectory.Choose(Value("--dir"));
     }
+
+    public string Verb { get; }
 
     public ToolConsole Console { get; }
 

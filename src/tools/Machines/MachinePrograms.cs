@@ -18,7 +18,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private (string Title, MachineCommand[] Commands)[] ByTask =>
     [
-        ("Set up a cluster", [Init, Join, Token]),
+        ("Set up a cluster", [Create, Init, Join, Token]),
         ("Connect applications", [ConnectCommand.Command, UserCommand.Command, ClientsCommand.Command, CertificateCommand.Command]),
         ("Operate", [StatusCommand.Command, Service, RotateCommand.Command, ManagerVerb.Command, ChangesVerb.Command]),
         ("Change the cluster", [ScaleVerb.Command, DrainCommand.Command, AddressCommand.Command, KeyGroupsVerb.Command,
@@ -28,13 +28,21 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
         ("Repair", [RecoverVerb.Command, MendCommand.Command, DiscardCommand.Command]),
     ];
 
-    private MachineCommand Init => new("init", "",
-        "Sets up the first machine of a cluster, and starts its service. The cluster serves once two more have joined.",
-        InitCommand.Flags, line => SetUp(line, new InitCommand(line).SetUp, new InitCommand(line).Report))
+    private MachineCommand Create => new(Preset.Create.Verb, "", """
+        Sets up the first machine of a cluster with the recommended defaults. The cluster serves once two more have joined.
+        It has one shard with three copies, and acknowledges a write once two have it on disk. It also preallocates
+        its append-only files, and limits the memory of clients. A standby or a rebuilt cluster inherits its settings.
+        """, InitCommand.CreateFlags, line => RunInit(line, Preset.Create))
+    { Example = "--backup s3://backups/shop\n--sharded\n--from-backup s3://backups/shop --key-file backup.key" };
+
+    private MachineCommand Init => new(Preset.Init.Verb, "",
+        "Sets up the first machine of a cluster, and starts its service. The cluster serves once two more have joined.\n"
+            + "Unlike 'hexad create', it makes several shards by default, and a write waits for all copies that are in sync.",
+        InitCommand.InitFlags, line => RunInit(line, Preset.Init))
     { Example = "--single-shard\n--from-backup s3://backups/shop --key-file backup.key" };
 
     private MachineCommand Join => new("join", "TOKEN",
-        "Sets up a further machine, and starts its service. 'hexad init' and 'hexad token' print a token.",
+        "Sets up a further machine, and starts its service. 'hexad create' and 'hexad token' print a token.",
         JoinCommand.Flags, RunJoin)
     { Example = "TOKEN\n--token-file token --successor-of 10.0.0.1" };
 
@@ -80,6 +88,12 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
         {
             line.Print($"Warning: The service runs as {line.Directory.Root} is set up, and ignores the other arguments. {e.Message}");
         }
+    }
+
+    private int RunInit(CommandLine line, Preset preset)
+    {
+        var init = new InitCommand(line, preset);
+        return SetUp(line, init.SetUp, init.Report);
     }
 
     private int RunJoin(CommandLine line)

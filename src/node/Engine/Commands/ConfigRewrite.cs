@@ -29,7 +29,7 @@ internal sealed class ConfigRewrite(NodeState node, StoredUsers storedUsers, Ses
         }
 
         string text = ConfigRewriter.Rewrite(
-            TextFile.Read(read.Result), node.Options, storedUsers.ConfigLines(), everything);
+            TextFile.Read(read.Result), node.Options, storedUsers.ConfigLines(), everything, node.SharesSettings);
         node.Host.Submit(new FileWork
         {
             Worker = Worker.State,

@@ -96,6 +96,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         // Of the input buffer, only what the request needs counts, not the room that it has grown by.
         long bytes = (session.Flags & Exempt) != 0 ? 0
             : SessionText.MemoryOf(session) - session.PendingCapacity + session.NeededBytes + SessionText.MemoryBeyond(session);
+        if (bytes > ManagementReserveBytes && IsTransfer(session)) bytes = 0;
         _limitedBytes += bytes - session.LimitedBytes;
         session.LimitedBytes = bytes;
         if (_limitedBytes > LimitBytes) _mayExceedLimit = true;
@@ -152,6 +153,11 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         text.Line("client_recent_max_input_buffer", serving.Sessions.Sweep.LastPass.LongestInputBytes);
         text.Line("client_recent_max_output_buffer", serving.Sessions.Sweep.LastPass.LongestOutputBytes);
     }
+
+    // The backup, restores, imports and standbys of machines must carry values of any size, and limit their batches themselves.
+    // "hexad cli" has the same login, and can be forgotten in MONITOR or SUBSCRIBE.
+    private bool IsTransfer(Session session) => node.Options.ClientPortsManaged
+        && (session.Flags & SessionFlags.Monitor) == 0 && session.Subscriptions is null && serving.Sessions.IsManagement(session);
 
     // A tool is known only by its login, which follows its connection.
     private bool MayBeManagement(Session session) => serving.Sessions.IsManagement(session)

@@ -9,6 +9,7 @@ using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Durability;
+using Hexad.Options;
 
 namespace Hexad.SharedFacts;
 
@@ -40,6 +41,7 @@ internal sealed class SettingsChange(
         SharedDocument planned = present.With(amendment.Values);
         if (!SettingEntries.AreShared(planned)) Commit(present, amendment);
         else if (planned.Bytes > Math.Max(present.Bytes, SharedDocument.MaxBytes)) done(DocumentOwner.TooLarge);
+        else if (WhyTooRecent(present, planned) is { } refusal) done($"ERR Nothing was changed. {refusal}");
         else
         {
             // Also if no entry changes: a node may have a value of its own, from CLUSTER SETTINGS LOCAL.
@@ -50,6 +52,17 @@ internal sealed class SettingsChange(
                 else Commit(present, amendment);
             });
         }
+    }
+
+    // An older node would pass the check, since it ignores the options that it lacks. Going back to the default is always allowed.
+    private string? WhyTooRecent(SharedDocument present, SharedDocument planned)
+    {
+        bool IsSwitchedOn(OptionRow row) => planned[SettingEntries.Option + row.Name] is { } value && value != row.DefaultText
+            && value != present[SettingEntries.Option + row.Name];
+        if (RecentOptions.Rows.FirstOrDefault(IsSwitchedOn) is not { } option) return null;
+        string[] older = [.. calls.Members().Where(static node => !node.JudgesScripts).Take(MaxNamedNodes).Select(CallErrors.NameOf)];
+        return older.Length == 0 ? null : $"{option.Name} needs a release after {RecentOptions.LastRelease} on every node. "
+            + $"First upgrade these, or start them if they are down: {string.Join(", ", older)}";
     }
 
     private void Commit(SharedDocument present, Amendment amendment) => amendments.Send(amendment, result =>

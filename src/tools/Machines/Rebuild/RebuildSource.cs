@@ -44,7 +44,7 @@ internal sealed class RebuildSource
         var request = new ClusterRequest
         {
             Command = "restore",
-            Bucket = bucket with { CommandFor = address => line.Typed($"init {line.FlagsWith(FromBackup, address)}") },
+            Bucket = bucket with { CommandFor = address => line.Typed($"{line.Verb} {line.FlagsWith(FromBackup, address)}") },
             DefaultsToLatest = true,
             Until = line.Value(Until),
             BeforeFlush = line.Has(BeforeFlush),

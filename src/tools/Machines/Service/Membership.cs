@@ -177,6 +177,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             throw new MachineException(error);
         // The cluster stores it, so those of earlier releases keep their size, and their room for data.
         if (settings.IsSingleShard) _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{settings.BacklogBytes}");
+        Preset.Apply(machine, _nodes);
         Enter(Self.Host, nodes: null);
         if (source.Count > 0)
         {

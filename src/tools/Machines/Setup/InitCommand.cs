@@ -8,19 +8,18 @@ using Hexad.Options;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad init</c> sets the first machine of a cluster up.</summary>
-internal sealed class InitCommand(CommandLine line)
+/// <summary><c>hexad create</c> and <c>hexad init</c> set the first machine of a cluster up, each with its own defaults.</summary>
+internal sealed class InitCommand(CommandLine line, Preset preset)
 {
+    private const string SingleShard = "--single-shard", Sharded = "--sharded";
     private const int MaxNodeCount = 32, MaxPort = 55_000;
     internal const long MinNodeBytes = 32L << 20, MaxNodeBytes = 1L << 50;
 
     // One thread loads a shard, and a new copy is sent as a whole.
     internal const long MaxAdvisedShardBytes = 25L << 30;
 
-    public static readonly Flag[] Flags =
+    private static readonly Flag[] ClusterFlags =
     [
-        .. NewMachine.Flags,
-        new("--single-shard", "", "One shard with three copies: faster, and any keys may meet in a script (advised up to 25 GB)"),
         new("--cacert", "FILE", "The private authority of your own certificates, which the nodes then trust too"),
         new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below"),
         new("--port", "PORT", "The port for clients, with which all others move (default: 6379)"),
@@ -33,6 +32,21 @@ internal sealed class InitCommand(CommandLine line)
         new("--replicas", "1|2", "Replicas of each shard (default: 1)"),
         new("--no-spares", "", "Uses all nodes for data, so that lost copies wait for a new machine"),
         new("--lost-after", "DURATION", "Silence after which a machine's copies are rebuilt (default: 10m)"),
+    ];
+
+    public static readonly Flag[] InitFlags =
+    [
+        .. NewMachine.Flags,
+        new(SingleShard, "", "One shard with three copies: faster, and any keys may meet in a script (advised up to 25 GB)"),
+        .. ClusterFlags,
+    ];
+
+    public static readonly Flag[] CreateFlags =
+    [
+        .. NewMachine.Flags,
+        new(SingleShard, "", "One shard with three copies (default, unless a backup or a standby's source has several)"),
+        new(Sharded, "", "Several shards, for more than 25 GB or one core; allows --nodes, --replicas and --no-spares"),
+        .. ClusterFlags,
     ];
 
     private readonly NewMachine _new = new(line);
@@ -48,11 +62,15 @@ internal sealed class InitCommand(CommandLine line)
         // A restarted container may not mean to. The new cluster serves nobody until two machines have joined.
         if (line.Has("--foreground") && !Machine.Exists && RetirementDuty.HasRetired(Machine))
             line.Console.WriteError("Warning: This machine was taken out of its cluster, and now begins a new, empty one.\n");
+        if (line.Has(SingleShard) && line.Has(Sharded)) throw new MachineException($"Give either {SingleShard} or {Sharded}.");
         RebuildSource.CheckFlags(line);
         JoinToken? token = line.Value("--standby-of") is { } text
             ? JoinToken.Parse(Files.Exists(text) ? Files.ReadAllText(text) : text) : null;
         if (Machine.Exists)
         {
+            preset.RequireSame(line);
+            if (line.Has(Sharded) && Machine.IsSingleShard)
+                throw new MachineException($"This machine is set up already, for a single shard. See '{line.Typed("scale")}'.");
             _new.RequireSame(WithOptions(Machine.Settings with { StandbyOf = token?.Cluster ?? Machine.Settings.StandbyOf }));
             if (line.Value("--backup") is { } wanted && BackupTarget.FirstOf(Machine)?.Target != BackupTarget.Normalize(wanted))
                 throw new MachineException($"This machine is set up already. Use: {line.Typed($"backup {Invocation.Word(wanted)}")}");
@@ -65,7 +83,7 @@ internal sealed class InitCommand(CommandLine line)
         MachineSettings settings = WithOptions(Defaults(source, backup));
         if (settings.IsCache && (source is not null || line.Has("--backup")))
             throw new MachineException("A cache keeps no log of changes, which a backup and a standby need.");
-        if (line.Has("--single-shard")) settings = settings with { IsDivided = false };
+        if (line.Has(SingleShard)) settings = settings with { IsDivided = false };
         if (settings.IsUndivided) RequireSingleShardFits(settings, source);
         // Three machines of a divided cluster may have its three copies, as before the division.
         else if (settings is { IsDivided: false, HasSpares: true }
@@ -79,6 +97,7 @@ internal sealed class InitCommand(CommandLine line)
         {
             backup?.PlanFor(settings).Save(Machine);
             StartupOptions.Adopt(Machine);
+            preset.Mark(Machine);
             Membership.MarkFounder(Machine, source?.Services ?? []);
             if (line.Value("--backup") is not { } target) return;
             foreach ((string name, string secret) in BackupTarget.ForInit(Machine, target, line.Print)) Machine.WriteSecret(name, secret);
@@ -103,6 +122,7 @@ internal sealed class InitCommand(CommandLine line)
             if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
         }
 
+        if (state.Phase == MembershipPhase.Waiting) ReportOptions(Preset.PendingOptionsOf(Machine));
         ClientPorts ports = ClientPorts.Of(Machine);
         string forClients = ports.HasSentinel ? $"{ports.PreferredPort} and {ports.SentinelPort}" : $"{ports.PreferredPort}";
         line.Print($"""
@@ -113,6 +133,13 @@ internal sealed class InitCommand(CommandLine line)
             """);
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
         if (SavedSecrets.HaveConsent(Machine)) line.Print(SavedSecrets.Notice);
+    }
+
+    private void ReportOptions(IReadOnlyList<PresetOption> options)
+    {
+        if (options.Count == 0) return;
+        line.Print("\nThe cluster begins with these options, which CONFIG SET can change while it serves:");
+        foreach (PresetOption option in options) line.Print($"  {option.Name} {option.Value}: {option.Effect}");
     }
 
     // The nodes of a member that has just restarted answer only once they reach the others, so its files supply the addresses.
@@ -133,23 +160,31 @@ internal sealed class InitCommand(CommandLine line)
         The password of the user default is in {Machine.SecretFile(MachineSecrets.Password)}, and clients need {Machine.TrustFile}.
         """;
 
-    private static void RequireSingleShardFits(MachineSettings settings, Invitation? source)
+    private void RequireSingleShardFits(MachineSettings settings, Invitation? source)
     {
+        if (line.Has(Sharded))
+        {
+            throw new MachineException($"The {(source is null ? "backup" : "source")} has a single shard, and the new cluster gets its "
+                + $"shape. Leave {Sharded} out; 'hexad scale' can divide the shard later.");
+        }
+
         if (source is { Settings.IsUndivided: false })
             throw new MachineException("The source is no single shard, and a standby has its shape. Leave --single-shard out.");
         if (settings is { NodeCount: 1, ReplicaCount: ClusterGoal.FewestMachines - 1, HasSpares: true }) return;
         throw new MachineException("A single shard has one node on each machine and three copies, and further machines are spares. "
-            + "Leave --nodes, --replicas and --no-spares out.");
+            + $"Leave --nodes, --replicas and --no-spares out{(preset.IsSingleShard && source is null ? $", or add {Sharded}" : "")}.");
     }
 
     private string? AdviceOnShape(MachineSettings settings, long capacityBytes)
     {
         string limit = NewMachine.Size(MaxAdvisedShardBytes);
         string again = $"To change now, run '{line.Typed("service stop")}', move {Machine.Root} away, and repeat this command";
+        (string forOne, string forSeveral) = preset.IsSingleShard ? ($"without {Sharded}", $"with {Sharded}")
+            : ($"with {SingleShard}", $"without {SingleShard}");
         if (!settings.IsSingleShard)
-            return $"For up to {limit}, one shard with three copies is faster at transactions and scripts.\n{again} with --single-shard.";
+            return $"For up to {limit}, one shard with three copies is faster at transactions and scripts.\n{again} {forOne}.";
         return capacityBytes <= MaxAdvisedShardBytes ? null
-            : $"If you expect more than {limit}, several shards restart and repair sooner.\n{again} without --single-shard.";
+            : $"If you expect more than {limit}, several shards restart and repair sooner.\n{again} {forSeveral}.";
     }
 
     // A standby is like its source, so that it can take its place.
@@ -165,8 +200,9 @@ internal sealed class InitCommand(CommandLine line)
         }
 
         MachineSettings? former = backup?.ShapeFor(cluster, address);
-        MachineSettings settings = former ?? new MachineSettings { Cluster = cluster, Address = address };
-        bool isSingleShard = settings.IsUndivided || line.Has("--single-shard");
+        MachineSettings settings = former
+            ?? new MachineSettings { Cluster = cluster, Address = address, IsSingleShard = preset.IsSingleShard && !line.Has(Sharded) };
+        bool isSingleShard = settings.IsUndivided || line.Has(SingleShard);
         if (isSingleShard) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1, HasSpares = true };
         if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;
         int nodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount;
@@ -182,7 +218,7 @@ internal sealed class InitCommand(CommandLine line)
         ReplicaCount = line.Number("--replicas", 1, ClusterGoal.FewestMachines - 1) ?? settings.ReplicaCount,
         LostAfterMs = line.DurationMs("--lost-after") ?? settings.LostAfterMs,
         HasSpares = settings.HasSpares && !line.Has("--no-spares"),
-        IsSingleShard = settings.IsSingleShard || line.Has("--single-shard"),
+        IsSingleShard = settings.IsSingleShard || line.Has(SingleShard),
         IsCache = settings.IsCache || line.Has("--cache"),
         RequiresClientTls = settings.RequiresClientTls && !line.Has("--no-client-tls"),
     };

@@ -1,0 +1,17 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Options;
+
+/// <summary>
+/// The shared options that the last release lacks. It ignores them in the shared settings, but does not start with one in a file. While
+/// they have their defaults, it can run beside this release, and on its files.
+/// </summary>
+public static class RecentOptions
+{
+    public const string LastRelease = "0.7.0";
+
+    public static IEnumerable<OptionRow> Rows => NodeOptions.Rows.Where(Has);
+
+    public static bool Has(OptionRow row) => row.Id is OptionId.ClusterDurableCommit or OptionId.AppendPreallocate;
+}

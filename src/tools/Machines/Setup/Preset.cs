@@ -1,0 +1,64 @@
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Options;
+
+namespace Hexad.Machines;
+
+/// <summary>The defaults of a verb that sets up a cluster. A released verb keeps its own, so new ones go to <see cref="Create"/>.</summary>
+/// <param name="Verb">The argument after <c>hexad</c>.</param>
+/// <param name="IsSingleShard">The shape, unless a flag, a standby's source or a backup decides it.</param>
+/// <param name="Options">Shared options. They are set once, when the cluster is formed, and belong to the operator from then on.</param>
+internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<PresetOption> Options)
+{
+    // Only the first machine of "hexad create" has it.
+    private const string CreatedMark = "created";
+
+    public static readonly Preset Init = new("init", IsSingleShard: false, []);
+
+    public static readonly Preset Create = new("create", IsSingleShard: true,
+    [
+        new("cluster-durable-commit", "majority", "With three copies, a write is acknowledged once two have it on disk."),
+        new("aof-preallocate", "yes", "Appends overwrite zeros, which makes syncs cheaper."),
+        // A cluster's capacity is 95 % of maxmemory, so this takes no room from the data.
+        new("maxmemory-clients", "5%", "The largest clients are closed when buffers exceed this share of maxmemory."),
+    ]);
+
+    public static Preset Of(MachineDirectory machine) => Files.Exists(machine.PathOf(CreatedMark)) ? Create : Init;
+
+    /// <summary>The options for the cluster that this machine is forming. A standby and a rebuilt cluster inherit theirs instead.</summary>
+    public static IReadOnlyList<PresetOption> PendingOptionsOf(MachineDirectory machine) =>
+        machine.Settings.StandbyOf.Length > 0 || RebuildPlan.Of(machine)?.Settings is not null ? [] : Of(machine).Options;
+
+    /// <summary>Gives a new cluster its options. A value that the operator has set, or put into this machine's files, wins.</summary>
+    public static void Apply(MachineDirectory machine, LocalNodes nodes)
+    {
+        PresetOption[] unset = [.. PendingOptionsOf(machine).Where(option => HasDefault(option.Name))];
+        if (unset.Length == 0) return;
+        IReadOnlyDictionary<string, string> edits = new NodeConfiguration(machine, 0, new ConfigLayout(machine, onlyNode: 0)).Values;
+        nodes.Call(machine.Nodes[0],
+            ["CONFIG", "SET", .. unset.SelectMany(option => new[] { option.Name, edits.GetValueOrDefault(option.Name, option.Value) })]);
+
+        bool HasDefault(string name) =>
+            nodes.Call(machine.Nodes[0], "CONFIG", "GET", name).Find(name)?.Text == NodeOptions.Find(name)!.DefaultText;
+    }
+
+    public void Mark(MachineDirectory machine)
+    {
+        if (this == Create) MachineDirectory.Write(machine.PathOf(CreatedMark), "");
+    }
+
+    /// <summary>The other verb must not succeed, since its caller would rely on defaults that the cluster may lack.</summary>
+    public void RequireSame(CommandLine line)
+    {
+        if (Of(line.Directory) == this) return;
+        IEnumerable<string> values = Create.Options
+            .Select(option => $"{option.Name} {(this == Create ? option.Value : NodeOptions.Find(option.Name)!.DefaultText)}");
+        throw new MachineException($"This machine is set up already, and not by 'hexad {Verb}'. To give its cluster the options of that "
+            + $"command, run: {line.Commands.Program("cli")} config set {string.Join(' ', values)}");
+    }
+}
+
+/// <summary>An option with its value, and a sentence that explains it to the operator.</summary>
+internal sealed record PresetOption(string Name, string Value, string Effect);
