@@ -22,7 +22,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The standby has stopped following. hexad status says why, and what helps (without hexad init: cli --cluster lag)."
+          summary: "The standby has stopped following. hexad status says why, and what helps (configured by hand: cli --cluster lag)."
       # The source's view, which also covers a standby that is gone with its Prometheus.
       - alert: HexadStandbyMissing
         expr: hexad_changes_standby_idle_seconds > 60

@@ -127,7 +127,7 @@ internal static class Program
         new(help.Name, () => help, (_, arguments) => arguments is [.., "--help" or "-h"] ? Print(help.Text()) : run(arguments));
 
     private static ProgramHelp HelpOfHelp() =>
-        new("help", "[COMMAND]", "Explains a command.", [], "init") { Choices = [.. Programs.Select(static program => program.Name)] };
+        new("help", "[COMMAND]", "Explains a command.", [], "create") { Choices = [.. Programs.Select(static program => program.Name)] };
 
     private static int PrintHelp(string[] arguments)
     {

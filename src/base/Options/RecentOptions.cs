@@ -1,5 +1,5 @@
+using System;
 using System.Collections.Generic;
-using System.Linq;
 
 namespace Hexad.Options;
 
@@ -11,7 +11,7 @@ public static class RecentOptions
 {
     public const string LastRelease = "0.7.0";
 
-    public static IEnumerable<OptionRow> Rows => NodeOptions.Rows.Where(Has);
+    public static IReadOnlyList<OptionRow> Rows { get; } = Array.FindAll(NodeOptions.Rows.ToArray(), Has);
 
     public static bool Has(OptionRow row) => row.Id is OptionId.ClusterDurableCommit or OptionId.AppendPreallocate;
 }

@@ -33,8 +33,12 @@ internal static class DurabilityMetrics
                 break;
             case "storage_error" or "cannot_store" or "hears" or "slots" or "slots_taken" or "data_primary" or "move_shards" or "kept_file":
                 break;
-            case "voters":
-                page.Add(Prefix + field, value.Split(',').Length.ToString(CultureInfo.InvariantCulture));
+            case "commit":
+                page.Add(Prefix + "commit_majority", Flag(value == "majority"));
+                break;
+            case "voters" or "catching_up":
+                int count = value.Split(',', StringSplitOptions.RemoveEmptyEntries).Length;
+                page.Add(Prefix + field, count.ToString(CultureInfo.InvariantCulture));
                 break;
             case "commit_lag_ms":
                 page.Add(Prefix + "commit_lag_seconds",
@@ -43,7 +47,7 @@ internal static class DurabilityMetrics
             case "elections" or "removals":
                 page.Add(Prefix + field + "_total", value);
                 break;
-            case not ("shard" or "primary" or "in_sync" or "waits_for" or "stop_reason"):
+            case not ("shard" or "primary" or "in_sync" or "waits_for" or "stop_reason" or "commit_reason"):
                 page.Add(Prefix + field, value);
                 break;
         }

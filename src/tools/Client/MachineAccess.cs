@@ -63,7 +63,7 @@ public sealed class MachineAccess
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // The package's directory is closed too, so this user cannot tell a machine from a single server.
-            return e is IOException ? "" : "If 'hexad init' or 'hexad join' has set up this machine, run hexad with sudo: "
+            return e is IOException ? "" : "If 'hexad create' or 'hexad join' has set up this machine, run hexad with sudo: "
                 + $"this user may not read the address and login in {directory}.\n";
         }
     }

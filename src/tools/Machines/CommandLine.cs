@@ -90,7 +90,7 @@ internal sealed class CommandLine
             {
                 if (RetirementDuty.HasRetired(Directory))
                     throw new MachineException(RetirementDuty.Explanation(Directory), ErrorCode.NoMachine);
-                throw new MachineException($"{Directory.Root} is not the directory of a machine. Run 'hexad init' or 'hexad join', or "
+                throw new MachineException($"{Directory.Root} is not the directory of a machine. Run 'hexad create' or 'hexad join', or "
                     + $"name the directory with --dir or {MachineDirectory.Variable}.", ErrorCode.NoMachine);
             }
         }

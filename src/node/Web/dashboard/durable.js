@@ -8,7 +8,7 @@ import { shardColor } from './slots.js';
 export function showDurableShards() {
   const names = ids => withNames(ids ?? '').replaceAll(',', ', ');
   const all = counted(cluster.durable.length, 'shard'), troubled = cluster.durable.filter(node => durability(node)[1] !== 'good');
-  const copies = Math.min(...cluster.durable.map(node => node.figures.durability_copies));
+  const copies = Math.min(...cluster.durable.map(node => copiesOfWrite(node.figures)));
   const isBad = troubled.some(node => durability(node)[1] === 'bad');
   panel('durable', {
     isShown: cluster.durable.length > 0,
@@ -46,5 +46,13 @@ function durability({ figures, hasFigures, slots }) {
   if (figures.durability_slots_taken) return [`its slots ${figures.durability_slots_taken} have been given to others`, 'bad'];
   if (figures.durability_mode !== 'on') return ['being switched on', 'warn'];
   const found = (figures.durability_warnings ?? '').split(',').filter(Boolean).map(name => warnings.get(name) ?? name);
-  return found.length > 0 ? [found.join('; '), 'warn'] : [`${figures.durability_copies} copies of every write`, 'good'];
+  if (figures.durability_catching_up) found.push(`catching up: ${withNames(figures.durability_catching_up)}`);
+  if (found.length > 0) return [found.join('; '), 'warn'];
+  const all = Number(figures.durability_copies), copies = copiesOfWrite(figures);
+  return [copies < all ? `every write on at least ${copies} of ${all} copies` : `${all} copies of every write`, 'good'];
+}
+
+// A majority is all but one member, in a set of three or more.
+function copiesOfWrite({ durability_copies: copies, durability_commit: commit }) {
+  return commit === 'majority' && copies >= 3 ? copies - 1 : copies;
 }

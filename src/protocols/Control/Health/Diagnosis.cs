@@ -43,7 +43,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
             .. Resources.Of(isCluster: true), .. new DifferenceFindings(cluster, commands).All(),
             .. ChangeFindings.Of([.. cluster.Reported], commands), .. FactFindings.Of([.. cluster.Reported], commands),
             .. new RelatedKeyFinding(cluster, commands).All(), .. BusyFindings.Recent(cluster, commands),
-            .. SlowMemberFindings.Of(cluster),
+            .. SlowMemberFindings.Of(cluster, commands), .. CommitFindings.Of(cluster, commands),
         ]));
     }
 

@@ -7,6 +7,7 @@ namespace Hexad.Control;
 /// <summary>
 /// Says which shards the loss of one zone or machine would stop, and what to move. A shard stops if it loses all its copies, or the
 /// majority of its voters. A durable shard needs that majority only when it loses a member. Nodes that do not respond count as lost.
+/// A shard that commits by majority also stops if only one copy is left.
 /// </summary>
 public sealed class OutageForecast
 {
@@ -83,7 +84,9 @@ public sealed class OutageForecast
         bool LosesMajority(IReadOnlyList<string> voters) => voters.Count >= FewestVoters && voters.Count(left.Contains) <= voters.Count / 2
             && _nodes.Any(node => domain.Has(node) && voters.Contains(node.Id));
         bool stopsAsynchronous = LosesMajority(_voters);
-        return new Outage(domain, [.. _shards.Where(shard => shard.Copies.Count > 1 && shard.Copies.All(domain.Has))],
+        bool LosesCopies(PlacedShard shard) => shard.Copies.Count > 1 && shard.Copies.Any(domain.Has)
+            && shard.Copies.Count(copy => !domain.Has(copy)) < (shard.Record?.NeededCopies ?? 1);
+        return new Outage(domain, [.. _shards.Where(LosesCopies)],
             [.. _shards.Where(shard =>
                 shard.Record is { } record ? shard.Copies.Any(domain.Has) && LosesMajority(record.Voters) : stopsAsynchronous)]);
     }
@@ -94,7 +97,10 @@ public sealed class OutageForecast
     private string Cause(Outage outage)
     {
         var parts = new List<string>();
-        if (outage.WithoutCopy.Length > 0) parts.Add($"no copy of {Name(outage.WithoutCopy)}");
+        PlacedShard[] gone = Array.FindAll(outage.WithoutCopy, shard => shard.Copies.All(outage.Domain.Has));
+        PlacedShard[] alone = [.. outage.WithoutCopy.Except(gone)];
+        if (gone.Length > 0) parts.Add($"no copy of {Name(gone)}");
+        if (alone.Length > 0) parts.Add($"no second copy of {Name(alone)}, which majority commits need to keep the last writes");
         if (outage.WithoutMajority.Length > 0) parts.Add($"no majority of the voters of {Name(outage.WithoutMajority)}");
         return $"Outside {outage.Domain}, there is {string.Join(", and ", parts)}.".Replace(" of all shards", " of any shard",
             StringComparison.Ordinal);

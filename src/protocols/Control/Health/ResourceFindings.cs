@@ -67,7 +67,9 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
             if (node.Serves && fill >= NearlyFull && keepsAll)
             {
                 bool isByClients = ClientBuffers.AreOnlyShortage(node);
-                yield return new Finding(fill >= Full ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, node.Address,
+                // The room that maxmemory-clients reserves is not in use, but closed to writes.
+                bool isFull = fill >= Full || node.WriteError.Split(' ')[0] == "OOM";
+                yield return new Finding(isFull ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, node.Address,
                     $"{use}, and can evict no keys ({policy}).",
                     "At the limit, it refuses writes with the error OOM." + ClientBuffers.Breakdown(node),
                     isByClients ? ClientBuffers.RemedyFor(node, commands, isCluster) : RoomForData(node, isCluster, average));
@@ -113,7 +115,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
             yield return Finding.Risk(FindingCode.OptionDiffers, "tls-sni-cert-file",
                 $"The certificate for clients that other nodes have is missing on {lacking}.",
                 "Clients that trust only its authority cannot connect there.",
-                "Set tls-sni-cert-file there. On a machine of 'hexad init', use 'hexad certificate'.");
+                "Set tls-sni-cert-file there. On a machine of 'hexad create', use 'hexad certificate'.");
         }
 
         foreach ((string kind, string option) in CertificateFiles)
@@ -129,7 +131,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
                 : (nodes.Any(IsOverdue) ? overdueRenewal : Severity.Note, $"expires in {seconds / TimeSpan.SecondsPerHour} h");
             yield return new Finding(severity, FindingCode.CertificateExpires, option,
                 $"The certificate in {option} of {Diagnosis.Addresses(nodes)} {state}.", "After that, new TLS connections fail.",
-                "Renew it. Machines of 'hexad init' and nodes with tls-auto-reload-interval read it by themselves; send others SIGHUP.");
+                "Renew it. Machines of 'hexad create' and nodes with tls-auto-reload-interval read it by themselves; send others SIGHUP.");
         }
     }
 

@@ -7,7 +7,7 @@ using System.Linq;
 namespace Hexad.Control;
 
 /// <summary>Finds the slow member of one shard.</summary>
-internal sealed class SlowMemberFindings(ObservedNode primary, ObservedNode[] members)
+internal sealed class SlowMemberFindings(ObservedNode primary, ObservedNode[] members, CommandText commands)
 {
     private const long MinSlowUs = 10_000;
     private const int SlowFactor = 5;
@@ -21,9 +21,12 @@ internal sealed class SlowMemberFindings(ObservedNode primary, ObservedNode[] me
     // With appendfsync always.
     private bool DoWritesWaitForSyncs => primary.Durability!.IsLifeStored;
 
-    public static IEnumerable<Finding> Of(ObservedCluster cluster) => cluster.Nodes
+    private bool CouldCommitByMajority => DoWritesWaitForSyncs
+        && primary.Durability is { Commit: "all", CommitReason: "", InSync.Count: >= DurabilityStatus.FewestForMajority };
+
+    public static IEnumerable<Finding> Of(ObservedCluster cluster, CommandText commands) => cluster.Nodes
         .Where(static node => node.Durability is { State: "primary" })
-        .SelectMany(node => new SlowMemberFindings(node, [node, .. cluster.Replicas[node.Id]]).All());
+        .SelectMany(node => new SlowMemberFindings(node, [node, .. cluster.Replicas[node.Id]], commands).All());
 
     private static bool IsSlow(RecentLatency own, long othersUs) => own.SustainedUs > MinSlowUs && own.SustainedUs > SlowFactor * othersUs;
 
@@ -37,8 +40,8 @@ internal sealed class SlowMemberFindings(ObservedNode primary, ObservedNode[] me
         if (OthersThan(member).Max(SyncUs) is not { } othersUs || !IsSlow(syncs, othersUs)) return null;
         string problem = $"The disk of {member.Address} is slow: a sync takes {Ms(syncs.MedianUs)}, "
             + $"and at most {Ms(othersUs)} on the other members of its shard.";
-        string effect = DoWritesWaitForSyncs ? Effect(member, syncs) : "Clients do not wait for syncs, but a power failure can lose more.";
-        return Finding.Note(FindingCode.SlowMember, member.Address, problem, effect, DiskRemedy);
+        return DoWritesWaitForSyncs ? Note(member, syncs, problem, DiskRemedy) : Finding.Note(FindingCode.SlowMember, member.Address,
+            problem, "Clients do not wait for syncs, but a power failure can lose more.", DiskRemedy);
     }
 
     private Finding? SlowConfirmations(ObservedNode replica)
@@ -53,7 +56,7 @@ internal sealed class SlowMemberFindings(ObservedNode primary, ObservedNode[] me
         };
         string problem = $"The {cause} of {replica.Address} is slow: it confirms a write after {Ms(confirmations.MedianUs)}, "
             + $"and the other members of its shard after at most {Ms(othersUs)}.";
-        return Finding.Note(FindingCode.SlowMember, replica.Address, problem, Effect(replica, confirmations), remedy);
+        return Note(replica, confirmations, problem, remedy);
     }
 
     // The primary's own figure includes no round trip. While the other replicas are down or have just connected, the usual distance
@@ -62,12 +65,30 @@ internal sealed class SlowMemberFindings(ObservedNode primary, ObservedNode[] me
         primary.Views.Any(view => view.MasterId == primary.Id && view.Id != replica.Id)
         && OthersThan(replica).All(other => RecentLatency.OfConfirmations(primary, other) is null);
 
-    private string Effect(ObservedNode member, RecentLatency slow)
+    private Finding Note(ObservedNode member, RecentLatency slow, string problem, Remedy remedy)
     {
-        if (!primary.Durability!.InSync.Contains(member.Id)) return "Clients do not wait for it, since it is not in sync.";
-        if (RecentLatency.OfCommits(primary) is not { } commits) return "Clients wait for it when they write.";
+        (bool isFelt, string effect) = Effect(member, slow);
+        if (isFelt && CouldCommitByMajority)
+        {
+            remedy += "\n    Majority commits hide one slow member, but a write then survives only while two copies keep their data: "
+                + CommitFindings.Switch(primary, "majority", commands);
+        }
+
+        return Finding.Note(FindingCode.SlowMember, member.Address, problem, effect, remedy);
+    }
+
+    // The measured wait decides, since even a majority waits for a member that has fallen far behind.
+    private (bool IsFelt, string Text) Effect(ObservedNode member, RecentLatency slow)
+    {
+        if (!primary.Durability!.InSync.Contains(member.Id)) return (false, "Clients do not wait for it, since it is not in sync.");
+        if (RecentLatency.OfCommits(primary) is not { } commits)
+        {
+            return primary.Durability.SparesOne ? (false, "Clients do not wait for it, since a majority commits.")
+                : (true, "Clients wait for it when they write.");
+        }
+
         bool isFelt = commits.MedianUs >= slow.MedianUs / ExplainedDivisor;
-        return $"Clients {(isFelt ? "wait" : "do not wait")} for it: a commit takes {Ms(commits.MedianUs)}.";
+        return (isFelt, $"Clients {(isFelt ? "wait" : "do not wait")} for it: a commit takes {Ms(commits.MedianUs)}.");
     }
 
     private IEnumerable<ObservedNode> OthersThan(ObservedNode member) => members.Where(other => other.Id != member.Id);

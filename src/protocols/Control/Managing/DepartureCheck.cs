@@ -5,7 +5,8 @@ namespace Hexad.Control;
 
 /// <summary>
 /// Whether the cluster can do without a machine now. Nodes that do not respond count as down. A durable shard goes on if another member
-/// has all its writes, and a majority of its voters is left to drop the absent members from its record.
+/// has all its writes, and a majority of its voters is left to drop the absent members from its record. Where a majority commits, it
+/// takes two other members, since either may lack the last writes.
 /// </summary>
 /// <param name="cluster">The nodes that respond.</param>
 /// <param name="machine">The machine that is to go.</param>
@@ -16,9 +17,11 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
     {
         Shard[] shards = [.. Shards()];
         int withoutCopy = shards.Count(LosesLastCopy);
-        int withoutMajority = shards.Count(shard => !LosesLastCopy(shard) && LosesMajority(shard));
+        int withoutSecond = shards.Count(shard => !LosesLastCopy(shard) && LosesNeededCopy(shard));
+        int withoutMajority = shards.Count(shard => !LosesNeededCopy(shard) && LosesMajority(shard));
         List<string> reasons = [];
         if (withoutCopy > 0) reasons.Add($"the last current copy of {ShardsText(withoutCopy)}");
+        if (withoutSecond > 0) reasons.Add($"one of the two current copies that majority commits need in {ShardsText(withoutSecond)}");
         if (withoutMajority > 0) reasons.Add($"a vote that is needed for the majority of {ShardsText(withoutMajority)}");
         if (reasons.Count == 0) return null;
 
@@ -45,7 +48,7 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
         IEnumerable<Shard> durable = cluster.Nodes.Where(static node => node.IsMember && node.ShardSlots.Count > 0)
             .Select(static node => node.Durability!).GroupBy(static record => record.Shard)
             .Select(static records => records.MaxBy(static record => (record.Term, record.State == "primary"))!)
-            .Select(static record => new Shard(record.InSync, record.Voters));
+            .Select(static record => new Shard(record.CaughtUp, record.Voters, record.NeededCopies));
         return durable.Concat(cluster.Nodes.Where(static node => node.Serves && !node.IsMember).Select(Asynchronous));
     }
 
@@ -53,6 +56,8 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
         [primary.Id, .. cluster.Replicas[primary.Id].Where(static node => node.IsLinkUp == true).Select(static node => node.Id)], []);
 
     private bool LosesLastCopy(Shard shard) => shard.Copies.Any(Leaves) && !shard.Copies.Any(KeepsCopy);
+
+    private bool LosesNeededCopy(Shard shard) => shard.Copies.Any(Leaves) && shard.Copies.Count(KeepsCopy) < shard.NeededCopies;
 
     private bool LosesMajority(Shard shard) => shard.Copies.Concat(shard.Voters).Any(Leaves) && !shard.Copies.All(Remains)
         && shard.Voters.Count > 0 && shard.Voters.Count(Remains) <= shard.Voters.Count / 2;
@@ -65,6 +70,6 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
     private bool KeepsCopy(string id) =>
         Remains(id) && cluster.Find(id) is { IsLoading: false, Durability: not { IsMember: true, State: "syncing" } };
 
-    /// <summary>The ids of the nodes with all its writes, and of its voters.</summary>
-    private sealed record Shard(IReadOnlyList<string> Copies, IReadOnlyList<string> Voters);
+    /// <summary>The ids of the nodes with a current copy, and of its voters.</summary>
+    private sealed record Shard(IReadOnlyList<string> Copies, IReadOnlyList<string> Voters, int NeededCopies = 1);
 }

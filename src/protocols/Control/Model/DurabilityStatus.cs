@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Control;
@@ -21,6 +22,9 @@ public enum DataPlace
 /// <summary>What a node says about the durability of its shard, in <c>INFO durability</c>.</summary>
 public sealed class DurabilityStatus
 {
+    /// <summary>A smaller in-sync set waits for all its members.</summary>
+    public const int FewestForMajority = 3;
+
     private readonly InfoFields _info;
 
     private DurabilityStatus(InfoFields info) => _info = info;
@@ -82,8 +86,28 @@ public sealed class DurabilityStatus
     /// <summary>The ids of the other shards of its open moves; null if it does not say.</summary>
     public IReadOnlyList<string>? MoveShards => Has("move_shards") ? List("move_shards") : null;
 
-    /// <summary>The ids of the members that have every acknowledged write.</summary>
+    /// <summary>The ids of the members that commit. Each has every acknowledged write, unless the shard <see cref="SparesOne"/>.</summary>
     public IReadOnlyList<string> InSync => List("in_sync");
+
+    /// <summary>Those of them that still lack writes from before their entry. A replica knows that only of itself.</summary>
+    public IReadOnlyList<string> CatchingUp => List("catching_up");
+
+    /// <summary>The members that count as copies.</summary>
+    public IReadOnlyList<string> CaughtUp => [.. InSync.Except(CatchingUp)];
+
+    /// <summary>What its record says, all or majority; empty if its release always waits for all.</summary>
+    public string Commit => Text("commit");
+
+    public bool CommitsByMajority => Commit == "majority";
+
+    /// <summary>Whether any one member may lack an acknowledged write. Then only the further of two members surely has all.</summary>
+    public bool SparesOne => CommitsByMajority && InSync.Count >= FewestForMajority;
+
+    /// <summary>How many members of the set must keep their data for the shard to go on by itself.</summary>
+    public int NeededCopies => SparesOne ? 2 : 1;
+
+    /// <summary>At the primary, why the record differs from <c>cluster-durable-commit</c>; empty if it does not.</summary>
+    public string CommitReason => Text("commit_reason");
 
     /// <summary>The ids of the nodes that store the record.</summary>
     public IReadOnlyList<string> Voters => List("voters");

@@ -19,8 +19,14 @@ internal sealed class DataRanking(IReadOnlyList<ObservedNode> members, Durabilit
     /// <summary>Whether another member may have more than <see cref="Best"/>.</summary>
     public bool IsGuess => Finalists().Count > 1;
 
+    /// <summary>Whether writes were committed without one member. The records of a term can differ, so one that says so counts.</summary>
+    public bool SparesOne => members.Any(member => member.Durability is { SparesOne: true } status && status.Term == newest.Term);
+
     /// <summary>Whether a member has every write that was acknowledged under the newest record that is known.</summary>
-    public bool IsComplete(ObservedNode member) => member.Durability!.IsLifeInSync && member.Durability.Term == newest.Term;
+    public bool IsComplete(ObservedNode member) => IsIntact(member) && (!SparesOne || members.Any(other => VouchesFor(other, member)));
+
+    /// <summary>Whether it has all that it has confirmed, but no second member shows that nothing was committed without it.</summary>
+    public bool MayLag(ObservedNode member) => IsIntact(member) && !IsComplete(member);
 
     /// <summary>What a member has, for people.</summary>
     public string Describe(ObservedNode member)
@@ -38,7 +44,14 @@ internal sealed class DataRanking(IReadOnlyList<ObservedNode> members, Durabilit
 
     private string Standing(ObservedNode member) => !WasInSync(member) ? ""
         : !isCurrent ? "; it was in sync once, and the absent nodes may have gone on without it"
-        : IsComplete(member) ? "; it is in sync" : "; it was in sync";
+        : IsComplete(member) ? "; it is in sync" : MayLag(member) ? "; it is in sync, but may lack the last writes" : "; it was in sync";
+
+    private bool IsIntact(ObservedNode member) => member.Durability!.IsLifeInSync && member.Durability.Term == newest.Term;
+
+    // One of any two has each acknowledged write.
+    private bool VouchesFor(ObservedNode second, ObservedNode member) => second != member && IsIntact(second)
+        && (second.Place, member.Place) is (DataPlace.Known, DataPlace.Known)
+        && second.Durability!.Data.CompareTo(member.Durability!.Data) <= 0;
 
     private bool WasInSync(ObservedNode member) => newest.InSync.Contains(member.Id);
 

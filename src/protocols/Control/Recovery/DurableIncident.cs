@@ -36,8 +36,8 @@ internal sealed class DurableIncident
     private bool IsRecordCurrent => DoesMajorityRespond || _absent.Length == 0;
 
     // It has all data, and only its options keep it from being elected.
-    private ObservedNode? Barred =>
-        _members.FirstOrDefault(static member => member.Self.Has("nofailover") && member.Durability!.IsLifeInSync);
+    private ObservedNode? Barred => _members.FirstOrDefault(member => member.Self.Has("nofailover") && member.Durability!.IsLifeInSync
+        && !new DataRanking(_members, _status, IsRecordCurrent).MayLag(member));
 
     /// <summary>The order that makes a member the only in-sync member and voter.</summary>
     public static Order Takeover(ObservedNode member) => new(member.Address, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
@@ -168,8 +168,8 @@ internal sealed class DurableIncident
         List<WayOut> ways = [];
         if (away.Length > 0)
         {
-            ways.Add(new WayOut($"Start {_cluster.Names(away)}.",
-                "Nothing is lost if an in-sync member has kept its data: the shard then goes on by itself."));
+            string kept = ranking.SparesOne ? "two in-sync members have kept their data" : "an in-sync member has kept its data";
+            ways.Add(new WayOut($"Start {_cluster.Names(away)}.", $"Nothing is lost if {kept}: the shard then goes on by itself."));
         }
 
         foreach (ObservedNode emptied in _members.Where(static member => member.Durability!.HasDataOnlyInLog))
@@ -218,6 +218,8 @@ internal sealed class DurableIncident
     {
         if (_members.Any(ranking.IsComplete) && _members.Where(ranking.IsComplete).All(static member => member.Storage.CannotStore))
             return "No in-sync member that responds can store.";
+        if (!_members.Any(ranking.IsComplete) && _members.Any(ranking.MayLag))
+            return "It commits by majority, so it needs two in-sync members with their data, and has only one.";
         if (_members.Any(ranking.IsComplete) || _status.WaitsFor.Any(id => !_status.InSync.Contains(id)))
             return $"Too few of its voters answer: {_cluster.Names(_status.Voters)}.";
         return _status.WaitsFor.Count > 0 ? $"Only {_cluster.Names(_status.WaitsFor)} may have all acknowledged writes."
@@ -232,6 +234,7 @@ internal sealed class DurableIncident
             : ranking.IsComplete(heir) ? "No acknowledged write is lost."
             : ranking.IsGuess ? "Writes that it lacks are lost."
             : "No member that responds has more. Acknowledged writes that it lacks are lost.";
+        if (ranking.MayLag(heir)) loss += "\nIt may lack the last writes, since a majority could commit them without it.";
         return $"This keeps its {heir.Keys} keys. {loss}\nThe other members copy its data, also those that return later. Each first "
             + "saves what it gives up, as kept-*.rdb in its directory, and keeps its append-only file.";
     }

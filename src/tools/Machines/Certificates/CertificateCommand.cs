@@ -14,7 +14,7 @@ internal sealed class CertificateCommand(CommandLine line)
     private const char Separator = '\0';
 
     public static readonly MachineCommand Command = new("certificate", "[remove]", """
-        Shows, replaces or removes your own certificate on this machine, without a restart. Unless 'hexad init' has got --cacert, only
+        Shows, replaces or removes your own certificate on this machine, without a restart. Unless 'hexad create' has got --cacert, only
         clients that ask for one of its host names get it, and the nodes keep the cluster's authority.
         """, [.. GivenCertificate.Flags, new("--cacert", "FILE", "Its authority, if this system does not know that"), VerbRun.Json],
         static line => new CertificateCommand(line).Run())

@@ -35,7 +35,7 @@ internal sealed record GivenCertificate(string Pem, CertificateSource Source, st
         {
             bool mayLackAuthority = verdict.Fitness == Fitness.Refused && check.Authorities is null;
             throw new MachineException(reason + (mayLackAuthority
-                ? " The file needs its chain, as in fullchain.pem. 'init' and 'certificate' take a private authority as --cacert." : ""));
+                ? " The file needs its chain, as in fullchain.pem. 'create' and 'certificate' take a private authority as --cacert." : ""));
         }
 
         if (line.Has("--follow-cert")) source = source with { Way = WayToFollow(machine, source) };
@@ -50,7 +50,7 @@ internal sealed record GivenCertificate(string Pem, CertificateSource Source, st
         if (CertificateFacts.Of(pem) is { } facts && !facts.HostNames.Any())
         {
             throw new MachineException($"{file} has no host name for which clients could ask. A certificate for addresses is for a "
-                + "cluster whose 'hexad init' has got --cacert.");
+                + "cluster whose 'hexad create' has got --cacert.");
         }
 
         CertificateCheck ofSystem = check with { Names = [], Authorities = null, AuthorityPlace = OwnCertificate.SystemAuthorities };

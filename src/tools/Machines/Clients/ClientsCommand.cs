@@ -17,7 +17,7 @@ internal sealed class ClientsCommand(CommandLine line)
         [
             new($"--{ClientPorts.Sentinel}", "on|off", "Answers Sentinel's protocol on port 26379"),
             new($"--{ClientPorts.CloseIsolated}", "on|off", "Makes a machine that is cut off from the others disconnect its clients"),
-            new($"--{ClientPorts.Plain}", "on|off", "Admits clients without TLS on port 6378, or on 6379 after init --no-client-tls"),
+            new($"--{ClientPorts.Plain}", "on|off", "Admits clients without TLS on port 6378, or on 6379 after create --no-client-tls"),
             VerbRun.Json,
         ], static line => new ClientsCommand(line).Run())
     { Example = "--sentinel on" };

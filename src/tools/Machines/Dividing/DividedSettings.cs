@@ -29,6 +29,6 @@ internal static class DividedSettings
             .Any(static replies => Division.IsConverted(ClusterGoal.Parse(replies[0].Find(ClusterGoal.Entry)?.Text)?.Division?.Stage));
         if (!isDivided) return;
         throw new MachineException("The source has been divided since this standby was set up as a single shard. On each machine of the "
-            + "standby, run 'hexad service stop' and move its directory away. Then repeat 'hexad init --standby-of' and the joins.");
+            + "standby, run 'hexad service stop' and move its directory away. Then repeat 'hexad create --standby-of' and the joins.");
     }
 }

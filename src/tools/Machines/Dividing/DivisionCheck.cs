@@ -78,7 +78,7 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
         string[] standbys = [.. node.Readers().Where(static reader => !reader.IsBackup).Select(static reader => reader.Id)];
         if (standbys.Length <= _regions.Count) return [];
         return standbys.Except(_regions.Select(static region => region.Reader)).Select(static id =>
-            Finding.Risk(FindingCode.StandbyNotReady, id, $"The standby {id} was not set up with 'hexad init --standby-of'.", WhyStandby,
+            Finding.Risk(FindingCode.StandbyNotReady, id, $"The standby {id} was not set up with 'hexad create --standby-of'.", WhyStandby,
                 $"Add {ScaleVerb.Force}. That standby then waits until you have converted it by hand."));
     }
 }

@@ -75,7 +75,7 @@ internal static class AddressCommand
         if (Membership.IsFounding(machine))
         {
             throw new MachineException($"The cluster is not formed yet, and has no data of its own. Run '{line.Typed("service stop")}' on "
-                + "its machines, move their directories away, and begin again with 'hexad init'.");
+                + "its machines, move their directories away, and begin again with 'hexad create'.");
         }
 
         new MachinePorts(moved.Settings, inheritedPort: 0).Dispose();

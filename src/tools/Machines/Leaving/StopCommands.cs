@@ -4,6 +4,7 @@ using System.Linq;
 
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Options;
 
 namespace Hexad.Machines;
 
@@ -18,9 +19,12 @@ internal sealed class StopCommands(CommandLine line)
     public int Check()
     {
         var check = StopCheck.Of(Machine, line.Commands);
+        bool isDowngrade = line.Has(DowngradeCheck.Flag.Name);
+        if (isDowngrade) check = check with { Obstacles = [.. check.Obstacles, .. new DowngradeCheck(Machine, line.Commands).Obstacles()] };
+        string release = isDowngrade ? $", also with release {RecentOptions.LastRelease}" : "";
         line.Report.Findings = [.. FindingsOf(check)];
         string[] objections = [.. Objections(check)];
-        foreach (string text in objections.DefaultIfEmpty("OK: the cluster can do without this machine, and it can start again."))
+        foreach (string text in objections.DefaultIfEmpty($"OK: the cluster can do without this machine, and it can start again{release}."))
             line.Print(text);
         return objections.Length == 0 ? 0 : 1;
     }

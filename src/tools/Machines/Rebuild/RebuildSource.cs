@@ -84,7 +84,7 @@ internal sealed class RebuildSource
     {
         (Blueprint? blueprint, string? doubt) = ReadBlueprint(address, bucket);
         if (blueprint?.Secrets.ContainsKey(MachineSecrets.Password) == true) return null;
-        return $"'hexad init {FromBackup}' would not restore {(blueprint is null ? "the shape, " : "")}the certificate authority and "
+        return $"'hexad create {FromBackup}' would not restore {(blueprint is null ? "the shape, " : "")}the certificate authority and "
             + $"secrets/password. {doubt ?? $"A running cluster adds them with 'hexad backup {BucketCopy.Split(address).Prefix}'."}";
     }
 

@@ -13,7 +13,7 @@ internal static class SavedSecrets
     public const string Consent = "backup-has-secrets";
 
     public const string Notice = "The backup's key also opens the applications' password and the certificate authority, which "
-        + "'hexad init --from-backup' restores.";
+        + "'hexad create --from-backup' restores.";
 
     public static readonly string[] Passwords = WithRotation(MachineSecrets.Password);
 

@@ -134,7 +134,7 @@ internal sealed class RegionSurvey
             {
                 yield return Finding.Risk(FindingCode.RegionForgotten, other.Name, $"The region {other.Name} has forgotten this one.",
                     "Its next rotation locks this one out.",
-                    "For a standby, set up new directories with 'hexad init --standby-of'. If they are to stay apart: " + part);
+                    "For a standby, set up new directories with 'hexad create --standby-of'. If they are to stay apart: " + part);
             }
         }
     }

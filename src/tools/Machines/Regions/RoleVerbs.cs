@@ -38,7 +38,7 @@ internal static class RoleVerbs
     { Example = "--dry-run\nwest" };
 
     public static readonly MachineCommand Standby = new(MachineVerbs.Standby, Argument, $"""
-        Makes a region a standby again, as after a promotion. 'hexad init --standby-of' sets up a new one.
+        Makes a region a standby again, as after a promotion. 'hexad create --standby-of' sets up a new one.
         {WhichRegion}
         """, [ListLost, Replace, Of, ToolCall.Patience, .. ToolCall.Flags], RunStandby)
     { Example = "east --list-lost\neast --replace" };
@@ -47,7 +47,7 @@ internal static class RoleVerbs
     {
         var roles = new RegionRoles(line);
         KnownRegion next = roles.Subject;
-        if (roles.Others is []) throw new MachineException("There is no other region. 'hexad init --standby-of' sets one up.");
+        if (roles.Others is []) throw new MachineException("There is no other region. 'hexad create --standby-of' sets one up.");
         var tool = ToolCall.Of(line, [AcceptGap], roles.Commands);
         if (!roles.Answers(next) && Array.Find(roles.Others, it => roles.StatusOf(it) is { IsSealed: true }) is { } closed)
         {

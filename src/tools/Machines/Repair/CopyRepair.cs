@@ -93,7 +93,7 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
                 + "'hexad restore DIRECTORY --only-missing', and the --only-slots that 'recover' has printed.";
         }
 
-        return Ordered is null ? " If 'hexad mend' was used for their shard, they may have writes that it now lacks."
+        return Ordered is null ? " If 'hexad mend' or 'recover' was used for their shard, they may have writes that it now lacks."
             : " They may be the LAST COPY of their shard: keep them until 'hexad restore' has brought its keys back.";
     }
 

@@ -13,7 +13,7 @@ internal static class DivisionCommand
 {
     private const int PatienceMs = 1_800_000;
 
-    private const string WayBack = "The way back is then a new cluster, from 'hexad init --single-shard --from-backup'.";
+    private const string WayBack = "The way back is then a new cluster, from 'hexad create --single-shard --from-backup'.";
 
     public static int Run(CommandLine line, ScaleSurvey survey, int shardCount)
     {

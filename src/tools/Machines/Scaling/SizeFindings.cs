@@ -115,7 +115,7 @@ internal sealed class SizeFindings(ScaleSurvey survey)
             .OrderDescending().Take(target.Shards).Sum();
         int slotCount = (share * target.Shards) - placedCount;
         if (resize.ChangesShards && slotCount > 0) left.Add($"move {slotCount} slots");
-        int shardCount = Math.Min(target.Shards, Primaries.Count(node => node.Durability?.InSync.Count != target.Copies));
+        int shardCount = Math.Min(target.Shards, Primaries.Count(node => node.Durability?.CaughtUp.Count != target.Copies));
         if (resize.ChangesLayout && shardCount > 0) left.Add($"bring {shardCount} of the shards to {target.Copies} copies");
         if (!resize.From.HasMemoryOf(resize.To) && !_size.HasMemoryOf(target)) left.Add("set the memory");
         return left.Count == 0 ? "It takes its last steps." : $"It has yet to {string.Join(", and to ", left)}.";

@@ -76,6 +76,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         .. StandbyStatus.Of(Cluster) is { IsWritable: false } role
             ? [$"Writes:   refused ({$"{role.State}".ToLowerInvariant()}{(role.IsStandby ? $", standby of {role.Source}" : "")})"]
             : (string[])[],
+        .. CommitFindings.GuaranteeOf(Cluster) is { } guarantee ? [$"Commits:  {guarantee}"] : (string[])[],
         .. StandbyLag(),
         .. DivisionStatus.Lines(State),
         $"Backup:   {BackupText()}",
@@ -100,7 +101,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             ObservedNode? node = Cluster.Find(primary.Id);
             yield return [("kind", "shard"), ("primary", node?.Address ?? primary.Address),
                 ("replicas", Cluster.Replicas[primary.Id].Select(static it => it.Address)), ("slots", primary.Slots.Count),
-                ("keys", node?.Keys), ("used", node?.UsedBytes)];
+                ("keys", node?.Keys), ("used", node?.UsedBytes),
+                ("commit", node?.Durability is { IsOn: true } record ? record.SparesOne ? "majority" : "all" : null)];
         }
 
         if (State.Goal.Division is { HasEnded: false } division)
@@ -252,7 +254,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     }
 
     private bool LacksCopies(NodeView primary) => !Cluster.IsReportedBusy(primary.Id)
-        && (Cluster.Find(primary.Id)?.Durability?.InSync.Count(Cluster.Responds) ?? 0) <= State.Goal.Replicas;
+        && (Cluster.Find(primary.Id)?.Durability?.CaughtUp.Count(Cluster.Responds) ?? 0) <= State.Goal.Replicas;
 
     private IEnumerable<Finding> ShardProblems()
     {

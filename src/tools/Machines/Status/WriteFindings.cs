@@ -28,7 +28,7 @@ internal sealed class WriteFindings(ManagedState state, IReadOnlyList<Finding> k
         {
             yield return Finding.Fault(FindingCode.WritesRefused, Addresses(strict), $"The shards of {Addresses(strict)} refuse writes.",
                 $"They have fewer replicas than {Quorum}, which is {first.Options[Quorum]}. The goal is {state.Goal.Replicas}.",
-                "A shard waits for all its copies in sync without that option: "
+                "A shard also waits for its copies in sync without that option: "
                 + Command(first, "CONFIG", "SET", Quorum, "0").If(Precondition.Chosen));
         }
 

@@ -38,7 +38,9 @@ internal static class NodeTroubleFindings
         {
             Remedy ways = trouble.Kind == TroubleKind.DamagedData ? WaysForData(node, folder, commands) : WaysForRecords(commands);
             return Finding.Risk(FindingCode.DamagedCopy, node, problem, trouble.Error,
-                "The service replaces it once the cluster serves without it, so start all machines. If no good copy is left: " + ways);
+                "The service replaces it once the cluster serves without it, so start all machines."
+                + "\n    If its shard stays stopped although another copy is good, go on with that one: "
+                + $"{commands.ForMachine(MachineVerbs.Recover)}\n    If no good copy is left: " + ways);
         }
 
         if (trouble.HasUnfitData)

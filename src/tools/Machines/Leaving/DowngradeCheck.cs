@@ -1,0 +1,58 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Options;
+
+namespace Hexad.Machines;
+
+/// <summary>Whether the last release could start on the files of this machine, and take part in its cluster. It changes nothing.</summary>
+internal sealed class DowngradeCheck(MachineDirectory machine, CommandText commands)
+{
+    public static readonly Flag Flag = new("--downgrade", "", $"For check: also whether release {RecentOptions.LastRelease} can run here");
+
+    private const int AnswerMs = 4000;
+
+    // The field of a shard's record that the last release cannot parse.
+    private const string MajorityField = "commit=majority";
+
+    /// <summary>Each with the next step.</summary>
+    public IEnumerable<string> Obstacles()
+    {
+        IReadOnlyList<NodeConfiguration> own = new ConfigCheck(machine).Nodes;
+        IEnumerable<string> ofLines =
+            from line in own.SelectMany(static node => node.Edits)
+            let option = ConfigText.OptionOf(line.Text)
+            where option is not null && RecentOptions.Has(option)
+            select $"Release {RecentOptions.LastRelease} lacks the option {option.Name}. Comment out {NodeConfiguration.PlaceOf(line)}.";
+        return ofLines.Distinct().Append(ObstacleInCluster(own)).OfType<string>();
+    }
+
+    // A voter also stores the records of shards of which it is no member, and INFO does not show those.
+    private static bool StoresMajority(NodeConfiguration node) =>
+        ConfigText.Read(Path.Combine(node.Options.Directory, $"{node.Options.ClusterConfigFile}.records"))
+            ?.Contains(MajorityField, StringComparison.Ordinal) == true;
+
+    private string? ObstacleInCluster(IReadOnlyList<NodeConfiguration> own)
+    {
+        Endpoint[] nodes = [.. NodeSession.AllNodesOf(machine)];
+        Dictionary<Endpoint, Reply[]> replies = QuickCalls.Ask(
+            machine, nodes, AnswerMs, ["CONFIG", "GET", .. RecentOptions.Rows.Select(static row => row.Name)], ["INFO", "durability"]);
+        if (nodes.Except(replies.Keys).ToArray() is [_, ..] silent)
+            return $"A downgrade needs all nodes, and these do not answer: {string.Join(", ", silent)}. Start their machines.";
+
+        bool IsOn(OptionRow row) => replies.Values.Any(of => of[0].Find(row.Name) is { } value && value.Text != row.DefaultText);
+        if (RecentOptions.Rows.Where(IsOn).Select(static row => $"{row.Name} {row.DefaultText}").ToArray() is [_, ..] defaults)
+        {
+            return $"The cluster uses options that release {RecentOptions.LastRelease} lacks. First run: "
+                + $"{commands.Program("cli")} config set {string.Join(' ', defaults)}";
+        }
+
+        bool isSwitching = own.Any(StoresMajority)
+            || replies.Values.Any(static of => DurabilityStatus.Of(new InfoFields(of[1].Text)) is { CommitsByMajority: true });
+        return isSwitching ? "Not all nodes have stored that writes wait for all copies again. Repeat this check in a few seconds." : null;
+    }
+}
