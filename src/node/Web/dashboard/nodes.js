@@ -109,7 +109,7 @@ function replication(node) {
   if (figures.master_link_status !== 'up')
     return ['no connection to its primary', isMissing(cluster.shards[node.shard][0]) || !cluster.isCluster ? 'bad' : 'warn'];
   if (figures.durability_state === 'syncing') return ['catching up with the in-sync set', 'warn'];
-  if (figures.durability_state === 'in-sync') return figures.durability_catching_up ? 'catching up' : 'in sync';
+  if (figures.durability_state === 'in-sync') return 'in sync';
   const primary = cluster.nodes.find(other => other.id === node.primary)?.figures ?? {};
   if (primary.master_repl_offset === undefined) return 'connected';
   const behind = Number(primary.master_repl_offset) - Number(figures.slave_repl_offset);

@@ -81,15 +81,10 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
 
         foreach (ObservedNode node in Nodes.Where(static node => node.Durability is { IsOn: true, State: "syncing" }))
         {
+            string standing = node.Durability!.CatchingUp.Contains(node.Id) ? "still catching up with" : "not in the in-sync set of";
             yield return Finding.Risk(FindingCode.NotInSync, node.Address,
-                $"Replica {node.Address} is not in the in-sync set of its shard.", "It cannot take over.",
+                $"Replica {node.Address} is {standing} its shard.", "It cannot take over.",
                 "Wait if it has just started. Otherwise, its log names the reason.");
-        }
-
-        foreach (ObservedNode node in Nodes.Where(static node => node is { Durability.State: "in-sync", IsCaughtUpReplica: false }))
-        {
-            yield return Finding.Risk(FindingCode.NotInSync, node.Address, $"Replica {node.Address} is still catching up with its shard.",
-                "It does not count as a copy yet.", "Wait. If it stays so, check its disk and its network.");
         }
     }
 
@@ -148,7 +143,7 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
             if (node.Storage.Fault is { } fault)
             {
                 bool mayHandOver = !node.Self.IsSlave && Nodes.Any(other => other.Self.MasterId == node.Self.Id
-                    && other is { IsCaughtUpReplica: true, Storage.CannotStore: false });
+                    && other is { Durability.State: "in-sync", Storage.CannotStore: false });
                 yield return Finding.Fault(FindingCode.CannotStore, node.Address, $"Node {node.Address} cannot store: {fault}.",
                     node.Self.IsSlave ? "As a replica, it cannot take over." : "As a primary, it refuses writes.",
                     "Free space on its disk, or repair it."

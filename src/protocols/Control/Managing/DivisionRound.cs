@@ -124,7 +124,7 @@ internal sealed class DivisionRound(
         ObservedNode next = _toRestart[0];
         if (!Membership.IsConverting(next)) return new Wait(WaitReason.NotInSync, $"{next.Address} has yet to hear of the division");
         ObservedNode? successor = _cluster.Replicas[next.Id]
-            .FirstOrDefault(static replica => replica.IsCaughtUpReplica && !replica.Self.Has("nofailover"));
+            .FirstOrDefault(static replica => replica.Durability?.State == "in-sync" && !replica.Self.Has("nofailover"));
         return successor is null
             ? Change(division with { Turn = next.Id }, $"Restart {next.Address}")
             : unlessBackingOff(steps.Of(new Move(MoveKind.Promote, Copy.Of(successor))));

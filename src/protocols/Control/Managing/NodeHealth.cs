@@ -49,7 +49,7 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
         _nodes.Values.Count(node => node.Condition != Condition.Lost && (node.Shard is null || node.Shard == ShardOf(primary)));
 
     public static bool IsCatchingUp(ObservedNode node, ObservedCluster cluster) =>
-        cluster.Find(node.Self.MasterId) is { Durability.State: "primary" } && !node.IsCaughtUpReplica;
+        cluster.Find(node.Self.MasterId) is { Durability.State: "primary" } && node.Durability?.State != "in-sync";
 
     public void Observe(ManagedSurvey survey, long nowMs)
     {

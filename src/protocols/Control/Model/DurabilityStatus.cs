@@ -89,7 +89,7 @@ public sealed class DurabilityStatus
     /// <summary>The ids of the members that commit. Each has every acknowledged write, unless the shard <see cref="SparesOne"/>.</summary>
     public IReadOnlyList<string> InSync => List("in_sync");
 
-    /// <summary>Those of them that still lack writes from before their entry. A replica knows that only of itself.</summary>
+    /// <summary>Those of them that still lack writes from before their entry. Such a replica has the state syncing.</summary>
     public IReadOnlyList<string> CatchingUp => List("catching_up");
 
     /// <summary>The members that count as copies.</summary>
@@ -99,6 +99,9 @@ public sealed class DurabilityStatus
     public string Commit => Text("commit");
 
     public bool CommitsByMajority => Commit == "majority";
+
+    /// <summary>Whether it stores a record with majority commits, as a member or only as a voter.</summary>
+    public bool StoresMajority => Number("majority_records") > 0;
 
     /// <summary>Whether any one member may lack an acknowledged write. Then only the further of two members surely has all.</summary>
     public bool SparesOne => CommitsByMajority && InSync.Count >= FewestForMajority;

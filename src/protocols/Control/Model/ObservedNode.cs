@@ -136,9 +136,6 @@ public sealed record ObservedNode
     /// <summary>Whether it is a member of a durable shard.</summary>
     public bool IsMember => Durability is { IsMember: true };
 
-    /// <summary>Whether it is a replica in the in-sync set, and has the writes from before its entry.</summary>
-    public bool IsCaughtUpReplica => Durability is { State: "in-sync" } status && !status.CatchingUp.Contains(Id);
-
     /// <summary>Whether it is back after its slots were given to others. Its keys may be the only copy.</summary>
     public bool HasLostSlots => Durability is { TakenSlots.Length: > 0 };
 

@@ -187,7 +187,6 @@ public sealed class Membership
         if (primary.IsMember)
         {
             if (status?.State != (primary == node ? "primary" : "in-sync")) return "is not in sync with its durable shard";
-            if (primary.Durability!.CatchingUp.Contains(node.Id)) return "is still catching up with its durable shard";
             return status.OpenMoves > 0 ? "has an open move of slots" : null;
         }
 

@@ -116,7 +116,7 @@ internal sealed class NodeIncidents(ObservedCluster cluster, CommandText command
     private ObservedNode? Successor(ObservedNode primary) =>
         cluster.Nodes.OrderBy(static n => n.Self.Has("nofailover")).FirstOrDefault(node =>
         node.Storage is { CannotStore: false, HasFailedReplay: false } && (primary.IsMember
-            ? primary.Durability!.State == "primary" && node is { IsCaughtUpReplica: true, Durability: { } other }
+            ? primary.Durability!.State == "primary" && node.Durability is { State: "in-sync" } other
                 && other.Shard == primary.Durability.Shard
             : primary.Self.Slots.Count > 0 && node.Self.MasterId == primary.Id && node.IsLinkUp == true));
 }

@@ -1,6 +1,4 @@
-using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 
 using Hexad.Client;
@@ -16,27 +14,18 @@ internal sealed class DowngradeCheck(MachineDirectory machine, CommandText comma
 
     private const int AnswerMs = 4000;
 
-    // The field of a shard's record that the last release cannot parse.
-    private const string MajorityField = "commit=majority";
-
     /// <summary>Each with the next step.</summary>
     public IEnumerable<string> Obstacles()
     {
-        IReadOnlyList<NodeConfiguration> own = new ConfigCheck(machine).Nodes;
         IEnumerable<string> ofLines =
-            from line in own.SelectMany(static node => node.Edits)
+            from line in new ConfigCheck(machine).Nodes.SelectMany(static node => node.Edits)
             let option = ConfigText.OptionOf(line.Text)
             where option is not null && RecentOptions.Has(option)
             select $"Release {RecentOptions.LastRelease} lacks the option {option.Name}. Comment out {NodeConfiguration.PlaceOf(line)}.";
-        return ofLines.Distinct().Append(ObstacleInCluster(own)).OfType<string>();
+        return ofLines.Distinct().Append(ObstacleInCluster()).OfType<string>();
     }
 
-    // A voter also stores the records of shards of which it is no member, and INFO does not show those.
-    private static bool StoresMajority(NodeConfiguration node) =>
-        ConfigText.Read(Path.Combine(node.Options.Directory, $"{node.Options.ClusterConfigFile}.records"))
-            ?.Contains(MajorityField, StringComparison.Ordinal) == true;
-
-    private string? ObstacleInCluster(IReadOnlyList<NodeConfiguration> own)
+    private string? ObstacleInCluster()
     {
         Endpoint[] nodes = [.. NodeSession.AllNodesOf(machine)];
         Dictionary<Endpoint, Reply[]> replies = QuickCalls.Ask(
@@ -51,8 +40,7 @@ internal sealed class DowngradeCheck(MachineDirectory machine, CommandText comma
                 + $"{commands.Program("cli")} config set {string.Join(' ', defaults)}";
         }
 
-        bool isSwitching = own.Any(StoresMajority)
-            || replies.Values.Any(static of => DurabilityStatus.Of(new InfoFields(of[1].Text)) is { CommitsByMajority: true });
+        bool isSwitching = replies.Values.Any(static of => DurabilityStatus.Of(new InfoFields(of[1].Text)) is { StoresMajority: true });
         return isSwitching ? "Not all nodes have stored that writes wait for all copies again. Repeat this check in a few seconds." : null;
     }
 }
