@@ -26,6 +26,7 @@ public sealed class HelpTests : IDisposable
 
     private static readonly (string Typed, string Completed)[] Lines =
     [
+        ("creat", "create"), ("create --shar", "create --sharded"),
         ("rota", "rotate"), ("help rota", "help rotate"), ("init --sing", "init --single-shard"), ("up --dur", "up --durable"),
         ("service --dir a rest", "service --dir a restart"), ("clients --plain of", "clients --plain off"),
         ("clients --plain=of", "clients --plain=off"), ("status --wait --str", "status --wait --strict"),
