@@ -22,9 +22,10 @@ internal sealed class Choices
           --faults A,B      draws only these, or none
           --play A+F+G,5:B  draws nothing, and plays operation A with faults F and G, and then B as episode 5; or none
           --coverage FILE   keeps count of the played combinations across runs; the least played are drawn first
-          --managed         the machines of "hexad init" (default in the simulator: three seeds in four)
+          --managed         the machines of "hexad create" or "init" (default in the simulator: three seeds in four)
           --by-hand         a cluster that is run with "hexad cli --cluster"; a named operation or fault can decide that too
           --shape SHAPE     Sharded or SingleShard (default: drawn)
+          --verb VERB       Create or Init, for a managed life (default: Create for odd seeds, but Init with --play)
           --with FEATURES   None, Standby, Backup or All, besides what the named operations and faults need (default: drawn)
           --everysec        gives a hand-run cluster "appendfsync everysec" (default: one in four)
           --thorough        restores the backup after each episode, and not only after the last
@@ -46,6 +47,7 @@ internal sealed class Choices
     private readonly NamedEpisode[]? _named;
     private readonly Features? _features;
     private readonly Shape? _shape;
+    private readonly SetupVerb? _verb;
     private readonly Plant _plant;
     private readonly int _episodes = 12, _groupKeys = 30;
     private readonly bool _isThorough, _syncsEverySecond;
@@ -73,6 +75,7 @@ internal sealed class Choices
                 case "--by-hand": Kinds = [LifeKind.ByHand]; break;
                 case "--with": _features = Named<Features>(Value()); break;
                 case "--shape": _shape = Named<Shape>(Value()); break;
+                case "--verb": (_verb, Kinds) = (Named<SetupVerb>(Value()), [LifeKind.Managed]); break;
                 case "--everysec": _syncsEverySecond = true; break;
                 case "--thorough": _isThorough = true; break;
                 case "--plant": (_plant, Kinds) = (Named<Plant>(Value()), [LifeKind.Managed]); break;
@@ -124,7 +127,7 @@ internal sealed class Choices
 
     /// <summary>Whether the lives can reach all that their kinds count.</summary>
     public bool DrawsEverything =>
-        IsSimulated && _shape is null && _operations is null && _faults is null && _features is null && _named is null;
+        IsSimulated && _shape is null && _verb is null && _operations is null && _faults is null && _features is null && _named is null;
 
     public Coverage Coverage { get; }
 
@@ -157,6 +160,7 @@ internal sealed class Choices
         return new LifePlan(seed, kind, features, episodes)
         {
             Shape = rarest.Shape,
+            Verb = _verb ?? (kind == LifeKind.Managed && _named is null && seed % 2 == 1 ? SetupVerb.Create : SetupVerb.Init),
             Plant = _plant,
             IsThorough = _isThorough,
             SyncsEverySecond = _syncsEverySecond,
@@ -181,6 +185,7 @@ internal sealed class Choices
     /// <summary>The arguments that play a life again. They name all that was drawn.</summary>
     public string ArgumentsOf(LifePlan plan) =>
         $"--seed {plan.Seed}{_repeated} {(plan.Kind == LifeKind.Managed ? "--managed" : "--by-hand")} "
+        + (plan.Verb == SetupVerb.Init ? "" : $"--verb {plan.Verb} ")
         + $"--shape {plan.Shape} --with {plan.Features} --play {NamedEpisode.TextOf(plan.Episodes)}";
 
     // Operations that need no feature must meet them too: a third of the lives get each, and a tenth both.

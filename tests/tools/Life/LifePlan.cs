@@ -21,6 +21,13 @@ internal enum Shape
     SingleShard,
 }
 
+/// <summary>The verb that sets a managed cluster up.</summary>
+internal enum SetupVerb
+{
+    Init,
+    Create,
+}
+
 /// <summary>A fault that is put into Hexad, to show that lives find it.</summary>
 internal enum Plant
 {
@@ -36,6 +43,8 @@ internal sealed record LifePlan(ulong Seed, LifeKind Kind, Features Features, Pl
     public ulong CreationSeed => Dice.SeedOf(Seed, "creation");
 
     public Shape Shape { get; init; }
+
+    public SetupVerb Verb { get; init; }
 
     public Plant Plant { get; init; }
 

@@ -49,6 +49,8 @@ internal static class Regressions
     public static readonly Regression[] Long =
     [
         new("managed-repeats", Sharded("RotateAuthority+PowerFailure,MoveBackup+BucketFailure --twice"), ManagedEvent.OperationWatched),
+        new("majority", SingleShard("LoseDiskInBlackout,SwitchDefaults+SlowDisk+PowerFailure,LoseDiskInBlackout --verb Create"),
+            ManagedEvent.DiskLostUnderMajority),
         new("crash-loop", Sharded("CrashLoop"), ManagedEvent.Repaired),
         new("late-steps", Sharded("TwoManagers"), ManagedEvent.LateStepRefused),
         new("unsent-history", Sharded("LeaveFailingBucket"), ManagedEvent.UnsentHistoryKept),

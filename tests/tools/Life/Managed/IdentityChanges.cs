@@ -100,6 +100,7 @@ internal static class IdentityChanges
         IDisposable first = MachineChanges.Lose(life, pair[0]);
         if (life.IsSingleShard) life.Insist(region.Balancer, "DBSIZE");
         else ManagedLife.AwaitRepair(region.LackOfCopies);
+        CommitChanges.AwaitCommitsOnAll(life, region);
         life.Outages.Allow(Impact.Outage, region);
         life.Episode.Note(Events.HistoryEnded);
         IDisposable second = MachineChanges.Lose(life, pair[1]);

@@ -49,7 +49,7 @@ internal sealed class Imports(ManagedLife life) : IDisposable
     {
         life.Simulator.HexadStarted += Observe;
         Server[] servers = [.. Enumerable.Range(0, ClusterGoal.FewestMachines).Select(_ => _region.Add())];
-        Require(servers[0], life.IsSingleShard ? "init --single-shard" : "init");
+        Require(servers[0], life.SetupCommand);
         foreach (Server server in servers[1..]) Require(server, $"join {Require(servers[0], "token").Trim()}");
         Array.ForEach(servers, static server => server.Standing = Standing.Member);
         Require(servers[0], "status --wait");

@@ -38,11 +38,12 @@ internal enum ManagedEvent
     RestoredUnderFault,
     RestoredFromBucket,
     RestoredFromDirectory,
+    DiskLostUnderMajority,
 }
 
 /// <summary>
-/// The life of a cluster of <c>hexad init</c>. The real commands set its machines up, and their real services run them, with TLS, the
-/// manager and the backup. It needs the simulator.
+/// The life of a cluster of <c>hexad create</c> or <c>init</c>. The real commands set its machines up, and their real services run them,
+/// with TLS, the manager and the backup. It needs the simulator.
 /// </summary>
 internal sealed class ManagedLife : ClusterLife
 {
@@ -58,6 +59,7 @@ internal sealed class ManagedLife : ClusterLife
     {
         Simulator = (VirtualWorld)world;
         IsSingleShard = plan.Shape == Shape.SingleShard;
+        MayCommitByMajority = plan.Verb == SetupVerb.Create;
         _source = new Region(this, 1);
         Standby = Has(Features.Standby) ? new Region(this, 2) : null;
         (Operator, Steps, Backups) = (new ManagedOperator(this), new ManagerSteps(this), new BackupPlaces(this));
@@ -71,6 +73,18 @@ internal sealed class ManagedLife : ClusterLife
     public VirtualWorld Simulator { get; }
 
     public bool IsSingleShard { get; }
+
+    public bool MayCommitByMajority { get; set; }
+
+    public string Verb => Plan.Verb == SetupVerb.Create ? "create" : "init";
+
+    /// <summary>The verb with the flag for this life's shape.</summary>
+    public string SetupCommand => (Plan.Verb, IsSingleShard) switch
+    {
+        (SetupVerb.Create, false) => "create --sharded",
+        (SetupVerb.Init, true) => "init --single-shard",
+        _ => Verb,
+    };
 
     public override Region Source => _source;
 
@@ -166,9 +180,9 @@ internal sealed class ManagedLife : ClusterLife
     {
         string backup = Has(Features.Backup) && Dice.OneIn(2) ? $" --backup {Backups.Draw()}" : "";
         if (IsSingleShard) Count(ManagedEvent.SingleShard);
-        Form(Source, () => $"init{(IsSingleShard ? " --single-shard" : "")} --lost-after {DelayMs / 1000}s{backup}");
+        Form(Source, () => $"{SetupCommand} --lost-after {DelayMs / 1000}s{backup}");
         StartClients();
-        if (Standby is not null) Form(Standby, () => $"init --standby-of {Operator.Token(Source)}");
+        if (Standby is not null) Form(Standby, () => $"{Verb} --standby-of {Operator.Token(Source)}");
         foreach (Region region in Has(Features.Backup) ? Regions : [])
             if (region != Source || backup.Length == 0) Backups.Assign(region, Backups.Draw());
     }

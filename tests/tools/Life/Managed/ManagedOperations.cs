@@ -44,6 +44,8 @@ internal static class ManagedOperations
         new(BrokenPromises.TooMuchMaxmemory),
         new(BrokenPromises.WeakerSetting),
         new(BrokenPromises.UnreachableQuorum),
+        new(CommitChanges.SwitchDefaults),
+        new(CommitChanges.LoseDiskInBlackout),
         new(RestartServers),
         new(ForgetStoppedServer),
         new(FileEdits.EditOptions),

@@ -45,7 +45,7 @@ internal static class Rebuilds
     private static void Build(ManagedLife life, Server[] servers, long untilMs)
     {
         servers[0].Hardware.Disk.Place(KeyFile, life.Source.Any.Hardware.Disk.Peek($"{Server.Root}/secrets/backup.key"));
-        Require(life, servers[0], $"init --from-backup {life.Source.Backup!.Target} --key-file {KeyFile} --until {untilMs}");
+        Require(life, servers[0], $"{life.Verb} --from-backup {life.Source.Backup!.Target} --key-file {KeyFile} --until {untilMs}");
         string join = $"join {Require(life, servers[0], "token").Trim()}";
         Require(life, servers[1], join);
         VirtualTool last = life.Operator.Begin(servers[2], join.Split(' '));

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
@@ -85,19 +86,20 @@ internal sealed class Region : ICluster
     }
 
     /// <summary>Null if each shard has all its copies in sync, on different servers that serve.</summary>
-    public string? LackOfCopies() => Lack("in_sync", Copies);
+    public string? LackOfCopies() =>
+        Lack("in_sync", Copies, static record => record("in_sync").Split(',').Except(record("catching_up").Split(',')));
 
-    public string? LackOfVoters() => Lack("voters", ClusterGoal.FewestMachines);
+    public string? LackOfVoters() => Lack("voters", ClusterGoal.FewestMachines, static record => record("voters").Split(','));
 
     public override string ToString() => $"region {_network}";
 
-    private string? Lack(string list, int count)
+    private string? Lack(string list, int count, Func<Func<string, string>, IEnumerable<string>> idsIn)
     {
         NodeView[] views = Views();
         foreach (NodeView primary in views.Where(static view => view.Slots.Count > 0))
         {
             if (Find(primary.Host) is not { TakesClients: true }) return $"the absent {primary.Address} still has slots";
-            string[] ids = DurabilityOf(new Endpoint(primary.Host, primary.Port))(list).Split(',');
+            IEnumerable<string> ids = idsIn(DurabilityOf(new Endpoint(primary.Host, primary.Port)));
             string[] hosts = [.. views.Where(view => ids.Contains(view.Id)).Select(static view => view.Host).Distinct()];
             if (hosts.Length < count || !hosts.All(host => Find(host)!.TakesClients))
                 return $"{list} of {primary.Address} is not on {count} machines that serve: {string.Join(' ', hosts)}";

@@ -23,7 +23,7 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
 {
     public const string Root = MachineDirectory.PackagePath;
 
-    private int _stoppages, _hangs, _fullDisks, _slowdowns, _failedHealthChecks, _lateAddresses;
+    private int _stoppages, _hangs, _fullDisks, _slowDisks, _slowdowns, _failedHealthChecks, _lateAddresses;
 
     public string Address { get; set; } = address;
 
@@ -115,6 +115,12 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
     {
         _fullDisks += change;
         Hardware.Disk.CapacityBytes = _fullDisks > 0 ? Hardware.Disk.UsedBytes : long.MaxValue;
+    });
+
+    public IDisposable DelaySyncs(int syncMs) => Lasting(change =>
+    {
+        _slowDisks += change;
+        Hardware.Disk.FixedSyncUs = _slowDisks > 0 ? syncMs * 1000L : null;
     });
 
     /// <summary>Leaves it about 6 % of a core.</summary>

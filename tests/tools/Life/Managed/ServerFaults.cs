@@ -43,6 +43,7 @@ internal static class ServerFaults
     [
         .. OfMachines,
         new Fault<ServerStrike>(LateAddress, Impact.Failover, Harm.Crash),
+        new Fault<ServerStrike>(SlowDisk),
         new Fault<ServerStrike>(ManagerPause),
         new Fault<ServerStrike>(NodeFailures.FailingNode, Impact.Failover, Harm.Crash),
         new Fault<ServerStrike>(NodeFailures.NodeShutdown, Impact.Failover, Harm.Absence),
@@ -83,6 +84,8 @@ internal static class ServerFaults
     private static void ServerDiskFull(ServerStrike at) => at.Hold(at.Server.FillDisk());
 
     private static void SlowServers(ServerStrike at) => at.Hold(Undo.All(at.Cluster.All.Select(static server => server.Throttle())));
+
+    private static void SlowDisk(ServerStrike at) => at.Hold(at.Server.DelaySyncs(at.Dice.Between(20, 200)));
 
     private static void ClosedBusPort(ServerStrike at)
     {
