@@ -39,18 +39,34 @@ public sealed class MixedMachineTests
         done &
         """;
 
+    private const string StopWriter = "touch stop && wait $!";
+    private const string SwitchOn = "hexad cli -e config set cluster-durable-commit majority aof-preallocate yes maxmemory-clients 5%";
+
+    private const string AwaitWrites = """
+        written() { [ "$(grep -c . acknowledged)" -ge "$1" ]; } && eventually written $(($(grep -c . acknowledged) + 3))
+        """;
+
     [Fact]
-    public void Three_machines_of_the_last_release_are_upgraded_without_losing_a_write_or_their_backup()
+    public void Three_machines_of_the_last_release_are_upgraded_try_the_new_defaults_and_go_back_without_losing_a_write()
     {
         Terminal.SkipUnlessAvailable();
         string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
         using var terminal = new Terminal(release);
         terminal.Require("three_machines --single-shard --backup history && hexad status --wait 120");
 
+        terminal.Require(Writer);
         Upgrade(terminal, release);
-
         Assert.Equal("3", CountOfNodesWith(terminal, SourceTree.Hexad));
+
+        terminal.Require($"{SwitchOn} && eventually sh -c 'hexad status | grep \"on 2 of 3 copies\"' && {AwaitWrites}");
+        terminal.Require("hexad cli --cluster call 127.0.0.1:6380 config rewrite && ! hexad service check --downgrade");
+        terminal.Require($"hexad cli -e config set cluster-durable-commit all aof-preallocate no && {AwaitWrites}");
+
+        TakeBack(terminal, release);
+        terminal.Require(StopWriter);
+        Assert.Equal("3", CountOfNodesWith(terminal, release));
         AssertWritesAndBackup(terminal);
+        terminal.Require("hexad restore --with-settings --only-definitions --yes");
     }
 
     [Theory, Trait("stage", "soak")]
@@ -63,7 +79,9 @@ public sealed class MixedMachineTests
         terminal.Require("three_machines --backup history && hexad status --wait 120");
         terminal.Require(version == WithoutReleaseConf ? ChangedLines : OverridingLines);
         terminal.Require(Edits);
+        terminal.Require(Writer);
         Upgrade(terminal, release);
+        terminal.Require(StopWriter);
         AssertEdits(terminal);
         terminal.Require($"'{release}' server --check-config ?/node-?/node.conf");
 
@@ -91,7 +109,6 @@ public sealed class MixedMachineTests
 
     private static void Upgrade(Terminal terminal, string release)
     {
-        terminal.Require(Writer);
         terminal.Install(SourceTree.Hexad);
         terminal.Require("hexad service restart --dir b && hexad status --dir b --wait 120");
 
@@ -99,8 +116,8 @@ public sealed class MixedMachineTests
         terminal.Require($"'{release}' rotate secrets --dir a");
         terminal.Require("hexad rotate secrets --dir b && hexad status --dir b --wait 120");
         terminal.Require("hexad service restart --dir a && hexad status --wait 120");
+        terminal.Require("hexad cli -p 6380 config set cluster-durable-commit majority | grep 'First upgrade.*127.0.0.3'");
         terminal.Require("hexad service restart --dir c && hexad status --wait 120");
-        terminal.Require("touch stop && wait $!");
     }
 
     private static string CountOfNodesWith(Terminal terminal, string program) =>
@@ -122,7 +139,7 @@ public sealed class MixedMachineTests
         terminal.Install(release);
         foreach (char machine in "abc")
         {
-            terminal.Require($"eventually '{SourceTree.Hexad}' service check --dir {machine}");
+            terminal.Require($"eventually '{SourceTree.Hexad}' service check --downgrade --dir {machine}");
             // The release's "service restart" allows the nodes only 30 seconds, however busy the machine is.
             terminal.Require($"hexad service stop --dir {machine} && hexad service start --dir {machine}");
             terminal.Require($"'{(machine == 'c' ? release : SourceTree.Hexad)}' status --dir c --wait 120");

@@ -40,6 +40,21 @@ public sealed class SlowMemberTests
     }
 
     [Fact]
+    public void After_the_advised_switch_clients_no_longer_wait_for_a_slow_disk()
+    {
+        const string Switch = "CONFIG SET cluster-durable-commit majority";
+        _shard[2].SyncMs = 30;
+        Work(seconds: 40);
+        Assert.EndsWith(Switch, Assert.Single(Assert.Single(Findings()).Remedy.Commands).Text);
+        foreach (NetHost host in _shard.Net.Hosts) _shard.Ask(host, Switch);
+        Work(seconds: 40);
+        Finding found = Assert.Single(Findings());
+        Assert.StartsWith("Clients do not wait", found.Reason);
+        Assert.Empty(found.Remedy.Commands);
+        Assert.Contains("hexad_durability_commit_majority 1", _shard[0].Node.Web.Metrics());
+    }
+
+    [Fact]
     public void A_replica_that_syncs_quickly_and_confirms_slowly_has_a_slow_network()
     {
         _shard[1].DistanceMs = 40;
