@@ -81,8 +81,9 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
 
         foreach (ObservedNode node in Nodes.Where(static node => node.Durability is { IsOn: true, State: "syncing" }))
         {
+            string standing = node.Durability!.CatchingUp.Contains(node.Id) ? "still catching up with" : "not in the in-sync set of";
             yield return Finding.Risk(FindingCode.NotInSync, node.Address,
-                $"Replica {node.Address} is not in the in-sync set of its shard.", "It cannot take over.",
+                $"Replica {node.Address} is {standing} its shard.", "It cannot take over.",
                 "Wait if it has just started. Otherwise, its log names the reason.");
         }
     }

@@ -44,7 +44,7 @@ internal sealed class RebuildSource
         var request = new ClusterRequest
         {
             Command = "restore",
-            Bucket = bucket with { CommandFor = address => line.Typed($"init {line.FlagsWith(FromBackup, address)}") },
+            Bucket = bucket with { CommandFor = address => line.Typed($"{line.Verb} {line.FlagsWith(FromBackup, address)}") },
             DefaultsToLatest = true,
             Until = line.Value(Until),
             BeforeFlush = line.Has(BeforeFlush),
@@ -84,7 +84,7 @@ internal sealed class RebuildSource
     {
         (Blueprint? blueprint, string? doubt) = ReadBlueprint(address, bucket);
         if (blueprint?.Secrets.ContainsKey(MachineSecrets.Password) == true) return null;
-        return $"'hexad init {FromBackup}' would not restore {(blueprint is null ? "the shape, " : "")}the certificate authority and "
+        return $"'hexad create {FromBackup}' would not restore {(blueprint is null ? "the shape, " : "")}the certificate authority and "
             + $"secrets/password. {doubt ?? $"A running cluster adds them with 'hexad backup {BucketCopy.Split(address).Prefix}'."}";
     }
 
