@@ -135,9 +135,8 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
         bool writes = (row.Flags & Flags.Write) != 0;
         if (writes && hasChanged) Wrote(client);
         // The hash of a key has no slot in a single shard.
-        bool hasSlot = !key.IsNone && !node.Options.ClusterSingleShard;
-        long written = hasSlot && row.Keys.Length == 1 && row.LastKey == row.FirstKey && NamesKeys(row.Keys[0])
-            ? Use(key.Slot, writes)
+        long written = !key.IsNone && row.Keys.Length == 1 && row.LastKey == row.FirstKey && NamesKeys(row.Keys[0])
+            ? Use(node.Options.ClusterSingleShard ? node.KeySlots.Of(call[row.FirstKey]).Value : key.Slot, writes)
             : UseAll(row, call, writes);
         Need(client, Math.Max(written, _writtenAnywhere), writes ? _term!.StreamEnd.Value : Open);
     }
