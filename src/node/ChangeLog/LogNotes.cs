@@ -46,11 +46,11 @@ internal static class LogNotes
 
     public static byte[] StartOfFile(string token) => Encoding.ASCII.GetBytes($"{FileLine}{token}\r\n");
 
-    /// <summary>The mark in a PING of the stream, or null.</summary>
-    public static LogMark? MarkOfUnit(ReadOnlySpan<byte> unit) =>
-        MarkOf(unit[(TermMarker.Command.Length + unit[TermMarker.Command.Length..].IndexOf((byte)'\n') + 1)..], MarkArgument);
+    /// <summary>The text of the mark in a PING of the stream, or null.</summary>
+    public static string? TextOfUnit(ReadOnlySpan<byte> unit) =>
+        Rest(unit[(TermMarker.Command.Length + unit[TermMarker.Command.Length..].IndexOf((byte)'\n') + 1)..], MarkArgument);
 
-    public static LogMark? MarkOfLine(ReadOnlySpan<byte> line) => MarkOf(line, MarkLine);
+    public static LogMark? MarkOfLine(ReadOnlySpan<byte> line) => Rest(line, MarkLine) is { } text ? LogMark.Parse(text) : null;
 
     public static string? TokenOfEnd(ReadOnlySpan<byte> line) => Rest(line, NextLine);
 
@@ -107,8 +107,6 @@ internal static class LogNotes
 
     private static ReadOnlySpan<byte> NameOf(Label label) =>
         label == Label.Part ? "part="u8 : label == Label.Expired ? "expired="u8 : "evicted="u8;
-
-    private static LogMark? MarkOf(ReadOnlySpan<byte> text, string prefix) => Rest(text, prefix) is { } rest ? LogMark.Parse(rest) : null;
 
     private static string? Rest(ReadOnlySpan<byte> line, string prefix) =>
         line.Length >= prefix.Length && Ascii.Equals(line[..prefix.Length], prefix)

@@ -48,9 +48,9 @@ internal sealed class ShardMarks(NodeState node, LogFiles files, StampClock cloc
 
     public void Follow(ReadOnlySpan<byte> unit)
     {
-        if (LogNotes.MarkOfUnit(unit) is not { } mark) return;
+        if (LogNotes.TextOfUnit(unit) is not { } text || LogMark.Parse(text) is not { } mark) return;
         ForeignCount++;
-        Add(mark, $"{mark}");
+        Add(mark, text);
     }
 
     /// <summary>A mark has joined the stream.</summary>
