@@ -20,7 +20,9 @@ PATIENCE_SECONDS = 120
 def info(link: socket.socket, *sections: str) -> dict[str, str]:
     link.sendall(encode("INFO", *sections))
     with link.makefile("rb") as replies:
-        assert (header := replies.readline()).startswith(b"$"), header
+        if not (header := replies.readline()):
+            raise ConnectionResetError("The server has closed the connection, as a primary does that hands over.")
+        assert header.startswith(b"$"), header
         lines = replies.read(int(header[1:]) + 2).decode().splitlines()
     return dict(line.split(":", 1) for line in lines if ":" in line)
 

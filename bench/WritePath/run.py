@@ -95,7 +95,12 @@ def load_in_bulk(case: bulk.Case) -> bulk.Result:
     with Hexad(Hardware(), options.hexad, 11000, f"{options.set_up} --node-memory {2 * options.bulk_megabytes}mb") as shard:
         shard.start()
         shard.recover()
-        return noted(case.measure(shard, options.bulk_megabytes, options.bulk_disk), case.title)
+        try:
+            return noted(case.measure(shard, options.bulk_megabytes, options.bulk_disk), case.title)
+        except (AssertionError, OSError):
+            for log in shard.machines[shard.primary].folder.rglob("*.log"):
+                print(f"{log.name} of the primary ends with:", *log.read_text().splitlines()[-15:], sep="\n", file=sys.stderr)
+            raise
 
 
 isolate()
