@@ -110,7 +110,6 @@ public sealed class CreateTests
         string status = machines.Type(survivor, "status", exitCode: 1);
         Assert.Matches("(?m)hexad recover$", status);
         string recovery = machines.Type(survivor, "recover --yes");
-        System.Console.WriteLine(status + "\n" + recovery); //DEBUG
         Assert.Contains("It may lack the last writes", recovery);
         Assert.DoesNotContain("No acknowledged write is lost", recovery);
         Assert.Equal("balance", machines.Type(survivor, "cli -e set key new get"));

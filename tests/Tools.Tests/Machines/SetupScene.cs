@@ -43,7 +43,8 @@ public abstract class SetupScene : IDisposable
     private protected MachineDirectory Machine(int machine) => new(PathOf($"machine {machine}"));
 
     private protected void Init(int machine, params string[] flags) => NewMachine.Attempt(() =>
-        new InitCommand(Line(InitCommand.Flags, machine, ["--port", $"{Port}", "--node-memory", "32mb", .. flags])).SetUp());
+        new InitCommand(Line(InitCommand.InitFlags, machine, ["--port", $"{Port}", "--node-memory", "32mb", .. flags]), Preset.Init)
+            .SetUp());
 
     private protected void Join(int machine, params string[] arguments) =>
         NewMachine.Attempt(() => new JoinCommand(Line(JoinCommand.Flags, machine, arguments)).SetUp());

@@ -60,7 +60,8 @@ internal sealed class SettingsChange(
         bool IsSwitchedOn(OptionRow row) => planned[SettingEntries.Option + row.Name] is { } value && value != row.DefaultText
             && value != present[SettingEntries.Option + row.Name];
         if (RecentOptions.Rows.FirstOrDefault(IsSwitchedOn) is not { } option) return null;
-        string[] older = [.. calls.Members().Where(static node => !node.JudgesScripts).Take(MaxNamedNodes).Select(CallErrors.NameOf)];
+        string[] older =
+            [.. calls.Members().Where(static node => !node.KnowsMajorityCommits).Take(MaxNamedNodes).Select(CallErrors.NameOf)];
         return older.Length == 0 ? null : $"{option.Name} needs a release after {RecentOptions.LastRelease} on every node. "
             + $"First upgrade these, or start them if they are down: {string.Join(", ", older)}";
     }
