@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -38,7 +39,8 @@ public static class CommitFindings
     private static Finding FindingOf(ObservedNode[] primaries, ObservedCluster cluster, CommandText commands)
     {
         (string shards, DurabilityStatus record) = (Diagnosis.Addresses(primaries), primaries[0].Durability!);
-        string reason = cluster.AllNames().Aggregate(record.CommitReason.TrimEnd('.'), static (text, it) => text.Replace(it.Key, it.Value));
+        string reason = cluster.AllNames().Aggregate(record.CommitReason.TrimEnd('.'), static (text, it) => text
+            .Replace($"{it.Key} ({it.Value})", it.Key, StringComparison.Ordinal).Replace(it.Key, it.Value, StringComparison.Ordinal));
         return record.CommitsByMajority
             ? Finding.Risk(FindingCode.CommitDiffers, shards, $"The shards of {shards} have yet to return to commits on all copies.",
                 $"Their primaries report: {reason}.", "Wait until their slowest members have caught up.")
