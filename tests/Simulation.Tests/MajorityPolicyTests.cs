@@ -184,7 +184,8 @@ public sealed class MajorityPolicyTests
         using DurableScene scene = Start(Three with { IsSingleShard = false });
         scene.World.RunFor(Second);
         scene.Cluster.Machines.ForEach(static machine => machine.Disk.Ailments.Add("/data/", Ailment.Full));
-        Assert.StartsWith("UNCOMMITTED", scene.Ask(0, "EVAL", "return redis.call('SET', KEYS[1], string.rep('v', 300000))", "1", "large"));
+        // The write exceeds the space that the files have reserved.
+        Assert.StartsWith("UNCOMMITTED", scene.Ask(0, "EVAL", "return redis.call('SET', KEYS[1], string.rep('v', 3000000))", "1", "large"));
         scene.AwaitValue("old", 5 * Second, 0);
         scene.Cluster.Machines.ForEach(static machine => machine.Disk.Ailments.Clear());
         AwaitMajority(scene, 1);
