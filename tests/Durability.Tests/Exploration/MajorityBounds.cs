@@ -10,7 +10,7 @@ namespace Hexad.Durability.Tests.Exploration;
 /// <param name="InSync">How many of them are in the first set.</param>
 /// <param name="Witnesses">Nodes without data. The last three nodes are the first voters.</param>
 /// <param name="All">Whether all members commit at first.</param>
-/// <param name="Older">Whether the first primary is of a release without majorities, so that no promise stops its replicas.</param>
+/// <param name="Lifts">Whether a primary may lift the fence. One of a release before 0.8.0 does so at once.</param>
 /// <param name="Leases">Whether reads are checked. Otherwise no time is modelled.</param>
 /// <param name="Terms">How often a member stands. The last term only begins.</param>
 /// <param name="Writes">Writes of clients.</param>
@@ -22,7 +22,7 @@ namespace Hexad.Durability.Tests.Exploration;
 /// <param name="Late">Confirmations that stay in the network.</param>
 /// <param name="Takeovers">Takeovers. Each ends the promises of the terms before it.</param>
 /// <param name="Moves">Slot moves, to or from the shard; one at most.</param>
-internal sealed record MajorityBounds(int Members, int InSync, int Witnesses, bool All, bool Older, bool Leases,
+internal sealed record MajorityBounds(int Members, int InSync, int Witnesses, bool All, bool Lifts, bool Leases,
     int Terms, int Writes, int Changes, int Voters, int Crashes, int Tears, int Losses, int Late, int Takeovers, int Moves)
 {
     /// <summary>Parses a text such as <c>terms=2 writes leases</c>. A name alone means 1.</summary>
@@ -32,7 +32,7 @@ internal sealed record MajorityBounds(int Members, int InSync, int Witnesses, bo
             static field => field[0], static field => field is [_, var count] ? int.Parse(count, CultureInfo.InvariantCulture) : 1);
         int Take(string name, int usual = 0) => given.Remove(name, out int count) ? count : usual;
         int members = Take("members", 3);
-        var bounds = new MajorityBounds(members, Take("in-sync", members), Take("witnesses"), Take("all") > 0, Take("older") > 0,
+        var bounds = new MajorityBounds(members, Take("in-sync", members), Take("witnesses"), Take("all") > 0, Take("lifts") > 0,
             Take("leases") > 0, Take("terms"), Take("writes"), Take("changes"), Take("voters"), Take("crashes"), Take("tears"),
             Take("losses"), Take("late"), Take("takeovers"), Take("moves"));
         return given.Count == 0 ? bounds : throw new FormatException($"Unknown bound: {given.Keys.First()}");

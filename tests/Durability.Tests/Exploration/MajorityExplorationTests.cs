@@ -7,7 +7,7 @@ namespace Hexad.Durability.Tests.Exploration;
 /// <summary>HEXAD_EXPLORE_MAJORITY="terms=2 writes;terms leases" visits all states within these <see cref="MajorityBounds"/>.</summary>
 public sealed class MajorityExplorationTests(ITestOutputHelper output)
 {
-    private const string Busy = "terms=5 writes=6 changes=8 crashes=3 losses late=2 moves leases";
+    private const string Busy = "terms=5 writes=6 changes=8 crashes=3 tears losses late=2 moves leases";
 
     // Member 2 lacks a committed write, and is the second of member 1.
     private const string LaggingSecond = "0 writes, 10 syncs, 1 receives, 11 syncs, 1 stands, 2 promises";
@@ -17,7 +17,7 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
         [
             "terms writes changes", "terms writes changes all", "terms writes changes in-sync=2", "terms writes crashes leases",
             "terms writes tears losses", "terms writes witnesses=2", "terms writes members=4", "terms moves crashes",
-            "terms takeovers", "terms writes late leases",
+            "terms takeovers", "terms writes late leases", "terms writes all lifts",
         ];
 
     public static TheoryData<string> Rules => [.. Enum.GetValues<Rule>().Where(static rule => rule >= Rule.AllButOne)
@@ -31,6 +31,8 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
     [Theory, Trait("stage", "soak")]
     [InlineData("terms=2 writes")]
     [InlineData("terms writes takeovers")]
+    [InlineData("terms writes changes lifts")]
+    [InlineData("terms writes changes all lifts")]
     [InlineData("terms writes changes=2")]
     [InlineData("terms writes changes crashes leases")]
     [InlineData("terms writes changes tears")]
@@ -40,10 +42,10 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
     public void No_state_within_larger_bounds_breaks_a_promise(string bounds) => No_state_within_small_bounds_breaks_a_promise(bounds);
 
     [Theory, Trait("length", "long")]
-    [InlineData(Busy + " tears")]
-    [InlineData(Busy + " tears members=4 witnesses voters=3")]
-    [InlineData(Busy + " tears takeovers voters=3")]
-    [InlineData(Busy + " all older")]
+    [InlineData(Busy)]
+    [InlineData(Busy + " members=4 witnesses voters=3")]
+    [InlineData(Busy + " takeovers voters=3")]
+    [InlineData(Busy + " all lifts")]
     public void No_random_walk_beyond_these_bounds_breaks_a_promise(string bounds) =>
         AssertSafe(Explorer.Walk(new MajorityWorld(bounds), 1000 * ExplorationTests.Scale), "walks");
 
@@ -63,6 +65,10 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
             Rule.WholeClaim => ("terms=2 writes", LaggingSecond),
             Rule.MarkerCommits => ("terms=2 writes changes", LaggingSecond + ", 1 claims, 1 stores, 2 stores, 1 begins"),
             Rule.TermFirst => ("terms=2 writes", "0 writes, 1 stands, 2 promises, 1 claims, 1 stores, 2 stores, 1 begins"),
+            Rule.SameTakeover => ("terms=2 takeovers", "0 takes over, 0 stores, 0 begins, 10 syncs, 0 stands, 1 promises, 1 stands"),
+            Rule.UnfencedSparesNone => ("terms writes changes all lifts", "0 lifts the fence, 0 proposes a majority"),
+            Rule.RestartFence => ("terms=2 writes crashes all lifts",
+                "0 lifts the fence, 1 stands, 2 promises, 1 claims, 1 stores, 2 stores, 1 begins, 1 crashes"),
             _ => ("terms writes", null),
         };
         var world = new MajorityWorld(bounds, rule);

@@ -122,7 +122,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         {
             digest = digest.And(node.Voter.Memory).And(node.Life).And(node.Log).And(node.Synced).And(node.Link).And(node.CutFrom)
                 .And(node.GrantedUntil > _now).And(node.Election).And(node.Tenure, _now)
-                .And(node.Moves?.Begun.Length ?? 0).And(node.Moves?.Attempts ?? 0);
+                .And(node.Moves?.Begun.Length ?? 0).And(node.Moves?.Attempts ?? 0).And(_left.Lifts ? node.Voter.PromisedAtStart : default);
         }
 
         return digest.Value;
@@ -165,8 +165,6 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         {
             int candidate = c;
             if (_nodes[c].Election is not { } election || election.Term < known.Promised) continue;
-            // A candidate asks only the nodes of its record, and after a takeover each of those has stored a record of it first.
-            if (election.Term.TakeoverTime > known.Stamp.Term.TakeoverTime) continue;
             if (!election.Promises.Contains(Ids.Node(n)) || (n < _left.Members && !election.Reports.Contains(ReportOf(n))))
                 steps.Add(new("promises", n, 1, w => w.Promise(n, candidate)));
         }
@@ -219,6 +217,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         if (_left.Writes > 0) steps.Add(new("writes", n, 0.4, w => w.Write(n)));
         if (tenure.Commit.Own.Value < _nodes[n].Log.Length && MayConfirm(n))
             steps.Add(new("syncs", n + Explorer.Disks, 2, w => w.Sync(n, isLate: false)));
+        if (_left.Lifts && !tenure.IsUnfenced) steps.Add(new("lifts the fence", n, 0.3, w => w.Own(n).Tenure!.TryLiftFence()));
         if (_left.Moves > 0 && _moved.Length == 0)
         {
             steps.Add(new("stages keys", n, 0.1, w => w.BeginMove(n, isTarget: true)));
@@ -250,7 +249,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         if (!replicas.IsEmpty) Offer("releases", 0.01, t => t.TryRelease(replicas[^1], copies: 1));
         Offer("switches off", 0.005, static t => t.TrySwitchOff());
         if (tenure.Proposed.Quorum == CommitQuorum.Majority) Offer("proposes all", 0.05, static t => t.TrySetQuorum(CommitQuorum.All));
-        else if (!IsOlder(tenure.Term)) Offer("proposes a majority", 0.5, static t => t.TrySetQuorum(CommitQuorum.Majority));
+        else Offer("proposes a majority", 0.5, static t => t.TrySetQuorum(CommitQuorum.Majority));
     }
 
     private void Store(int n, ShardRecord record)
@@ -397,6 +396,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
     {
         Detach(n);
         ref Node me = ref _nodes[n];
+        me.Voter = new Voter(me.Voter.Memory, _without);
         (me.Log, me.Synced, me.GrantedUntil) = (me.Log[..kept], Math.Min(me.Synced, kept), GrantEnd);
     }
 
@@ -427,15 +427,12 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         return at;
     }
 
-    // An older primary may go on after a term that has ended without a commit, and so without a reply.
-    private bool Succeeds(Term later, Term term) => later > term && later.TakeoverTime == term.TakeoverTime
-        && !(IsOlder(term) && TenureOf(later) is null && _streams[IndexOf(later)].Committed == 0);
+    private static bool Succeeds(Term later, Term term) => later > term && later.TakeoverTime == term.TakeoverTime;
 
     private bool IsLast(Term term) => _left.Terms == 0 && term == _latest;
 
-    private bool IsOlder(Term term) => _left.Older && term == FirstTerm;
-
-    private bool MayConfirm(int n) => EndOf(_nodes[n].Log).Term is var term && (_nodes[n].Voter.MayConfirm(term) || IsOlder(term));
+    private bool MayConfirm(int n) =>
+        EndOf(_nodes[n].Log).Term is var term && _nodes[n].Voter.MayConfirm(term, TenureOf(term) is { IsUnfenced: true });
 
     private Tenure? TenureOf(Term term) =>
         !term.IsNone && _nodes[Ids.IndexOf(term.Node)].Tenure is { } tenure && tenure.Term == term ? tenure : null;

@@ -102,7 +102,7 @@ public interface IStreamRules
     int InSyncReplicas { get; }
 
     /// <summary>
-    /// Whether this replica may send a confirmation now: not while it has promised a later term than that of its position. It still
+    /// Whether this replica may send a confirmation now: not while its promise of a later term fences that of its position. It still
     /// applies and acknowledges the stream. Ask right before each one, and confirm as soon as it is true again. Allocates nothing.
     /// </summary>
     bool MayConfirm { get; }

@@ -31,7 +31,10 @@ internal sealed class Election(Term term, DataReport own, Rule without = Rule.No
         || ((without & Rule.Life) != 0 && !Newest.LifeOf(term.Node).IsNone));
 
     /// <summary>Whether the candidate may claim the record.</summary>
-    public bool IsWon => HasMajority && IsNamed && own.SupportIn(Newest!, Reports, without) >= Needs;
+    public bool IsWon => HasMajority && IsNamed && !MissesTakeover && own.SupportIn(Newest!, Reports, without) >= Needs;
+
+    // The term has the time of a takeover from a promise. The earlier voters know nothing of what has been decided since.
+    private bool MissesTakeover => Newest!.Term.TakeoverTime < term.TakeoverTime && (without & Rule.SameTakeover) == 0;
 
     /// <summary>Whether a member has every write that a record promises to keep, or can show that with a second.</summary>
     public static bool IsEligible(ShardRecord record, Member member) => record.IsInSync(member) || record.Mode < ShardMode.On;

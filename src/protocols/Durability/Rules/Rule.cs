@@ -125,4 +125,13 @@ internal enum Rule : long
 
     /// <summary>Before the first commit of a term, those changes wait for the marker.</summary>
     MarkerCommits = 1L << 35,
+
+    /// <summary>A term claims no record from before its takeover.</summary>
+    SameTakeover = 1L << 36,
+
+    /// <summary>The fence is lifted only in a term that spares no member, and never will.</summary>
+    UnfencedSparesNone = 1L << 37,
+
+    /// <summary>The fence of a promise from before a restart is never lifted.</summary>
+    RestartFence = 1L << 38,
 }

@@ -47,6 +47,9 @@ internal sealed class Tenure
     /// <summary>How often a change has had to wait for members to catch up.</summary>
     public long Postponements { get; private set; }
 
+    /// <summary>Whether this term will spare no member any more. A candidate alone stops it, so a promise need not.</summary>
+    public bool IsUnfenced { get; private set; }
+
     public bool IsSettled => ReferenceEquals(Decided, Proposed);
 
     public bool CanChange => (IsSettled || (_without & Rule.ClaimFirst) != 0) && Proposed.Mode != ShardMode.Off;
@@ -63,6 +66,9 @@ internal sealed class Tenure
 
     /// <summary>Takes a time that was read after the claim, and so after the last confirmation of the second.</summary>
     public void TimeClaim(MonotonicMs now) => SecondsLeaseEnd ??= now + ReadLease.GrantedMs;
+
+    /// <summary>Lets members confirm although they have promised a later term, if neither set spares one.</summary>
+    public bool TryLiftFence() => IsUnfenced |= Decided is { SparesOne: false } && !Proposed.SparesOne;
 
     /// <summary>Whether the primary may append its marker: no earlier primary still answers reads.</summary>
     public bool MayBegin(MonotonicMs now, MonotonicMs grantedUntil) =>
@@ -151,7 +157,7 @@ internal sealed class Tenure
 
     private bool TryPropose(ShardRecord changed)
     {
-        if (!CanChange) return false;
+        if (!CanChange || (IsUnfenced && changed.SparesOne && (_without & Rule.UnfencedSparesNone) == 0)) return false;
         if (!KeepsCommits(changed))
         {
             (Commit.Planned, Postponements) = (changed, Postponements + 1);

@@ -25,6 +25,9 @@ internal sealed class Voter(Register disk, Rule without = Rule.None)
     /// <summary>What a restart finds.</summary>
     public Register Disk { get; private set; } = disk;
 
+    /// <summary>The promise that this process has found. It may have begun that term, and have lost the marker in the restart.</summary>
+    public Term PromisedAtStart { get; } = disk.Promised;
+
     /// <summary>What other nodes may learn.</summary>
     public Register Answer => (without & Rule.DiskFirst) != 0 ? Memory : Disk;
 
@@ -53,8 +56,12 @@ internal sealed class Voter(Register disk, Rule without = Rule.None)
     /// <summary>Whether other nodes may learn of a term of this node.</summary>
     public bool MayAnnounce(Term term) => Disk.Promised >= term || (without & Rule.OwnTermFirst) != 0;
 
-    /// <summary>Whether this member may confirm the stream of a term. The position in its promise must cover all that it has.</summary>
-    public bool MayConfirm(Term term) => Memory.Promised <= term || (without & Rule.Fence) != 0;
+    /// <summary>
+    /// Whether this member may confirm the stream of a term. The position in its promise must cover all that it has confirmed, unless the
+    /// term <see cref="Tenure.IsUnfenced"/>.
+    /// </summary>
+    public bool MayConfirm(Term term, bool isUnfenced) => Memory.Promised <= term || (without & Rule.Fence) != 0
+        || (isUnfenced && (PromisedAtStart <= term || (without & Rule.RestartFence) != 0));
 
     /// <summary>An earlier value of <see cref="Memory"/> is on disk.</summary>
     public void Saved(Register written)

@@ -37,7 +37,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     private const int ForgetMs = 60_000;
 
     private readonly Dictionary<NodeId, Contact> _contacts = [];
-    private (Stamp Stamp, bool IsSettled, bool IsServing, int Guests, bool AsksForTest, int CatchingUp) _sent;
+    private (Stamp Stamp, bool IsSettled, bool IsServing, int Guests, bool AsksForTest, int CatchingUp, bool IsUnfenced) _sent;
     private readonly Dictionary<NodeId, ReplicationOffset> _entries = [];
     private MonotonicMs _stalledUntil;
 
@@ -63,6 +63,9 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
         .Where(member => member.Node != local.Myself
             && tenure.Commit.OffsetOf(member) < _entries.GetValueOrDefault(member.Node, tenure.Commit.Marker))
         .Select(static member => member.Node);
+
+    /// <summary>Whether enough voters answer for a proposal to be decided.</summary>
+    public bool HearsMajority => HasMajority(tenure.Proposed, host.TimeoutMs / 2);
 
     /// <summary>Whether this node has been paused lately: answers that look recent may have waited in its sockets since before.</summary>
     private bool WasStalled => IsOverdue || host.Now < _stalledUntil;
@@ -109,8 +112,8 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     /// <summary>Sends heartbeats if they are due, or if there is news.</summary>
     public void Step(bool isServing)
     {
-        (Stamp, bool, bool, int, bool, int) news =
-            (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count, local.Health.IsSuspect, CatchingUp.Count());
+        (Stamp, bool, bool, int, bool, int, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count,
+            local.Health.IsSuspect, CatchingUp.Count(), tenure.IsUnfenced);
         if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
         if (IsOverdue) _stalledUntil = host.Now + (host.TimeoutMs * 3L / 4);
         (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
@@ -128,6 +131,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
         local.Send(node, new ShardMessage(MessageKind.Heartbeat, tenure.Proposed.Shard)
         {
             Traits = (_sent.IsServing ? MessageTraits.Serving : 0) | (_sent.AsksForTest ? MessageTraits.AsksForTest : 0)
+                | (tenure.IsUnfenced ? MessageTraits.Unfenced : 0)
                 | (CatchingUp.Contains(node) ? MessageTraits.CatchingUp
                     : tenure.Decided?.LifeOf(node).IsNone == false ? MessageTraits.InSync : 0),
             Term = tenure.Term,

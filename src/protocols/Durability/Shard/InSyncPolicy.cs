@@ -109,17 +109,25 @@ internal sealed class InSyncPolicy(
         tenure.Commit.Pace(node, advances ? Math.Min(host.BacklogBytes / 2, CommitRule.MaxLeadBytes) : long.MaxValue);
     }
 
-    // A set that spares a member can only shrink to one that has all commits, so those that lack them must leave together.
+    // A set that spares a member can only shrink to one that has all commits, so those that lack them may have to leave together.
+    // A primary that hears too few voters must not propose that: they may still hear it, and would store a set without a successor.
     private void Remove(List<Removal> due)
     {
-        if (!tenure.Proposed.SparesOne) due = due[..1];
-        if (!tenure.TryRemove([.. due.Select(static removal => removal.Member)])) return;
+        if (!tenure.Proposed.SparesOne) TryRemove(due[..1]);
+        else if (!TryRemove([due.MinBy(removal => tenure.Commit.OffsetOf(removal.Member).Value)]) && beats.HearsMajority) TryRemove(due);
+    }
+
+    private bool TryRemove(List<Removal> due)
+    {
+        if (!tenure.TryRemove([.. due.Select(static removal => removal.Member)])) return false;
         foreach ((Member member, string why, bool isSlow) in due)
         {
             Removals++;
             Dismiss(member.Node, Of(member.Node), isSlow);
             host.Warn($"Removing {local.Name(member.Node)} from the in-sync set: {why}.", EventKind.Change);
         }
+
+        return true;
     }
 
     private string? WhyItCannotConfirm(Member member, Replica replica)

@@ -123,13 +123,18 @@ internal sealed class Leadership : ITermCommit
     // This node confirms nothing more. Unlike a log that stalls, one that has failed does not hold the stream back from the replicas.
     private bool HasLogFailed => !_data.CanConfirm && _data.Log.Done == _data.Log.Asked;
 
+    // A change is proposed, or is due and could not be decided.
+    private bool AwaitsVoters => !Tenure.IsSettled || (Tenure.Commit.Planned is not null && !Beats.HearsMajority);
+
     // So many members have promised a later term that this one commits nothing more.
-    private bool IsFenced => Tenure.Proposed.InSync.Count(member => Beats.Find(member.Node)?.Answer is { } answer
-        && answer.Term > Tenure.Term && answer.Has(MessageTraits.KnowsMajority)) > (Tenure.Commit.SparesPrimary ? 1 : 0);
+    private bool IsFenced => !Tenure.IsUnfenced
+        && Tenure.Proposed.InSync.Count(member => Beats.Find(member.Node)?.Answer?.Term > Tenure.Term) > (NeedsOwnSync ? 0 : 1);
 
     public void Refresh()
     {
-        if (!HasLostData) Tenure.Commit.Observe(StreamEnd, _own.MayConfirm(Tenure.Term) ? _data.Confirmable : Tenure.Commit.Own, _host.Now);
+        if (HasLostData) return;
+        bool mayConfirm = _own.MayConfirm(Tenure.Term, Tenure.IsUnfenced);
+        Tenure.Commit.Observe(StreamEnd, mayConfirm ? _data.Confirmable : Tenure.Commit.Own, _host.Now);
     }
 
     public bool HasLease(MonotonicMs now)
@@ -237,6 +242,12 @@ internal sealed class Leadership : ITermCommit
         return true;
     }
 
+    /// <summary>A candidate may give up. Where all commit, the writes then go on, and the term is renewed with none in doubt.</summary>
+    public void LiftFenceIfOutbid()
+    {
+        if (Beats.LatestPromise > Tenure.Term || _own.Memory.Promised > Tenure.Term) Tenure.TryLiftFence();
+    }
+
     /// <summary>Whether a promise to a later term keeps a node from storing records, and no claim has followed it.</summary>
     public bool IsOutbid()
     {
@@ -256,7 +267,7 @@ internal sealed class Leadership : ITermCommit
         else if (_host.Now - _postponed.At > PlanMs) Tenure.Commit.Planned = null;
         Refresh();
         Invariant.That(HasBegun && (HasLostData || Committed <= StreamEnd));
-        if (Tenure.IsSettled) _settledAt = _host.Now;
+        if (!AwaitsVoters) _settledAt = _host.Now;
         _ownLag.Update(_data.Confirmable, StreamEnd, _host.Now);
         _commitLag.Update(Committed, StreamEnd, _host.Now);
         if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2 && !HasLogFailed && NeedsOwnSync) InSync.ResetLags();
@@ -274,7 +285,7 @@ internal sealed class Leadership : ITermCommit
     public Resignation? WhyToEnd()
     {
         long timeoutMs = _host.TimeoutMs;
-        if (Tenure.IsSettled || Beats.AwaitsBusyVoters()) _settledAt = _host.Now;
+        if (!AwaitsVoters || Beats.AwaitsBusyVoters()) _settledAt = _host.Now;
         if (HasLostData) return new Resignation("this node has lost data", BestSuccessor(), IsUnfit: true);
         if (Beats.IsReplaced) return new Resignation("a later term has claimed the record");
         bool isUndecided = _host.Now - _settledAt > 2 * timeoutMs;

@@ -17,7 +17,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     private ShardMessage? _heartbeat;
     private Term _followed;
     private Term _forcedAgainst;
-    private Term _termOfOlderRelease;
+    private Term _unfenced;
     private MessageTraits _lastBeat;
     private ShardRecord? _routed;
     private (Resignation Resignation, Term Term, MonotonicMs Until, MonotonicMs RepeatAt)? _handedOver;
@@ -60,8 +60,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
 
     public int InSyncReplicas => Leadership?.InSyncReplicas ?? 0;
 
-    // A primary before 0.8.0 spares no member, so the candidate alone stops it. It would be slow to renew a term that has stalled.
-    public bool MayConfirm => state.Voter.MayConfirm(_data.Position.Term) || _data.Position.Term == _termOfOlderRelease;
+    public bool MayConfirm => state.Voter.MayConfirm(_data.Position.Term, isUnfenced: _data.Position.Term == _unfenced);
 
     private Member Me => new(local.Myself, _data.Life);
 
@@ -122,7 +121,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
             case MessageKind.Heartbeat when sender != local.Myself && message.Has(MessageTraits.Serving)
                 && message.Term >= state.Record!.Term && message.Term >= (_heartbeat?.Term ?? _followed):
                 _heartbeat = message;
-                if (!message.Has(MessageTraits.KnowsMajority)) _termOfOlderRelease = message.Term;
+                if (message.IsUnfenced) _unfenced = message.Term;
                 _data.NoteCommitted(new Position(message.Term, message.CommittedWrite));
                 if (message.Has(MessageTraits.AsksForTest) && local.Health.State == StorageState.Ok) local.Health.Test();
                 break;
@@ -217,6 +216,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         if (leadership.HasBegun)
         {
             Route(tenure.Decided!);
+            leadership.LiftFenceIfOutbid();
             leadership.Beats.Step(isServing: true);
             if (leadership.IsOutbid()) leadership.HandOver(new Resignation("a voter has promised a later term", local.Myself));
             else if (local.IsStopping && leadership.BestSuccessor() is { IsNone: false } successor)

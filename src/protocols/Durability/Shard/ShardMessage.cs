@@ -111,6 +111,9 @@ internal enum MessageTraits
 
     /// <summary>In a heartbeat: the set names the receiver, which has yet to confirm what was committed when it entered.</summary>
     CatchingUp = 1 << 17,
+
+    /// <summary>In a heartbeat: the term will spare no member any more, so one that has promised a later term may confirm.</summary>
+    Unfenced = 1 << 18,
 }
 
 /// <summary>
@@ -179,6 +182,9 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
         };
         return true;
     }
+
+    /// <summary>Of a heartbeat: <see cref="Tenure.IsUnfenced"/>. A primary before 0.8.0 never spares a member.</summary>
+    public bool IsUnfenced => Has(MessageTraits.Unfenced) || !Has(MessageTraits.KnowsMajority);
 
     public bool Has(MessageTraits trait) => (Traits & trait) != 0;
 
