@@ -36,6 +36,27 @@ public sealed class MajorityPolicyTests
     }
 
     [Fact]
+    public void A_primary_that_sends_but_hears_nothing_is_replaced()
+    {
+        using DurableScene scene = Start(Three with { IsSingleShard = false });
+        Deafen(scene, 0);
+        scene.Send(0, "SET", "other", "1");
+        scene.AwaitValue("old", 8 * Second, 1, 2);
+    }
+
+    [Fact]
+    public void A_primary_that_has_heard_nothing_since_its_marker_is_replaced()
+    {
+        using DurableScene scene = Start(Three with { IsSingleShard = false });
+        scene.Send(1, "CLUSTER", "FAILOVER");
+        Assert.True(scene.World.RunUntil(() => scene[1].Shards!.Record!.Term.Number == 2, Second));
+        scene.World.RunFor(Second / 20);
+        Deafen(scene, 1);
+        scene.AwaitStatus(1, "state", "primary", Second);
+        scene.AwaitValue("old", 9 * Second, 0, 2);
+    }
+
+    [Fact]
     public void One_member_alone_waits_for_a_second_and_after_two_losses_for_an_operator()
     {
         using DurableScene scene = Start(Three);
@@ -169,26 +190,42 @@ public sealed class MajorityPolicyTests
     public void Two_promises_to_a_candidate_that_has_given_up_end_the_term_without_a_timeout(int candidate, int second)
     {
         using DurableScene scene = Start(Three);
-        NodeId id = scene[candidate].View!.Myself.Id;
-        byte[] forcedCandidacy = Encoding.Latin1.GetBytes($"4 {scene[0].Shards!.Shard} 16 0.9.{id} 0.0.{id}:0 {0:x16} 0.0.{id}:0\n\n");
-        scene[candidate].Shards!.Receive(id, forcedCandidacy);
-        scene[second].Shards!.Receive(id, forcedCandidacy);
+        AbandonCandidacy(scene, candidate, second);
         Assert.StartsWith("UNCOMMITTED", scene.Ask(0, "SET", Key, "fenced"));
         scene.Await(() => Enumerable.Range(0, 3).Any(seat => scene.Ask(seat, "SET", Key, "new") == "OK"), Second / 2, "a term serves");
         Assert.NotEqual("1", scene.Status(0, "term"));
     }
 
-    [Fact]
-    public void Reads_go_on_when_all_disks_are_full()
+    [Theory, InlineData(1, 1), InlineData(1, 2), InlineData(1, 0)]
+    public void A_candidate_that_has_given_up_leaves_no_write_in_doubt_where_all_commit(int candidate, int second)
     {
         using DurableScene scene = Start(Three with { IsSingleShard = false });
-        scene.World.RunFor(Second);
+        for (int seat = 0; seat < 3; seat++) Assert.Equal("OK", scene.Ask(seat, "CONFIG", "SET", "cluster-durable-commit", "all"));
+        scene.AwaitStatus(0, "commit", "all");
+        List<List<string>> writes = KeepWriting(scene, 0);
+        AbandonCandidacy(scene, candidate, second);
+        scene.AwaitStatus(0, "elections", "1");
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "new"));
+        Assert.All(writes.SelectMany(static replies => replies), static reply => Assert.Equal("OK", reply));
+    }
+
+    // Small writes use up the space that the files have reserved, and a large one exceeds it.
+    [Theory]
+    [InlineData(CommitQuorum.All, "30000", "MISCONF")]
+    [InlineData(CommitQuorum.All, "3000000", "UNCOMMITTED"), InlineData(CommitQuorum.Majority, "3000000", "UNCOMMITTED")]
+    public void Reads_go_on_when_all_disks_are_full(CommitQuorum quorum, string bytes, string error)
+    {
+        const string Write = "return redis.call('SET', KEYS[1], string.rep('v', ARGV[1]))";
+        using var scene = new DurableScene(Three with { IsSingleShard = false, Quorum = quorum });
+        Assert.Equal(("OK", quorum), (scene.Ask(0, "SET", Key, "old"), scene[0].Shards!.Leading!.Quorum));
         scene.Cluster.Machines.ForEach(static machine => machine.Disk.Ailments.Add("/data/", Ailment.Full));
-        // The write exceeds the space that the files have reserved.
-        Assert.StartsWith("UNCOMMITTED", scene.Ask(0, "EVAL", "return redis.call('SET', KEYS[1], string.rep('v', 3000000))", "1", "large"));
-        scene.AwaitValue("old", 5 * Second, 0);
+        IEnumerable<string> replies = Enumerable.Range(0, 100).Select(_ => scene.Ask(0, "EVAL", Write, "1", "large", bytes));
+        Assert.Contains(error, replies.First(static reply => reply != "OK"));
+        scene.World.RunFor(10 * Second);
+        scene.AwaitValue("old", Second, 0, 1, 2);
         scene.Cluster.Machines.ForEach(static machine => machine.Disk.Ailments.Clear());
-        AwaitMajority(scene, 1);
+        scene.Await(() => Enumerable.Range(0, 3).Any(seat => scene.Ask(seat, "SET", Key, "new") == "OK"), 20 * Second, "writes go on");
+        scene.AwaitStatus(0, "copies", "3", 20 * Second);
     }
 
     [Fact]
@@ -209,6 +246,20 @@ public sealed class MajorityPolicyTests
 
     private static void AwaitMajority(DurableScene scene, int seat) =>
         scene.Await(() => scene[seat].Shards is { IsReady: true, Record.SparesOne: true }, 20 * Second, "a majority commits");
+
+    private static void AbandonCandidacy(DurableScene scene, int candidate, int second)
+    {
+        NodeId id = scene[candidate].View!.Myself.Id;
+        byte[] forcedCandidacy = Encoding.Latin1.GetBytes($"4 {scene[0].Shards!.Shard} 16 0.9.{id} 0.0.{id}:0 {0:x16} 0.0.{id}:0\n\n");
+        scene[candidate].Shards!.Receive(id, forcedCandidacy);
+        scene[second].Shards!.Receive(id, forcedCandidacy);
+    }
+
+    private static void Deafen(DurableScene scene, int seat)
+    {
+        for (int other = 0; other < 3; other++)
+            if (other != seat) scene.World.Network.Cut(scene[other].Machine, scene[seat].Machine, 1);
+    }
 
     private static void WriteWithout(DurableScene scene, int seat)
     {
