@@ -211,15 +211,15 @@ public sealed class MajorityPolicyTests
 
     // Small writes use up the space that the files have reserved, and a large one exceeds it.
     [Theory]
-    [InlineData(CommitQuorum.All, "30000", "MISCONF")]
-    [InlineData(CommitQuorum.All, "3000000", "UNCOMMITTED"), InlineData(CommitQuorum.Majority, "3000000", "UNCOMMITTED")]
+    [InlineData(CommitQuorum.All, "30000", "MISCONF"), InlineData(CommitQuorum.Majority, "30000", "MISCONF")]
+    [InlineData(CommitQuorum.All, "3000000", "UNCOMMITTED"), InlineData(CommitQuorum.Majority, "12000000", "UNCOMMITTED")]
     public void Reads_go_on_when_all_disks_are_full(CommitQuorum quorum, string bytes, string error)
     {
         const string Write = "return redis.call('SET', KEYS[1], string.rep('v', ARGV[1]))";
         using var scene = new DurableScene(Three with { IsSingleShard = false, Quorum = quorum });
         Assert.Equal(("OK", quorum), (scene.Ask(0, "SET", Key, "old"), scene[0].Shards!.Leading!.Quorum));
         scene.Cluster.Machines.ForEach(static machine => machine.Disk.Ailments.Add("/data/", Ailment.Full));
-        IEnumerable<string> replies = Enumerable.Range(0, 100).Select(_ => scene.Ask(0, "EVAL", Write, "1", "large", bytes));
+        IEnumerable<string> replies = Enumerable.Range(0, 1000).Select(_ => scene.Ask(0, "EVAL", Write, "1", "large", bytes));
         Assert.Contains(error, replies.First(static reply => reply != "OK"));
         scene.World.RunFor(10 * Second);
         scene.AwaitValue("old", Second, 0, 1, 2);

@@ -43,7 +43,10 @@ internal sealed class IncrementSpace(NodeState node, AofWriter writer, Action wh
     public bool NeedsSyncedNote => node.Options.AppendPreallocate && _padding == Padding.Unnoted;
 
     // Space that must be reserved beyond the last append. An iteration is rarely twice as large as all before it.
-    private int SpareBytes => Math.Clamp(_largestAppend, MinSpareBytes / 2, int.MaxValue / 8) * 2;
+    private int SpareBytes => Math.Clamp(_largestAppend, MinSpareBytes / 2, int.MaxValue / 8) * 2 + LeadBytes;
+
+    // A majority commits up to 4 MB ahead of this file. A primary without room for that could serve no read if all disks are full.
+    private int LeadBytes => node.Options.ClusterDurableCommit == CommitQuorum.Majority ? 5 << 20 : 0;
 
     // More for a longer file: appends that follow a reservation wait for it.
     private long ReservedAtOnce => Math.Clamp(writer.FileBytes / 16, MinReservedBytes, MaxReservedBytes);
