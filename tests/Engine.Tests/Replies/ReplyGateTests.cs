@@ -241,6 +241,26 @@ public sealed class ReplyGateTests : ITermCommit
         Assert.True(_reader.IsClosed);
     }
 
+    [Fact]
+    public void A_stopped_writer_is_read_again_when_its_own_writes_are_committed()
+    {
+        LoadBeyondThrottle();
+        _writer.Run("SET a 1");
+        ReplicationOffset own = StreamEnd;
+        LoadBeyondThrottle();
+        Assert.False(_writer.IsRead);
+        Commit(own);
+        Assert.Equal("+OK\r\n", _writer.Read());
+        Assert.True(_writer.IsRead);
+    }
+
+    private void LoadBeyondThrottle()
+    {
+        _host.Node.State.Options.ClusterDurableCommit = CommitQuorum.Majority;
+        _reader.Run("CLIENT DURABILITY OFF");
+        Assert.Equal("+OK\r\n", _reader.Call("SET", "load", new string('x', 5 << 20)));
+    }
+
     private void Commit(ReplicationOffset offset) => _host.Step(() => Committed = offset);
 
     private void EndTerm() => _host.Step(_host.Node.Serving.Commit.Gate.TermEnded);

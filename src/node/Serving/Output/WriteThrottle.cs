@@ -3,6 +3,8 @@
 //
 // So while too much is not committed, a client that writes is not read on, and TCP slows it down. Clients that only read are not
 // stopped. The calls of other nodes have a window of their own.
+//
+// Writes that are not stopped here can keep the limit exceeded for any time. So a client is read again when its own writes are committed.
 using System;
 using System.Collections.Generic;
 using Hexad.Core;
@@ -15,7 +17,8 @@ internal sealed class WriteThrottle(NodeState node, ServingModule serving)
 {
     private const long MaxUncommittedBytes = 4 << 20;
 
-    private readonly List<Link> _stopped = [];
+    // Each has the end of the stream after its last write.
+    private readonly Dictionary<Link, long> _stopped = [];
 
     /// <summary>Whether clients that write are to be stopped.</summary>
     public bool IsFull => serving.Commit.Gate is { IsOn: true } gate && node.Options.ClusterDurableCommit == CommitQuorum.Majority
@@ -24,16 +27,20 @@ internal sealed class WriteThrottle(NodeState node, ServingModule serving)
     /// <summary>Stops reading from a client that has written.</summary>
     public void Stop(Link link)
     {
-        if (link.IsStoppedFor(ReadingStop.UnsafeWrites)) return;
-        link.SetReading(node.Host, ReadingStop.UnsafeWrites, reading: false);
-        _stopped.Add(link);
+        if (!link.IsStoppedFor(ReadingStop.UnsafeWrites)) link.SetReading(node.Host, ReadingStop.UnsafeWrites, reading: false);
+        _stopped[link] = serving.Commit.Gate.StreamEnd;
     }
 
-    /// <summary>Reads from the stopped clients again, if there is room.</summary>
+    /// <summary>Reads again from all stopped clients if there is room, and otherwise from those whose writes are committed.</summary>
     public void Resume()
     {
-        if (_stopped.Count == 0 || IsFull) return;
-        foreach (Link link in _stopped) link.SetReading(node.Host, ReadingStop.UnsafeWrites, reading: true);
-        _stopped.Clear();
+        if (_stopped.Count == 0) return;
+        long resumedTo = IsFull ? serving.Commit.Gate.Committed : long.MaxValue;
+        foreach ((Link link, long offset) in _stopped)
+        {
+            if (offset > resumedTo) continue;
+            link.SetReading(node.Host, ReadingStop.UnsafeWrites, reading: true);
+            _stopped.Remove(link);
+        }
     }
 }
