@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -15,21 +16,26 @@ internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<Pre
     // Only the first machine of "hexad create" has it.
     private const string CreatedMark = "created";
 
+    // A cluster's capacity is 95 % of maxmemory, so the least share takes no room from the data. On a small node, it would close ordinary
+    // clients. The largest share still stops a client that does not read before it fills a node with much data.
+    private const string ClientLimit = "maxmemory-clients";
+    private const int LeastClientPercent = 5, MostClientPercent = 25;
+    private const double OrdinaryClientBytes = 256 << 20;
+
     public static readonly Preset Init = new("init", IsSingleShard: false, []);
 
     public static readonly Preset Create = new("create", IsSingleShard: true,
     [
         new("cluster-durable-commit", "majority", "With three copies, a write is acknowledged once two have it on disk."),
         new("aof-preallocate", "yes", "Appends overwrite zeros, which makes syncs cheaper."),
-        // A cluster's capacity is 95 % of maxmemory, so this takes no room from the data.
-        new("maxmemory-clients", "5%", "The largest clients are closed when buffers exceed this share of maxmemory."),
+        new(ClientLimit, $"{LeastClientPercent}%", "The largest clients are closed when buffers exceed this share of maxmemory."),
     ]);
 
     public static Preset Of(MachineDirectory machine) => Files.Exists(machine.PathOf(CreatedMark)) ? Create : Init;
 
     /// <summary>The options for the cluster that this machine is forming. A standby and a rebuilt cluster inherit theirs instead.</summary>
     public static IReadOnlyList<PresetOption> PendingOptionsOf(MachineDirectory machine) =>
-        machine.Settings.StandbyOf.Length > 0 || RebuildPlan.Of(machine)?.Settings is not null ? [] : Of(machine).Options;
+        machine.Settings.StandbyOf.Length > 0 || RebuildPlan.Of(machine)?.Settings is not null ? [] : Of(machine).OptionsFor(machine);
 
     /// <summary>Gives a new cluster its options. A value that the operator has set, or put into this machine's files, wins.</summary>
     public static void Apply(MachineDirectory machine, LocalNodes nodes)
@@ -53,10 +59,17 @@ internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<Pre
     public void RequireSame(CommandLine line)
     {
         if (Of(line.Directory) == this) return;
-        IEnumerable<string> values = Create.Options
+        IEnumerable<string> values = Create.OptionsFor(line.Directory)
             .Select(option => $"{option.Name} {(this == Create ? option.Value : NodeOptions.Find(option.Name)!.DefaultText)}");
         throw new MachineException($"This machine is set up already, and not by 'hexad {Verb}'. To give its cluster the options of that "
             + $"command, run: {line.Commands.Program("cli")} config set {string.Join(' ', values)}");
+    }
+
+    private PresetOption[] OptionsFor(MachineDirectory machine)
+    {
+        double neededPercent = Math.Ceiling(100 * OrdinaryClientBytes / machine.Settings.NodeMemoryBytes);
+        int percent = (int)Math.Clamp(neededPercent, LeastClientPercent, MostClientPercent);
+        return [.. Options.Select(option => option.Name == ClientLimit ? option with { Value = $"{percent}%" } : option)];
     }
 }
 
