@@ -20,6 +20,15 @@ public sealed class MajorityAdviceTests
         Assert.Equal(responding.Contains('3') ? "m3:1" : "m2:1", stop.Ways[^1].Orders[0].Address);
     }
 
+    [Fact]
+    public void A_member_that_has_missed_its_removal_vouches_for_nobody()
+    {
+        ObservedNode current = Observe("majority", "2345", replicaState: "stopped", inSync: "136").Find(Ids("3"))!;
+        ObservedCluster stale = Observe("majority", "2345", replicaState: "stopped", inSync: "1236");
+        Incident stop = RecoveryPlan.Of([.. stale.Nodes.Select(node => node.Id == current.Id ? current : node)]).Incidents[0];
+        Assert.Contains(Doubt, stop.Ways[^1].Effect);
+    }
+
     [Theory]
     [InlineData("all", "1245", "", 1, false)]
     [InlineData("majority", "1245", "", 1, true)]
@@ -52,7 +61,8 @@ public sealed class MajorityAdviceTests
 
     private static string Ids(string nodes) => string.Join(',', nodes.Select(static node => new string(node, 40)));
 
-    private static ObservedCluster Observe(string commit, string responding, string behind = "", string replicaState = "in-sync")
+    private static ObservedCluster Observe(
+        string commit, string responding, string behind = "", string replicaState = "in-sync", string inSync = "123")
     {
         string View(char node, char self) => $"{Ids($"{node}")} m{node}:1@2 {(node == self ? "myself," : "")}"
             + (node is '2' or '3' ? $"slave {Ids("1")}" : "master -") + $" 0 0 1 {(responding.Contains(node) ? "" : "dis")}connected"
@@ -61,7 +71,7 @@ public sealed class MajorityAdviceTests
         [
             "mode:on", $"state:{(node == '1' ? "primary" : behind.Contains(node) ? "syncing" : replicaState)}",
             "shard:s", "term:1", $"commit:{commit}",
-            $"in_sync:{Ids("123")}", $"voters:{Ids("12345")}", $"catching_up:{Ids(behind)}", "life_in_sync:1",
+            $"in_sync:{Ids(inSync)}", $"voters:{Ids("12345")}", $"catching_up:{Ids(behind)}", "life_in_sync:1",
             "data_state:known", "data_term:1", $"data_offset:{node}",
         ];
         return new ObservedCluster(responding.Select(self => ObservedNode.Of($"m{self}:1",

@@ -13,7 +13,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class CreateTests
 {
-    private const string Recommended = "majority yes 5%";
+    private const string Recommended = "majority yes 9%";
 
     private static readonly string[] Options = ["cluster-durable-commit", "aof-preallocate", "maxmemory-clients"];
     private static readonly int[] Founders = [1, 2, 3];
@@ -51,7 +51,7 @@ public sealed class CreateTests
         Assert.Contains("common.conf, line", machines.Type(2, "service check --downgrade", exitCode: 1));
         machines.Type(1, "service restart");
         machines.Type(1, "create");
-        Assert.Equal("all no 5%", OptionsOn(machines, 1));
+        Assert.Equal("all no 9%", OptionsOn(machines, 1));
     });
 
     [Fact]
@@ -59,15 +59,24 @@ public sealed class CreateTests
     {
         machines.Type(1, "create");
         AddOption(machines, 1, "cluster-durable-commit all");
-        machines.Type(1, "cli -e -p 6380 config set maxmemory-clients 9%");
+        machines.Type(1, "cli -e -p 6380 config set maxmemory-clients 7%");
         machines.Join(2);
         machines.Join(3);
-        Assert.Equal("all yes 9%", OptionsOn(machines, 2));
+        Assert.Equal("all yes 7%", OptionsOn(machines, 2));
 
         string standby = $"create --standby-of {machines.Type(1, "token")}";
         Assert.Contains("Leave --sharded out", machines.Type(4, $"{standby} --sharded", exitCode: 1));
         FormSecond(machines, standby);
-        Assert.Equal("all yes 9%", OptionsOn(machines, 5));
+        Assert.Equal("all yes 7%", OptionsOn(machines, 5));
+    });
+
+    [Fact]
+    public void The_clients_of_smaller_nodes_get_a_larger_share() => Play(static machines =>
+    {
+        Assert.Contains("maxmemory-clients 25%", machines.Type(1, "create --node-memory 128mb"));
+        Assert.Contains("maxmemory-clients 13%", machines.Type(2, "create --node-memory 2gb"));
+        machines[3].MemoryBytes = 16L << 30;
+        Assert.Contains("maxmemory-clients 5%", machines.Type(3, "create"));
     });
 
     [Fact]
@@ -79,6 +88,8 @@ public sealed class CreateTests
         using Connection monitor = LogIn("hexad", machines.FileOn(1, "secrets/node-password")!.Trim());
         Assert.Equal("OK", monitor.Call("MONITOR").Text);
         for (int i = 0; i < 80; i++) application.Call("EXISTS", new string('x', 500_000));
+        Assert.Equal("OK", application.Call("SET", "ordinary", new string('x', 3_000_000)).Text);
+        machines.Type(1, "cli -e config set maxmemory-clients 5%");
         for (int i = 1; i <= 8; i++)
             Assert.Equal(i * 500_000, application.Call("APPEND", "large", Convert.ToHexString(Ambient.RandomBytes(250_000))).Integer);
 
@@ -92,29 +103,31 @@ public sealed class CreateTests
     [InlineData(true)]
     public void After_two_losses_status_leads_to_recover_which_names_the_possible_loss(bool isSecondDamaged) => Play(machines =>
     {
-        Form(machines);
-        machines.Type(1, "cli -e set key balance");
-        Ambient.Sleep(2000);
-        machines.Type(1, "cli -e set later 1");
-        int[] lost = [.. Founders.OrderBy(number => machines.Type(number, "cli -p 6380 info durability").Contains(":in-sync")).Take(2)];
-        int survivor = Founders.Except(lost).Single();
-        foreach (int number in lost) machines.Reboot(number);
-        if (isSecondDamaged)
-        {
-            StoredFile file = StoredFile.AllOn(machines[lost[1]].Disk).Single(static it => it.Path.EndsWith(".aof") && ValueIn(it) >= 0);
-            file.Flip(8 * ValueIn(file));
-            machines.Type(lost[1], "service start");
-        }
-
-        Ambient.Sleep(20_000);
+        (int[] lost, int survivor) = FormAndLoseTwo(machines, isSecondDamaged);
         string status = machines.Type(survivor, "status", exitCode: 1);
         Assert.Matches("(?m)hexad recover$", status);
         string recovery = machines.Type(survivor, "recover --yes");
         Assert.Contains("It may lack the last writes", recovery);
         Assert.DoesNotContain("No acknowledged write is lost", recovery);
+        Assert.Equal(isSecondDamaged, recovery.Contains($"The damaged files of 10.1.0.{lost[1]}:6380 may have them"));
         Assert.Equal("balance", machines.Type(survivor, "cli -e set key new get"));
         foreach (int number in lost) machines.Type(number, "service start");
         Assert.Contains("on 2 of 3 copies", machines.Type(survivor, "status --wait"));
+    });
+
+    [Theory]
+    [InlineData("--start-empty", 0)]
+    [InlineData("--load-anyway", 1, Traits = ["stage", "soak"])]
+    public void The_advice_of_mend_does_not_overrule_the_last_good_copy(string way, int exitCode) => Play(machines =>
+    {
+        (int[] lost, int survivor) = FormAndLoseTwo(machines, isSecondDamaged: true);
+        string advice = machines.Type(lost[1], $"mend node-1 {way}").Split("stays stopped: hexad ")[1].Split('\n')[0];
+        Ambient.Sleep(20_000);
+        // It reports a node that has loaded damaged files until that has a new copy.
+        machines.Type(lost[1], $"{advice} --yes", exitCode: exitCode);
+        Ambient.Sleep(20_000);
+        Assert.Contains("All shards serve", machines.Type(survivor, "recover"));
+        Assert.Equal("balance", machines.Type(survivor, "cli -e set key new get"));
     });
 
     [Fact, Trait("stage", "soak")]
@@ -141,11 +154,11 @@ public sealed class CreateTests
         Ambient.Sleep(20_000);
         Copy(History);
         FormSecond(machines, $"create --from-backup {History}");
-        Assert.Equal(("majority no 5%", "1"), (OptionsOn(machines, 5), machines.Type(5, "cli get key")));
+        Assert.Equal(("majority no 9%", "1"), (OptionsOn(machines, 5), machines.Type(5, "cli get key")));
 
         machines.Type(4, "cli -e config set cluster-durable-commit all aof-preallocate yes");
         machines.Type(4, $"restore {History} --with-settings --only-definitions --yes");
-        Assert.Equal("majority no 5%", OptionsOn(machines, 5));
+        Assert.Equal("majority no 9%", OptionsOn(machines, 5));
 
         void Copy(string folder)
         {
@@ -163,6 +176,25 @@ public sealed class CreateTests
         machines.Join(2);
         machines.Join(3);
         machines.Type(1, "status --wait");
+    }
+
+    private static (int[] Lost, int Survivor) FormAndLoseTwo(SimulatedMachines machines, bool isSecondDamaged)
+    {
+        Form(machines);
+        machines.Type(1, "cli -e set key balance");
+        Ambient.Sleep(2000);
+        machines.Type(1, "cli -e set later 1");
+        int[] lost = [.. Founders.OrderBy(number => machines.Type(number, "cli -p 6380 info durability").Contains(":in-sync")).Take(2)];
+        foreach (int number in lost) machines.Reboot(number);
+        if (isSecondDamaged)
+        {
+            StoredFile file = StoredFile.AllOn(machines[lost[1]].Disk).Single(static it => it.Path.EndsWith(".aof") && ValueIn(it) >= 0);
+            file.Flip(8 * ValueIn(file));
+            machines.Type(lost[1], "service start");
+        }
+
+        Ambient.Sleep(20_000);
+        return (lost, Founders.Except(lost).Single());
     }
 
     private static void FormSecond(SimulatedMachines machines, string command)

@@ -48,8 +48,9 @@ internal sealed class DataRanking(IReadOnlyList<ObservedNode> members, Durabilit
 
     private bool IsIntact(ObservedNode member) => member.Durability!.IsLifeInSync && member.Durability.Term == newest.Term;
 
-    // One of any two has each acknowledged write.
+    // One of any two has each acknowledged write. A member may not have heard of its own removal, so each must count the other.
     private bool VouchesFor(ObservedNode second, ObservedNode member) => second != member && IsIntact(second)
+        && member.Durability!.InSync.Contains(second.Id) && second.Durability!.InSync.Contains(member.Id)
         && (second.Place, member.Place) is (DataPlace.Known, DataPlace.Known)
         && second.Durability!.Data.CompareTo(member.Durability!.Data) <= 0;
 

@@ -39,6 +39,9 @@ internal sealed class DurableIncident
     private ObservedNode? Barred => _members.FirstOrDefault(member => member.Self.Has("nofailover") && member.Durability!.IsLifeInSync
         && !new DataRanking(_members, _status, IsRecordCurrent).MayLag(member));
 
+    private ObservedNode? Damaged =>
+        _members.FirstOrDefault(member => member.Place == DataPlace.Damaged && _status.InSync.Contains(member.Id));
+
     /// <summary>The order that makes a member the only in-sync member and voter.</summary>
     public static Order Takeover(ObservedNode member) => new(member.Address, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
 
@@ -108,8 +111,7 @@ internal sealed class DurableIncident
             ? "Run 'hexad mend' on its machine, with --load-anyway or, before a restore, --start-empty. 'hexad status' prints both ways."
             : "Restore a backup, or start it once with --damaged-files load, which may load wrong values.";
         if (heir.Place == DataPlace.Damaged) return $"The files of {heir.Address} are damaged. {waysOn}";
-        ObservedNode? damaged = _members.FirstOrDefault(member => member.Place == DataPlace.Damaged && _status.InSync.Contains(member.Id));
-        if (damaged is null || heir.Address == chosen || heir.Durability!.IsLifeInSync) return null;
+        if (Damaged is not { } damaged || heir.Address == chosen || heir.Durability!.IsLifeInSync) return null;
         return $"{damaged.Address} may have the most data, but its files are damaged. {waysOn} To go on without its writes, add "
             + $"{_commands.Option("from")} {heir.Address}.";
     }
@@ -232,9 +234,10 @@ internal sealed class DurableIncident
             : !IsRecordCurrent
                 ? $"Writes that {_cluster.Names(_absent)} acknowledged without it are lost. Nobody who responds knows how many."
             : ranking.IsComplete(heir) ? "No acknowledged write is lost."
-            : ranking.IsGuess ? "Writes that it lacks are lost."
+            : ranking.IsGuess || Damaged is not null ? "Writes that it lacks are lost."
             : "No member that responds has more. Acknowledged writes that it lacks are lost.";
         if (ranking.MayLag(heir)) loss += "\nIt may lack the last writes, since a majority could commit them without it.";
+        if (ranking.MayLag(heir) && Damaged is { } damaged) loss += $" The damaged files of {damaged.Address} may have them, so keep them.";
         return $"This keeps its {heir.Keys} keys. {loss}\nThe other members copy its data, also those that return later. Each first "
             + "saves what it gives up, as kept-*.rdb in its directory, and keeps its append-only file.";
     }

@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad mend</c> is for the damage that a machine cannot mend by itself.</summary>
 internal static class MendCommand
 {
-    private const int LookEveryMs = 250, TakeMs = 60_000;
+    private const int LookEveryMs = 250, TakeMs = 60_000, AnswerMs = 4000;
 
     public static readonly MachineCommand Command = new("mend", "NODE|secrets|slots", """
         Goes on after damage that 'hexad status' names, and that the service cannot mend by itself.
@@ -114,10 +114,23 @@ internal static class MendCommand
         if (!Polling.Until(() => copy.Ordered is null, TakeMs, LookEveryMs))
             throw new MachineException($"The service has yet to restart {names[index]}. See its log.");
         AwaitLoad(line, index);
-        line.Print($"{names[index]} runs. If its shard stays stopped: {RecoveryFrom($"{machine.Nodes[index]}", line.Commands)}");
-        if (mending == Mending.StartEmpty)
+        Endpoint? good = GoodCopyBeside(machine, machine.Nodes[index]);
+        line.Print($"{names[index]} runs. If its shard stays stopped: {RecoveryFrom($"{good ?? machine.Nodes[index]}", line.Commands)}");
+        if (good is not null) line.Print($"That goes on with {good}, whose copy is in sync and not damaged.");
+        else if (mending == Mending.StartEmpty)
             line.Print("Stop the clients before that, until you have run the 'hexad restore' that it prints.");
         return 0;
+    }
+
+    // Where a majority commits, a shard stays stopped with one good copy. Going on with the mended node would replace that copy.
+    private static Endpoint? GoodCopyBeside(MachineDirectory machine, Endpoint mended)
+    {
+        Dictionary<Endpoint, DurabilityStatus?> records = QuickCalls
+            .Ask(machine, NodeSession.AllNodesOf(machine).Append(mended), AnswerMs, ["INFO", "durability"])
+            .ToDictionary(static it => it.Key, static it => DurabilityStatus.Of(new InfoFields(it.Value[0].Text)));
+        if (!records.Remove(mended, out DurabilityStatus? own) || own is null) return null;
+        return records.Where(it => it.Value is { SparesOne: true, IsLifeInSync: true } other && other.Shard == own.Shard)
+            .OrderBy(static it => it.Value!.Data).Select(static it => it.Key).LastOrDefault();
     }
 
     private static void AwaitLoad(CommandLine line, int index)
