@@ -30,7 +30,8 @@ public sealed partial class AdviceTests
         // The second is played by Shrink_refuses_to_end_history_that_a_backup_needs.
         ["base/Core/NodeAdvice.cs"] = (2, "A_stopped_shard_serves_again_and_a_node_with_damaged_records"),
         ["node/Clustering/StrayData.cs"] = (2, "An_operator_founds_a_new_shard"),
-        ["protocols/Durability/Shard/ShardMachine.cs"] = (1, "After_a_takeover_the_command_that_has_failed"),
+        // The second is played by One_member_alone_waits_for_a_second.
+        ["protocols/Durability/Shard/ShardMachine.cs"] = (2, "After_a_takeover_the_command_that_has_failed"),
         ["protocols/Durability/Shard/Succession.cs"] = (1, "A_stopped_shard_goes_on_with_the_member_that_has_most"),
         ["node/CrossShard/ShardData.cs"] = (1, "A_shard_with_a_replica_that_lacks_the_feature"),
         ["node/Engine/Commands/DebugCommands.cs"] = (1, NoAdvice),

@@ -42,11 +42,16 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         if (map is null || (!isOn && !StandbyGuard.IsWritable(map, log)) || Steps(map, isOn) is not { } steps) return 1;
         int exitCode = new PlanRun(request, log) { Nodes = map.Nodes }.Run(new Plan(steps));
         if (exitCode != 0 || request.DryRun) return exitCode;
-        if (!isOn) AwaitReplicas(map);
-        else if (map.Observe(log) is { } cluster) log.ShowShards(cluster);
-        else return 1;
-        log.Good(isOn ? "[OK] Durability is on: no acknowledged write is lost while one in-sync member of its shard keeps its data."
-            : "[OK] Durability is off: a failover can lose acknowledged writes.");
+        if (!isOn)
+        {
+            AwaitReplicas(map);
+            log.Good("[OK] Durability is off: a failover can lose acknowledged writes.");
+            return 0;
+        }
+
+        if (map.Observe(log) is not { } cluster) return 1;
+        log.ShowShards(cluster);
+        log.Good($"[OK] Durability is on: no acknowledged write is lost while {CommitFindings.SurvivorsOf(cluster)}.");
         return 0;
     }
 

@@ -19,6 +19,20 @@ public sealed class CreateTests
     private static readonly int[] Founders = [1, 2, 3];
 
     [Fact]
+    public void The_tools_name_the_guarantee_in_force_and_why_it_differs() => Play(static machines =>
+    {
+        const string SwitchOn = "cli --cluster durability 10.1.0.1:6380 on";
+        Form(machines);
+        Assert.Contains("only one of them loses its data", machines.Type(1, SwitchOn));
+        machines.Type(1, "cli -e config set min-replicas-to-write 2");
+        Assert.Matches("(?is)wait for all copies.*min-replicas-to-write.*config set cluster-durable-commit all",
+            machines.Type(2, "status --wait"));
+        machines.Type(1, "cli -e config set cluster-durable-commit all");
+        Assert.DoesNotContain("wait for all copies", machines.Type(2, "status --wait"));
+        Assert.Contains("while one in-sync member", machines.Type(1, SwitchOn));
+    });
+
+    [Fact]
     public void The_shape_is_chosen_once_and_neither_verb_passes_for_the_other() => Play(static machines =>
     {
         Assert.Contains("or add --sharded", machines.Type(1, "create --nodes 2", exitCode: 1));

@@ -17,6 +17,12 @@ public static class CommitFindings
             : string.Join("; ", kinds.Select(static kind => $"{kind.Key} ({kind.Value} {(kind.Value == 1 ? "shard" : "shards")})"));
     }
 
+    /// <summary>What an acknowledged write needs to survive, also in a shard that is about to switch to a majority.</summary>
+    public static string SurvivorsOf(ObservedCluster cluster) =>
+        PrimariesOf(cluster).Any(static node => node.Durability!.CommitsByMajority || node.Durability.CommitReason.Length > 0)
+            ? "its shard has two or more members in sync, and only one of them loses its data"
+            : "one in-sync member of its shard keeps its data";
+
     public static IEnumerable<Finding> Of(ObservedCluster cluster, CommandText commands) =>
         from node in PrimariesOf(cluster)
         where node.Durability!.CommitReason.Length > 0
@@ -46,6 +52,6 @@ public static class CommitFindings
                 $"Their primaries report: {reason}.", "Wait until their slowest members have caught up.")
             : Finding.Note(FindingCode.CommitDiffers, shards, $"The shards of {shards} wait for all copies, although {Option} is majority.",
                 $"That is safe, but as slow as their slowest disk. Their primaries report: {reason}.",
-                "Remove that cause, or keep waiting for all: " + Switch(primaries[0], "all", commands));
+                "Correct that, or keep waiting for all: " + Switch(primaries[0], "all", commands));
     }
 }
