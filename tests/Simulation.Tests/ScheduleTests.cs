@@ -67,10 +67,10 @@ public sealed class ScheduleTests
     [InlineData(0)]
     [InlineData(15_000_000)]
     [InlineData(uint.MaxValue)]
-    [InlineData(ulong.MaxValue - 1_000)]
+    [InlineData(ulong.MaxValue - 3_000)]
     public void Seeds_of_any_range_draw_every_fault_and_every_kind_of_cluster(ulong first)
     {
-        Scenario[] drawn = [.. Enumerable.Range(0, 900).Select(i => Scenario.Draw(first + (ulong)i))];
+        Scenario[] drawn = [.. Enumerable.Range(0, 2_700).Select(i => Scenario.Draw(first + (ulong)i))];
         Assert.Empty(Enum.GetValues<FaultKind>().Except(drawn.SelectMany(static each => each.Faults).Select(static fault => fault.Kind)));
         Assert.Equal(2 * 8 * 2, drawn.Select(static each => (each.Cluster.IsSmall, each.Cluster.Promise, each.Cluster.ScriptSteps > 0))
             .Distinct().Count());

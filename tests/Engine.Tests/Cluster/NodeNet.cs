@@ -477,6 +477,14 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         Disk[file.Path] = [.. before, .. file.Bytes.Span, .. new byte[zeros]];
     }
 
+    private void Reserve(FileWork file)
+    {
+        long length = Disk.TryGetValue(file.Path, out byte[]? written) ? written.Length : 0;
+        long free = System.Math.Max(0, DiskBytes - System.Linq.Enumerable.Sum(Disk.Values, static bytes => bytes.Length));
+        file.Size = length + System.Math.Min(file.MaxBytes, free);
+        if (free < file.MaxBytes) (file.Fault, file.Error) = (FileFault.NoSpace, "No space left on device");
+    }
+
     private void Do(FileWork file)
     {
         if (file.Verb == FileVerb.Sync) Syncs++;
@@ -503,10 +511,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
                     path => path.StartsWith(inside, StringComparison.Ordinal) ? path[inside.Length..] : path)];
                 break;
             case FileVerb.Reserve:
-                long length = Disk.TryGetValue(file.Path, out byte[]? written) ? written.Length : 0;
-                long free = System.Math.Max(0, DiskBytes - System.Linq.Enumerable.Sum(Disk.Values, static bytes => bytes.Length));
-                file.Size = length + System.Math.Min(file.MaxBytes, free);
-                if (free < file.MaxBytes) (file.Fault, file.Error) = (FileFault.NoSpace, "No space left on device");
+                Reserve(file);
                 break;
             case FileVerb.Truncate or FileVerb.Append or FileVerb.Rename when WriteFault is not null && (Failing ?? file.Verb) == file.Verb:
                 (file.Fault, file.Error) = (FileFault.NoSpace, WriteFault);
