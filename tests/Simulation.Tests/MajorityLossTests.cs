@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Hexad.Core;
 using Hexad.Histories;
@@ -15,7 +16,15 @@ public sealed class MajorityLossTests
     public static MatrixTheoryData<int, int> Pairs => new([0, 1, 2], [0, 1, 2]);
 
     [Theory, MemberData(nameof(Pairs))]
-    public void With_a_member_behind_all_power_and_any_one_disk_can_be_lost(int lagging, int destroyed)
+    public void With_a_member_behind_all_power_and_any_one_disk_can_be_lost(int lagging, int destroyed) =>
+        SurviveLoss(lagging, destroyed, static seat => seat.ShouldRun = false);
+
+    // The others have cut off zeros, so they wait for a member that loads.
+    [Theory, InlineData(0), InlineData(1)]
+    public void A_member_whose_disk_hangs_at_its_start_does_not_stop_the_election(int hung) =>
+        SurviveLoss(lagging: 2, hung, static seat => seat.Machine.Disk.Ailments.Add(seat.Folder + "/appendonlydir/", Ailment.Stalled));
+
+    private static void SurviveLoss(int lagging, int destroyed, Action<NodeSeat> destroy)
     {
         var plan = new ClusterPlan { Primaries = 1, DurableTimeoutMs = 2_000, ClientPauseUs = 20_000, DisksReorder = true };
         var cluster = new VirtualCluster((ulong)(1 + (3 * lagging) + destroyed), plan.WithMajority());
@@ -26,7 +35,7 @@ public sealed class MajorityLossTests
             cluster.World.RunFor(Second / 2);
             CutPowerWhileBehind(cluster, cluster.Seats[lagging]);
 
-            cluster.Seats[destroyed].ShouldRun = false;
+            destroy(cluster.Seats[destroyed]);
             cluster.SwitchOnAll();
             cluster.Load.Slowdown = 25;
             bool HasTwoCopies() => cluster.Seats.Exists(static seat => seat.Shards is { Leading.InSync.Length: 2 });

@@ -92,6 +92,9 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     public FileState LogSync => storage.Aof.Writer.Syncs;
 
     /// <inheritdoc/>
+    public FileState FirstLoad => new(node.DataWorkCount + (storage.Persistence.IsReady || IsDamaged ? 0 : 1), node.DataWorkCount);
+
+    /// <inheritdoc/>
     public bool CanConfirm => !_life.IsStored || Log.Error.Length == 0 || (storage.Aof.IsComplete && !storage.Aof.Writer.HasFailed);
 
     /// <inheritdoc/>

@@ -80,6 +80,9 @@ public sealed class NodeState
     /// <summary>The total duration of the iterations in which the node was busy: see <see cref="INode.WasBusy"/>.</summary>
     public long BusyMs { get; set; }
 
+    /// <summary>The number of finished reads, writes and computations for the data files. It rises while a load makes progress.</summary>
+    public long DataWorkCount { get; set; }
+
     /// <summary>Whether RESTORE verifies checksums (DEBUG SET-SKIP-CHECKSUM-VALIDATION).</summary>
     public bool ChecksPayloads { get; set; } = true;
 

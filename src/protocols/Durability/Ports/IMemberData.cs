@@ -61,6 +61,9 @@ public interface IMemberData
     /// <summary>The bytes of the append-only file that are being synced.</summary>
     FileState LogSync { get; }
 
+    /// <summary>The steps of loading the files at the start. Until that has ended, the node waits for one more.</summary>
+    FileState FirstLoad { get; }
+
     /// <summary>False while <see cref="Confirmable"/> cannot rise, because the life depends on a log that has failed.</summary>
     bool CanConfirm { get; }
 

@@ -34,13 +34,16 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
     // No client waits for the sync of each second, which often takes seconds on a busy disk.
     private const int SyncTimeouts = 10;
 
+    // An election can wait for a member that loads, so a load that has stopped must be told from a long one.
+    private const int LoadTimeouts = 5;
+
     // A large write gets the time that it needs at 50 MB a second.
     private const int BytesPerMs = 50_000;
 
     // The clock of the waits. While the node itself stands still it takes no results, so such a time counts for little.
     private MonotonicMs _waitNow;
     private MonotonicMs _updatedAt = host.Now;
-    private Wait _log, _confirmation, _sync, _records, _config;
+    private Wait _log, _confirmation, _sync, _records, _config, _load;
     private MonotonicMs _troubleAt;
     private int _probationTimeouts;
     private long _recordWrites;
@@ -82,6 +85,7 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
         _sync.Update(data.LogSync, _waitNow);
         _records.Update(records, _waitNow);
         _config.Update(host.ConfigFile, _waitNow);
+        _load.Update(data.FirstLoad, _waitNow);
         bool isLogStalled = IsOverdue(_log, 1) || IsOverdue(_confirmation, 1);
         IsBlocked = isLogStalled || !data.CanConfirm;
         (StorageState fault, Error) = FaultOf(data.Log, Log) ?? FaultOf(records, Records) ?? FaultOf(host.ConfigFile, Config)
@@ -90,6 +94,7 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
                 : IsOverdue(_sync, SyncTimeouts) ? (StorageState.Stalled, "the sync of " + Log + " has stalled")
                 : IsOverdue(_records, 1) ? (StorageState.Stalled, Records + " has stalled")
                 : IsOverdue(_config, 2) ? (StorageState.Stalled, Config + " has stalled")
+                : IsOverdue(_load, LoadTimeouts) ? (StorageState.Stalled, "the loading of its files has stalled")
                 : (StorageState.Ok, ""));
         if (fault != StorageState.Ok) Worsen(fault);
         else if (State != StorageState.Ok) Improve();
