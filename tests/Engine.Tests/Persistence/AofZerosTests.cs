@@ -107,6 +107,17 @@ public sealed class AofZerosTests
         Assert.Equal(1, _node.ExitCode);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_hole_shortly_before_the_last_append_is_damage(int sectorsBeforeEnd)
+    {
+        while (DataLength < 6 * SectorBytes) Run("INCR n");
+        File.AsSpan(((DataLength / SectorBytes) - sectorsBeforeEnd) * SectorBytes, SectorBytes).Clear();
+        Restart();
+        Assert.Equal((1, AofPadding.UnitBytes), (_node.ExitCode, File.Length));
+    }
+
     [Fact]
     public void Zeros_at_the_end_do_not_excuse_damage_before_them()
     {
@@ -123,7 +134,7 @@ public sealed class AofZerosTests
         var shard = new CrashedShard(lastWrite: $"SET last {new string(filling, 1500)}", preallocates: true);
         string path = shard.PathOf(".incr.aof");
         byte[] whole = shard.Victim.Disk[path];
-        int start = whole.AsSpan().IndexOf("#ZEROS"u8), end = whole.AsSpan().LastIndexOf("#SUM"u8);
+        int start = whole.AsSpan().LastIndexOf("#SYNCED"u8), end = whole.AsSpan().LastIndexOf("#SUM"u8);
         int first = start / SectorBytes, count = DataLengthOf(whole) / SectorBytes - first + 1;
         for (int lost = 0; lost < 1 << count; lost++)
         {

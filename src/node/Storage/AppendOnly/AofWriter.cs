@@ -180,6 +180,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
     private bool IsOfMajority => node.IsDurableMember && node.Options.ClusterDurableCommit == CommitQuorum.Majority;
 
+    // Only a hole in the last append then passes for a torn end. An earlier one may have held a write that another member lacks.
+    private bool NotesEachSync => IsOfMajority || node.Options.AppendPreallocate;
+
     // A shard that commits without this disk does not slow down for it.
     private int StalledMs => IsOfMajority ? Math.Min(node.Options.ClusterDurableTimeoutMs, UsualStalledMs) : UsualStalledMs;
 
@@ -388,7 +391,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     // What is written and not synced is at the end of this file, or in an earlier one: so the noted length is never too great.
     private void NoteSynced()
     {
-        if (FileBytes + _filling.Length - _syncedNotedAt < AofNotes.SyncedEveryBytes && !Space.NeedsSyncedNote) return;
+        if (FileBytes + _filling.Length - _syncedNotedAt < AofNotes.SyncedEveryBytes && !NotesEachSync) return;
         _syncedNotedAt = FileBytes;
         AofNotes.NoteSynced(_filling, Math.Max(0, FileBytes - Math.Max(0, Written - Synced)));
         Space.SyncedNoted();

@@ -39,9 +39,6 @@ internal sealed class IncrementSpace(NodeState node, AofWriter writer, Action wh
     /// <summary>Whether the file may have zeros after the appends that are under way.</summary>
     public bool HasZeros => _padding == Padding.Padded;
 
-    /// <summary>Whether the next append has to note the synced length, so that later ones can add zeros.</summary>
-    public bool NeedsSyncedNote => node.Options.AppendPreallocate && _padding == Padding.Unnoted;
-
     // Space that must be reserved beyond the last append. An iteration is rarely twice as large as all before it.
     private int SpareBytes => Math.Clamp(_largestAppend, MinSpareBytes / 2, int.MaxValue / 8) * 2 + LeadBytes;
 
