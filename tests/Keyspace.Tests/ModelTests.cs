@@ -21,7 +21,7 @@ public class ModelTests
     public void Slot_tables_behave_as_dictionaries_and_walks_tell_the_past() =>
         Check(new KeyspaceSettings(2, true), sequences: 20, length: 300);
 
-    [Fact, Trait("length", "long"), Trait("stage", "soak")]
+    [Fact, Trait("length", "long")]
     public void So_they_do_in_many_more_sequences()
     {
         Check(new KeyspaceSettings(3, false), sequences: 250, length: 400);
