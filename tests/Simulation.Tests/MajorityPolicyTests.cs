@@ -74,6 +74,20 @@ public sealed class MajorityPolicyTests
         AwaitMajority(scene, 2);
     }
 
+    [Fact]
+    public void Members_that_know_a_takeover_only_by_a_promise_stop_and_name_the_way_out()
+    {
+        using DurableScene scene = Start(Three);
+        NodeId id = scene[0].View!.Myself.Id;
+        byte[] candidacy = ForcedCandidacy(scene, id, takeoverTime: 5);
+        scene.Kill(0);
+        scene[1].Shards!.Receive(id, candidacy);
+        scene.World.RunFor(10 * Second);
+        Assert.All([1, 2], seat => Assert.Contains("has had a takeover", scene.Status(seat, "stop_reason")));
+        Assert.Equal("OK", scene.Ask(1, "CLUSTER", "FAILOVER", "TAKEOVER"));
+        scene.AwaitValue("old", 10 * Second, 1);
+    }
+
     [Theory, InlineData("CLUSTER FAILOVER"), InlineData("CLUSTER FAILOVER FORCE")]
     public void A_failover_to_a_slow_replica_leaves_no_write_in_doubt(string command)
     {
@@ -247,10 +261,13 @@ public sealed class MajorityPolicyTests
     private static void AwaitMajority(DurableScene scene, int seat) =>
         scene.Await(() => scene[seat].Shards is { IsReady: true, Record.SparesOne: true }, 20 * Second, "a majority commits");
 
+    private static byte[] ForcedCandidacy(DurableScene scene, NodeId id, long takeoverTime) =>
+        Encoding.Latin1.GetBytes($"4 {scene[0].Shards!.Shard} 16 {takeoverTime}.9.{id} 0.0.{id}:0 {0:x16} 0.0.{id}:0\n\n");
+
     private static void AbandonCandidacy(DurableScene scene, int candidate, int second)
     {
         NodeId id = scene[candidate].View!.Myself.Id;
-        byte[] forcedCandidacy = Encoding.Latin1.GetBytes($"4 {scene[0].Shards!.Shard} 16 0.9.{id} 0.0.{id}:0 {0:x16} 0.0.{id}:0\n\n");
+        byte[] forcedCandidacy = ForcedCandidacy(scene, id, takeoverTime: 0);
         scene[candidate].Shards!.Receive(id, forcedCandidacy);
         scene[second].Shards!.Receive(id, forcedCandidacy);
     }

@@ -72,6 +72,9 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     private bool IsUseless => local.Health.IsBlocked && Record.Mode >= ShardMode.On && !IsForced && !Record.SparesOne
         && Record.InSync.Any(member => member.Node != local.Myself && MayHaveData(member));
 
+    // No election can be won without the record of that takeover, and a candidate would keep the others from saying so.
+    private bool LacksTakeover => Latest.TakeoverTime > Record.Term.TakeoverTime;
+
     private MessageTraits Traits => IsForced ? MessageTraits.Forced : 0;
 
     /// <summary>
@@ -167,6 +170,8 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
                 $"that one may lack the last acknowledged writes. {Remedy}", Recent(last.Node) is null ? [last.Node] : []);
         }
 
+        if (LacksTakeover && host.Now - _began >= host.TimeoutMs)
+            return ($"This shard has had a takeover, whose record no node that answers has. {Remedy}", []);
         if (Election is not null || host.Now - _inquiringSince < host.TimeoutMs / 2) return null;
         // A node that would not promise hears a primary or a candidate: only this node is cut off.
         if (_reports.Keys.Any(node => Recent(node)?.Has(MessageTraits.Willing) == false)) return null;
@@ -224,7 +229,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         : DataOf(node)?.SupportIn(Record, Record.InSync.Select(member => DataOf(member.Node)).OfType<DataReport>()) ?? Support.None;
 
     private bool IsEligible() =>
-        data.IsLoaded && !local.IsStopping && host.Now >= HoldsBackUntil && Election.IsEligible(Record, Me) && !IsUseless
+        data.IsLoaded && !local.IsStopping && host.Now >= HoldsBackUntil && Election.IsEligible(Record, Me) && !IsUseless && !LacksTakeover
         && (IsForced || Record.Primary == local.Myself || (host.MayFailOver && !LacksData()));
 
     // A starting shard guarantees nothing yet, but switching on must cost no data that an asynchronous shard would keep.
