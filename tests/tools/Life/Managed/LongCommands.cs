@@ -123,7 +123,13 @@ internal sealed class LongRestore(ManagedLife life, Contents before, long before
     public override void Complete(Result result)
     {
         // The backup of the other region lacks the time in which that was the standby.
-        if (!result.IsOk && Life.Source != _region) ManagedOperations.SwitchRegions(Life);
+        if (!result.IsOk && Life.Source != _region)
+        {
+            ManagedOperations.SwitchRegions(Life);
+            // Each switch begins a stream. A reader that has made no call between the two is told so by its old source.
+            Life.Episode.Note(Events.ReadersLeftBehind);
+        }
+
         base.Complete(result);
     }
 
