@@ -314,7 +314,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(work)) return;
         if (work is FileWork { Fault: FileFault.NoSpace }) Storage.ChangeMarks?.DiskIsShort();
         if (work is FileWork { Fault: FileFault.NoDescriptor or FileFault.Denied }) Storage.Damage.HasLackedAccess = true;
-        if (work.Worker is Worker.Snapshot or Worker.Log or Worker.Compute) State.DataWorkCount++;
+        if (work.Worker is Worker.Snapshot or Worker.Log or Worker.Compute && work is not FileWork { Verb: FileVerb.FreeSpace })
+            State.DataWorkCount++;
         work.WhenDone?.Invoke(work);
     }
 

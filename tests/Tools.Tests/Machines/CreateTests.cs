@@ -4,6 +4,7 @@ using System.Text;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Life;
+using Hexad.Simulator.Virtual;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 
@@ -127,6 +128,20 @@ public sealed class CreateTests
         Assert.Equal("balance", machines.Type(survivor, "cli -e set key new get"));
         foreach (int number in lost) machines.Type(number, "service start");
         Assert.Contains("on 2 of 3 copies", machines.Type(survivor, "status --wait"));
+    });
+
+    [Fact]
+    public void Recover_names_a_load_that_has_stalled_and_goes_on_as_it_advises() => Play(static machines =>
+    {
+        (int[] lost, int survivor) = FormAndLoseTwo(machines, isSecondDamaged: false);
+        machines[lost[1]].Disk.Ailments.Add($"{Root}/node-1/appendonlydir/", Ailment.Stalled);
+        machines.Begin(lost[1], "service start");
+        Ambient.Sleep(20_000);
+        Assert.Contains("has stalled. To go on without it", machines.Type(survivor, "recover --yes", exitCode: 1));
+        machines.Reboot(lost[1]);
+        Ambient.Sleep(10_000);
+        machines.Type(survivor, "recover --yes");
+        Assert.Equal("balance", machines.Type(survivor, "cli -e set key new get"));
     });
 
     [Theory]

@@ -100,8 +100,9 @@ internal sealed class DurableIncident
         };
     }
 
-    private string? WhoLoads() => _members.FirstOrDefault(WillLoad) is { } loading
-        ? $"{loading.Address} is loading its data, which may be the most recent." : null;
+    private string? WhoLoads() => _members.FirstOrDefault(WillLoad) is not { } loading ? null
+        : $"{loading.Address} is loading its data, which may be the most recent."
+            + (loading.Storage.Fault is { } fault ? $" But {fault}. To go on without it, shut its machine down." : "");
 
     private static bool WillLoad(ObservedNode member) => member.IsLoading && member.Place != DataPlace.Damaged;
 
