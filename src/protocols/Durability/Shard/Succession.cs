@@ -171,7 +171,11 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         }
 
         if (LacksTakeover && host.Now - _began >= host.TimeoutMs)
-            return ($"This shard has had a takeover, whose record no node that answers has. {Remedy}", []);
+        {
+            return ($"This shard has had a takeover, but no node that answers has its record. Start the absent ones. {Remedy}",
+                [.. Record.Nodes.Where(node => Recent(node) is null)]);
+        }
+
         if (Election is not null || host.Now - _inquiringSince < host.TimeoutMs / 2) return null;
         // A node that would not promise hears a primary or a candidate: only this node is cut off.
         if (_reports.Keys.Any(node => Recent(node)?.Has(MessageTraits.Willing) == false)) return null;
