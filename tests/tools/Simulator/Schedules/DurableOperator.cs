@@ -194,7 +194,10 @@ public sealed class DurableOperator(VirtualCluster cluster)
                 + Recovery.Refusal;
         if (cluster.Plan.Log == Options.AppendFsync.Always && !status.IsLifeStored) return $"{seat.Name} has not stored its life";
         if (status.State == MemberState.Primary && TendLog(seat) is { } lack) return lack;
-        if (record.InSync.Length >= 3 && record.Quorum != seat.Quorum) return $"the record of {seat.Name} has the quorum {record.Quorum}";
+        bool canOneMachineCommit = record.InSync.CountBy(member => (object?)cluster.Find(member.Node)?.Machine ?? member)
+            .Any(machine => machine.Value == record.InSync.Length - 1);
+        if (record.InSync.Length >= 3 && record.Quorum != (canOneMachineCommit ? CommitQuorum.All : seat.Quorum))
+            return $"the record of {seat.Name} has the quorum {record.Quorum}";
         if (seat.Shards.HasOpenMoves) return $"{seat.Name} has an open move";
         if (record.Voters.Length is not (3 or 5) || record.Voters.Any(_retired.Contains)) return $"{seat.Name} lacks a voter";
         return status.State == MemberState.Primary && record.InSync.Length != me.Replicas.Count + 1
