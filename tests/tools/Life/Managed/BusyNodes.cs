@@ -16,6 +16,8 @@ internal static class BusyNodes
     {
         life.ComeToRest();
         Region region = life.Source;
+        // After a fault, the manager may still hand a shard back, which also begins a term.
+        ManagedLife.AwaitRepair(() => region.IsManagerIdle ? null : "the manager does not come to rest");
         // No other client sends these commands.
         string[] command = life.Dice.OneIn(2) ? ["BITCOUNT", Key] : ["SETBIT", Key, "0", "1"];
         long costUs = 1000L * life.Dice.Between(ShortestMs, LongestMs);
