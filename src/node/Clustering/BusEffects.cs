@@ -157,7 +157,11 @@ internal sealed class BusEffects(
         part.Moves.Settle();
     }
 
-    public void PauseWrites(MonotonicMs until) => _pause.Begin(PauseScope.Writes, until);
+    public void PauseWrites(MonotonicMs until)
+    {
+        _pause.Begin(PauseScope.Writes, until);
+        serving.Handover.Expect(_pause);
+    }
 
     public void ResumeWrites() => _pause.End();
 

@@ -220,7 +220,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         {
             Waits.RoleChanged();
             if (!_node.IsDurableMember) _serving.Commit.FailUnloggedWrites();
-            _serving.KeyWaits.RoleChanged();
+            _serving.Handover.RoleChanged();
             NeedBacklog();
             Primary.DropAll();
         }

@@ -136,6 +136,8 @@ public sealed class WaitTable(NodeState node, ServingModule serving, StorageModu
     private void Answer(bool all)
     {
         if (_waiters.Count == 0) return;
+        // A planned handover loses no write, so the wait ends as at its timeout. Sent again elsewhere, it would not cover these writes.
+        bool disconnects = all && serving.Handover.Stage == HandoverStage.None;
         NextWake = new MonotonicMs(long.MaxValue);
         for (int i = _waiters.Count - 1; i >= 0; i--)
         {
@@ -145,8 +147,9 @@ public sealed class WaitTable(NodeState node, ServingModule serving, StorageModu
                 || node.Now.Monotonic >= waiter.Until)
             {
                 _waiters.RemoveAt(i);
-                if (all && serving.Commit.ClosesSilently(waiter.Session.Link)) serving.Sessions.Close(waiter.Session, CloseMode.AfterFlush);
-                else if (all)
+                if (disconnects && serving.Commit.ClosesSilently(waiter.Session.Link))
+                    serving.Sessions.Close(waiter.Session, CloseMode.AfterFlush);
+                else if (disconnects)
                 {
                     // As Redis: the client has to find the new primary.
                     waiter.Session.EndWait(static reply =>

@@ -32,6 +32,7 @@ public sealed class ServingModule : IDisposable
         Transactions = new Transactions(State, this);
         LongScripts = new LongScripts(State, this);
         Pause = new ClientPause(State, this);
+        Handover = new ClientHandover(State, this);
         Atomic = new AtomicRun(State, this);
         Part = new RunningPart(State, this);
         OnCopies = new CallOnCopies(State, this, engineCommands);
@@ -89,6 +90,9 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>CLIENT PAUSE, and pauses during a failover.</summary>
     public ClientPause Pause { get; }
+
+    /// <summary>Keeps the clients of a single shard until its next primary has been announced.</summary>
+    public ClientHandover Handover { get; }
 
     /// <summary>Why writes are refused.</summary>
     public Refusals Refusals { get; }

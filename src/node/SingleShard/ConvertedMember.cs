@@ -65,7 +65,7 @@ public sealed class ConvertedMember : IModule, IRelayEnd
         if (_wasServing && !IsServing)
         {
             foreach (Session session in _serving.Sessions.ToArray())
-                if (session.Link?.Listener is { LeadsToPrimary: true }) _serving.Sessions.Close(session, CloseMode.AfterFlush);
+                if (session.Link?.Listener is { LeadsToPrimary: true }) _serving.Sessions.Dismiss(session);
         }
 
         _wasServing = IsServing;

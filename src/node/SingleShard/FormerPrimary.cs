@@ -4,6 +4,8 @@
 //   serves ──▶ does not serve ──▶ is a replica ──▶ no member names it any more ──▶ 1 s later ──▶ 10 s later
 //              all clients go     all clients go                                   all clients go
 //              └────────────────────── a client that is refused for the node's role goes at once ──────────┘
+//
+// In a planned handover, all this begins when the sentinels have announced the successor (SuccessorWatch).
 using System;
 using System.Collections.Generic;
 using Hexad.Cluster;
@@ -24,6 +26,7 @@ internal sealed class FormerPrimary
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly ClusterModule _cluster;
+    private readonly SuccessorWatch _successor;
     private readonly List<Session> _refused = [];
     private readonly HashSet<Session> _loggingIn = [];
     private MonotonicMs? _namedAt;
@@ -33,15 +36,20 @@ internal sealed class FormerPrimary
     public FormerPrimary(NodeState node, ServingModule serving, ClusterModule cluster)
     {
         (_node, _serving, _cluster) = (node, serving, cluster);
+        _successor = new SuccessorWatch(node, serving.Handover, cluster);
         serving.Refusals.RefusedForRole = session =>
         {
             if (_node.Now.Monotonic - _namedAt < LateWriteMs && (_refused.Count == 0 || _refused[^1] != session)) _refused.Add(session);
         };
     }
 
+    public MonotonicMs NextWake => _successor.NextWake;
+
     /// <summary>At the end of a batch.</summary>
     public void Look(bool isServing)
     {
+        if (_successor.TryRelease(isServing)) Stopped();
+        if (_successor.IsHolding) return;
         bool isReplica = _cluster.Machine.Myself.IsReplica;
         if (isServing) (_namedAt, _isLastDue) = (null, false);
         else if (MayBeNamed()) (_namedAt, _isLastDue) = (_node.Now.Monotonic, true);
@@ -59,6 +67,7 @@ internal sealed class FormerPrimary
     /// <summary>The node has stopped serving.</summary>
     public void Stopped()
     {
+        if (_successor.TryHold()) return;
         (_namedAt, _isLastDue, _wasReplica) = (_node.Now.Monotonic, true, _cluster.Machine.Myself.IsReplica);
         DisconnectApplications();
     }
@@ -91,7 +100,7 @@ internal sealed class FormerPrimary
 
     private void Disconnect(Session session)
     {
-        if (session.IsClient && !IsOperator(session)) _serving.Sessions.Close(session, CloseMode.AfterFlush);
+        if (session.IsClient && !IsOperator(session)) _serving.Sessions.Dismiss(session);
     }
 
     // A member that is cut off names its last primary until it has missed the majority, which takes less than two node timeouts.

@@ -65,7 +65,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     public bool IsServing { get; private set; }
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => PrimaryPort.NextWake < _failover.NextWake ? PrimaryPort.NextWake : _failover.NextWake;
+    public MonotonicMs NextWake => new(Math.Min(PrimaryPort.NextWake.Value, Math.Min(_failover.NextWake.Value, _former.NextWake.Value)));
 
     /// <inheritdoc/>
     public void Start()

@@ -74,6 +74,6 @@ internal readonly record struct Digest(ulong Value)
         foreach (Release release in tenure.Releases) sum += new Digest(3).And(release.Member).And(release.Stamp).Value;
         return And(tenure.Proposed).And(tenure.Decided).And(sum).And(commit.Marker.Value).And(commit.Own.Value).And(commit.Committed.Value)
             .And(commit.Mark.Offset.Value).And(commit.Mark.Time == now).And(commit.LeaseEnd > now).And(tenure.SecondsLeaseEnd > now)
-            .And(tenure.IsUnfenced);
+            .And(tenure.IsUnfenced).And(tenure.HasWaiver).And(commit.HasGivenUpLease);
     }
 }

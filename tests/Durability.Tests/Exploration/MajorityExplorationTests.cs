@@ -7,10 +7,17 @@ namespace Hexad.Durability.Tests.Exploration;
 /// <summary>HEXAD_EXPLORE_MAJORITY="terms=2 writes;terms leases" visits all states within these <see cref="MajorityBounds"/>.</summary>
 public sealed class MajorityExplorationTests(ITestOutputHelper output)
 {
-    private const string Busy = "terms=5 writes=6 changes=8 crashes=3 tears losses late=2 moves leases";
+    private const string Busy = "terms=5 writes=6 changes=8 crashes=3 tears losses late=2 moves leases handovers=3";
 
     // Member 2 lacks a committed write, and is the second of member 1.
     private const string LaggingSecond = "0 writes, 10 syncs, 1 receives, 11 syncs, 1 stands, 2 promises";
+
+    // Member 0 has a lease, and member 1 has claimed its record.
+    private const string ClaimDuringLease = LaggingSecond + ", 1 claims, 1 stores, 2 stores";
+
+    // Member 0 has waived its lease, has restarted, and leads again. Its waiver is still in the network.
+    private const string BackAfterWaiver = "0 hands over, 0 crashes, 0 stands, 1 promises, 0 claims, 0 stores, 1 stores, "
+        + "0 gets a waiver, 0 begins, 10 syncs, 1 receives, 11 syncs";
 
     public static TheoryData<string> SmallBounds =>
         Environment.GetEnvironmentVariable("HEXAD_EXPLORE_MAJORITY") is { } bounds ? [.. bounds.Split(';')] :
@@ -18,6 +25,7 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
             "terms writes changes", "terms writes changes all", "terms writes changes in-sync=2", "terms writes crashes leases",
             "terms writes tears losses", "terms writes witnesses=2", "terms writes members=4", "terms moves crashes",
             "terms takeovers", "terms writes late leases", "terms writes all lifts",
+            "terms writes leases handovers", "terms writes leases handovers all",
         ];
 
     public static TheoryData<string> Rules => [.. Enum.GetValues<Rule>().Where(static rule => rule >= Rule.AllButOne)
@@ -39,7 +47,17 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
     [InlineData("terms writes changes losses")]
     [InlineData("terms writes changes members=4")]
     [InlineData("terms writes changes witnesses")]
+    [InlineData("terms writes crashes late leases handovers")]
+    [InlineData("terms writes crashes late leases handovers all")]
+    [InlineData("terms writes changes leases handovers")]
     public void No_state_within_larger_bounds_breaks_a_promise(string bounds) => No_state_within_small_bounds_breaks_a_promise(bounds);
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData("terms=2 writes leases handovers=2", ClaimDuringLease)]
+    [InlineData("terms=2 writes crashes leases handovers=2", BackAfterWaiver)]
+    [InlineData("terms=2 writes crashes leases handovers=2 all", BackAfterWaiver)]
+    public void No_waiver_lets_a_third_term_begin_during_a_lease(string bounds, string start) =>
+        AssertSafe(Explorer.All(Explorer.After(new MajorityWorld(bounds), start)), "states");
 
     [Theory, Trait("length", "long")]
     [InlineData(Busy)]
@@ -69,6 +87,9 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
             Rule.UnfencedSparesNone => ("terms writes changes all lifts", "0 lifts the fence, 0 proposes a majority"),
             Rule.RestartFence => ("terms=2 writes crashes all lifts",
                 "0 lifts the fence, 1 stands, 2 promises, 1 claims, 1 stores, 2 stores, 1 begins, 1 crashes"),
+            Rule.WaiverAfterBegin => ("terms=2 writes leases handovers", ClaimDuringLease + ", 1 hands over"),
+            Rule.WaiverOfClaimedTerm => ("terms=2 writes crashes leases handovers", BackAfterWaiver),
+            Rule.WaiverIsFinal => ("terms writes leases handovers", null),
             _ => ("terms writes", null),
         };
         var world = new MajorityWorld(bounds, rule);

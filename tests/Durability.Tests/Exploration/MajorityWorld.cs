@@ -9,7 +9,7 @@ namespace Hexad.Durability.Tests.Exploration;
 /// <summary>
 /// One shard in which a majority may commit, without any policy. Streams are texts as in <see cref="ShardWorld"/>, but every member's disk
 /// lags, the primary's too. The disks of the voters are left to that world: here a voter stores and answers in one step, and the receiver
-/// may act on the answer much later. Streams and records outlive their terms.
+/// may act on the answer much later. Streams, records and waivers outlive their terms.
 /// </summary>
 internal sealed class MajorityWorld : IWorld<MajorityWorld>
 {
@@ -24,6 +24,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
     private ImmutableArray<(ShardRecord Record, int StoredBy)> _records;
     private ImmutableArray<(Term Term, string Log, int Committed)> _streams = [];
     private ImmutableArray<(Member From, Position Position)> _late = [];
+    private ImmutableArray<LeaseWaiver> _waivers = [];
     private Term _latest = FirstTerm;
     private MonotonicMs _now = new(TickMs);
 
@@ -96,7 +97,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
             int at = IndexOf(tenure.Term), committed = (int)Math.Max(0, tenure.Commit.Committed.Value);
             if (_streams[at] != (tenure.Term, node.Log, committed)) _streams = _streams.SetItem(at, (tenure.Term, node.Log, committed));
             if (!tenure.Proposed.Moves.IsEmpty && !Has(node.Log, _moved)) Violation = "the keys of a moving slot are lost";
-            if (!tenure.Commit.HasLease(_now)) continue;
+            if (node.IsPaused || !tenure.Commit.HasLease(_now)) continue;
             foreach ((Term later, _, _) in _streams)
                 if (Succeeds(later, tenure.Term)) Violation = "a read is stale";
         }
@@ -116,6 +117,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         foreach ((ShardRecord record, int storedBy) in _records) sum += new Digest(1).And(record).And(storedBy).Value;
         foreach ((_, string log, int committed) in _streams) sum += new Digest(2).And(log).And(committed).Value;
         foreach ((Member from, Position position) in _late) sum += new Digest(3).And(from).And(position).Value;
+        foreach (LeaseWaiver waiver in _waivers) sum += new Digest(4).And(waiver.Term).Value;
         Digest digest = new Digest(sum).And(_latest).And(_moved).And(_left.Terms).And(_left.Writes).And(_left.Changes).And(_left.Voters)
             .And(_left.Crashes).And(_left.Tears).And(_left.Losses).And(_left.Takeovers);
         foreach (Node node in _nodes)
@@ -123,6 +125,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
             digest = digest.And(node.Voter.Memory).And(node.Life).And(node.Log).And(node.Synced).And(node.Link).And(node.CutFrom)
                 .And(node.GrantedUntil > _now).And(node.Election).And(node.Tenure, _now)
                 .And(node.Moves?.Begun.Length ?? 0).And(node.Moves?.Attempts ?? 0).And(_left.Lifts ? node.Voter.PromisedAtStart : default);
+            if (_left.Handovers > 0) digest = digest.And(node.IsPaused).And(node.Tenure?.Claimed ?? default);
         }
 
         return digest.Value;
@@ -213,6 +216,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
     private void ListAsPrimary(List<Step<MajorityWorld>> steps, int n, Tenure tenure)
     {
         if (tenure.MayBegin(_now, _nodes[n].GrantedUntil)) steps.Add(new("begins", n, 2, w => w.Begin(n)));
+        ListHandover(steps, n, tenure);
         if (!tenure.Commit.HasBegun || IsLast(tenure.Term)) return;
         if (_left.Writes > 0) steps.Add(new("writes", n, 0.4, w => w.Write(n)));
         if (tenure.Commit.Own.Value < _nodes[n].Log.Length && MayConfirm(n))
@@ -232,6 +236,14 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
             NodeId voter = Ids.Node(v);
             steps.Add(new("changes voters", n, tenure.Proposed.Voters.Contains(voter) ? 0.02 : 0.2, w => w.ChangeVoter(n, voter)));
         }
+    }
+
+    private void ListHandover(List<Step<MajorityWorld>> steps, int n, Tenure tenure)
+    {
+        if (_nodes[n].IsPaused) steps.Add(new("cancels the handover", n, 0.3, w => w._nodes[n].IsPaused = false));
+        else if (_waivers.Length < _left.Handovers && !IsLast(tenure.Term)) steps.Add(new("hands over", n, 0.1, w => w.HandOver(n)));
+        if (tenure.Commit.HasBegun || tenure.HasWaiver) return;
+        foreach (LeaseWaiver waiver in _waivers) steps.Add(new("gets a waiver", n, 2, w => w.Own(n).Tenure!.Accept(waiver)));
     }
 
     private void ListChanges(List<Step<MajorityWorld>> steps, int n, Tenure tenure)
@@ -300,6 +312,11 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         tenure.Commit.Begin(new ReplicationOffset(_nodes[n].Log.Length + 1));
         _nodes[n].Log += Letter(tenure.Term);
         _streams = _streams.Add((tenure.Term, _nodes[n].Log, 0));
+    }
+
+    private void HandOver(int n)
+    {
+        if (Own(n).Tenure!.WaiveLease() is { } waiver) (_waivers, _nodes[n].IsPaused) = (_waivers.Add(waiver), true);
     }
 
     private void Write(int n)
@@ -400,7 +417,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         (me.Log, me.Synced, me.GrantedUntil) = (me.Log[..kept], Math.Min(me.Synced, kept), GrantEnd);
     }
 
-    private void Detach(int n) => _nodes[n] = _nodes[n] with { Election = null, Tenure = null, Moves = null, Link = default };
+    private void Detach(int n) => _nodes[n] = _nodes[n] with { Election = null, Tenure = null, Moves = null, Link = default, IsPaused = false };
 
     /// <summary>A node whose rules are about to change.</summary>
     private ref Node Own(int n)
@@ -443,7 +460,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
 
     /// <summary><paramref name="CutFrom"/> is what the node had synced before it lost a sector, until it has that again.</summary>
     private record struct Node(Voter Voter, ulong Life, string Log, int Synced, Term Link, Position CutFrom, MonotonicMs GrantedUntil,
-        Election? Election, Tenure? Tenure, MoveRule? Moves)
+        Election? Election, Tenure? Tenure, MoveRule? Moves, bool IsPaused)
     {
         public readonly bool HasCutEnd => !CutFrom.Term.IsNone;
 

@@ -257,7 +257,7 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         {
             if (!_serving.Commit.ClosesSilently(waiter.Session.Link))
                 Refuse(waiter, "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)");
-            _serving.Sessions.Close(waiter.Session, CloseMode.AfterFlush);
+            _serving.Sessions.Dismiss(waiter.Session);
         }
     }
 

@@ -368,8 +368,9 @@ public sealed class Dispatcher
             return verdict == PortVerdict.Taken;
         }
 
-        // A node that is loading, or has handed its durable shard over, can route a call only after the pause.
-        bool cannotRoute = (_node.Conditions & (uint)NodeConditions.Loading) != 0 || !_serving.Commit.Gate.MayServe;
+        // A node that is loading, or has handed its shard over, can route a call only after the pause.
+        bool cannotRoute = (_node.Conditions & (uint)NodeConditions.Loading) != 0 || !_serving.Commit.Gate.MayServe
+            || _serving.Handover.Stage == HandoverStage.Holding;
         if (cannotRoute && _serving.Pause.Holds(session, row.Flags)) return false;
         if (_serving.MigrationHolds.HoldsSlot(session, row, call)) return false;
         string? refusal = _gatekeeper.Refusal(session, row, call, key, out bool isRedirection);

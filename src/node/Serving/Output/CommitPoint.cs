@@ -52,6 +52,9 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     public bool HasDue =>
         _held.Count > 0 && (_duePosition <= SafePosition || (_dueOffset != long.MaxValue && _dueOffset <= Gate.Committed));
 
+    /// <summary>Whether output that depends on a durable shard has yet to be sealed.</summary>
+    internal bool HasOpenNeeds => _open.Exists(static link => link.Commit.HasNeeds && link.Owner is not Session { IsClient: false });
+
     private static ReadOnlySpan<byte> Uncommitted =>
         "-UNCOMMITTED The shard has not confirmed this command: it may or may not have taken effect\r\n"u8;
 

@@ -54,6 +54,9 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// <summary>Whether durability lets this node serve as a primary: a member of a durable shard may only in its own term.</summary>
     public bool MayServe => IsOn || !node.IsDurableMember;
 
+    /// <inheritdoc/>
+    public bool HasOpenReplies => serving.Commit.HasOpenNeeds;
+
     /// <summary>Whether the replicas can commit without this node's own file, so that it may lack committed writes.</summary>
     public bool CommitsByMajority => _term is { NeedsOwnSync: false };
 
@@ -108,6 +111,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     {
         if (isPaused) _pause.Begin(PauseScope.Everything, new MonotonicMs(long.MaxValue));
         else _pause.End();
+        if (isPaused) serving.Handover.Expect(_pause);
     }
 
     /// <summary>The reply that a session gets next shows data beyond the keys of its call.</summary>

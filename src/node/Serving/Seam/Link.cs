@@ -130,6 +130,12 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// </summary>
     public bool SendsFirst { get; set; }
 
+    /// <summary>
+    /// Whether <see cref="CloseMode.AfterFlush"/> first ends only the output, and gives the peer some time to close. A closed socket
+    /// answers input with a reset, which destroys replies that are still on their way.
+    /// </summary>
+    public bool Lingers { get; set; }
+
     /// <summary>Whether the host must not give the connection of a client to an I/O thread yet.</summary>
     public bool StaysOnLoop { get; set; }
 

@@ -200,6 +200,13 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         else session.Link.Close(node.Host, mode);
     }
 
+    /// <summary>Ends the session of a client that is to go elsewhere. It gets all its replies, even if it is still sending.</summary>
+    public void Dismiss(Session session)
+    {
+        if (!session.IsClosing) session.Link?.Lingers = true;
+        Close(session, CloseMode.AfterFlush);
+    }
+
     /// <summary>The link of a session is gone.</summary>
     public void Remove(Session session)
     {

@@ -6,8 +6,8 @@
 //                              └─ none is ─▶ wait, and try again
 //
 // No byte of the client is passed on before a primary has accepted it, so an attempt that fails is repeated without the client noticing.
-// Once bytes have passed, the end of either connection or a change of the primary ends the other. The end of the client's input alone is
-// passed on, so the primary decides which replies still follow, as for its own clients.
+// Once bytes have passed, the end of either connection ends the other. The end of the client's input alone is passed on, so the primary
+// decides which replies still follow, as for its own clients. So does a primary that has handed over; one that is silent is cut off.
 using System;
 using System.Text;
 using Hexad.Cluster;
@@ -38,13 +38,18 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     // A relay sends its preamble at once. A client that is silent for longer goes on without.
     private const int FirstBytesMs = 1000;
 
+    // A replaced primary that was heard within this time gets as long again for its last replies.
+    private const int LastRepliesMs = 500;
+
     private const int AttemptMs = 2000;
     private const int MinPatienceMs = 10_000;
     private readonly InputBuffer _kept = new();
     private readonly MonotonicMs _acceptedAt = port.WaitClock;
     private Stage _stage;
     private Link? _upstream;
+    private ClusterNode? _primary;
     private string? _primaryRun;
+    private MonotonicMs? _cutOffAt;
     private MonotonicMs _attemptEnds;
 
     private enum Stage
@@ -115,6 +120,12 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     /// <summary>Does the next step, if it is possible now.</summary>
     public void Continue()
     {
+        if (_stage == Stage.Relaying)
+        {
+            if (node.Now.Monotonic >= _cutOffAt) Disconnect();
+            return;
+        }
+
         bool hasPreamble = _kept.Waiting is [Preamble.FirstByte, ..];
         long ageMs = port.WaitClock - _acceptedAt;
         if (_stage == Stage.Unknown && !hasPreamble && (HasFirstRequest() || ageMs >= FirstBytesMs)) _stage = Stage.Waiting;
@@ -132,7 +143,15 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     {
         if (_stage == Stage.Connecting && port.TargetRun != _primaryRun) GiveUpAttempt();
         if (_stage == Stage.Waiting) Continue();
-        if (_stage == Stage.Relaying && port.TargetRun != _primaryRun) Disconnect();
+        if (_stage != Stage.Relaying || port.TargetRun == _primaryRun) return;
+        if (_primary!.IsMissing || _primary.Services?.RelayToken != _primaryRun || node.Now.Monotonic - _primary.HeardAt > LastRepliesMs)
+        {
+            Disconnect();
+            return;
+        }
+
+        _cutOffAt ??= node.Now.Monotonic + LastRepliesMs;
+        port.Wait(this);
     }
 
     public void Disconnect()
@@ -238,7 +257,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         }
 
         Invariant.That(_upstream is null);
-        (_stage, _primaryRun, _attemptEnds) = (Stage.Connecting, port.TargetRun, port.WaitClock + AttemptMs);
+        (_stage, _primary, _primaryRun, _attemptEnds) = (Stage.Connecting, primary, port.TargetRun, port.WaitClock + AttemptMs);
         _upstream = new Link(LinkKind.AsClient, node.Segments)
         {
             Remote = new Endpoint(primary.Address, primary.Services.PrimaryPort),
@@ -265,7 +284,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
             return;
         }
 
-        (_stage, client.PassesEndTo) = (Stage.Relaying, _upstream);
+        (_stage, client.PassesEndTo, client.Lingers) = (Stage.Relaying, _upstream, true);
         port.EndWait(this);
         client.SetReading(node.Host, ReadingStop.Owner, true);
         Pass(_upstream!, bytes[1..]);

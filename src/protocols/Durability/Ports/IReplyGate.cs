@@ -5,6 +5,9 @@ namespace Hexad.Durability;
 /// <summary>The commit point, as the shard's rules use it. They never call it while a command is half done.</summary>
 public interface IReplyGate
 {
+    /// <summary>Whether commands have run whose replies do not know yet what they wait for. The end of the term would fail them.</summary>
+    bool HasOpenReplies { get; }
+
     /// <summary>This node serves as the primary of a term: from now on, replies wait for it.</summary>
     void TermBegan(ITermCommit term);
 

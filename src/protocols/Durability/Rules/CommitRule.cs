@@ -39,6 +39,8 @@ internal sealed class CommitRule(Term term, Rule without)
 
     public MonotonicMs LeaseEnd { get; private set; } = new(long.MinValue);
 
+    public bool HasGivenUpLease { get; private set; }
+
     /// <summary>A record that cannot be proposed yet. The commit offset waits for its set, so that this can catch up under load.</summary>
     public ShardRecord? Planned { get; set; }
 
@@ -110,7 +112,9 @@ internal sealed class CommitRule(Term term, Rule without)
         OffsetOf(replica) != None && ((CoversMarker && OffsetOf(replica) >= Committed) || (without & Rule.CaughtUp) != 0);
 
     /// <summary>Whether no later term can have begun. A primary that is alone in both sets has no successor.</summary>
-    public bool HasLease(MonotonicMs now) => CoversMarker && (_isAlone || now < LeaseEnd);
+    public bool HasLease(MonotonicMs now) => CoversMarker && !HasGivenUpLease && (_isAlone || now < LeaseEnd);
+
+    public void GiveUpLease() => HasGivenUpLease = true;
 
     public void WaitFor(ShardRecord decided, ShardRecord proposed)
     {

@@ -59,7 +59,7 @@ internal sealed class Election(Term term, DataReport own, Rule without = Rule.No
         // In a smaller set, a second that lacks writes could be elected alone.
         bool keepsAll = newest.SparesOne && (without & Rule.WholeClaim) == 0;
         ImmutableArray<Member> others = newest.InSync.RemoveAll(member => member.Node == term.Node || !(keepsAll || keeps(member)));
-        return new Tenure(newest with { Stamp = new Stamp(term, 1), InSync = others.Add(own.Member) }, without);
+        return new Tenure(newest with { Stamp = new Stamp(term, 1), InSync = others.Add(own.Member) }, without) { Claimed = newest.Term };
     }
 
     public Election Copy() => (Election)MemberwiseClone();

@@ -1,5 +1,5 @@
 // The safety of a durable shard rests on this folder alone. It knows no timeout and no peer: whatever calls its
-// methods, in any order and with answers of any age, cannot lose an acknowledged write. Decisions 120 and 224 have the argument.
+// methods, in any order and with answers of any age, cannot lose an acknowledged write. Decisions 120, 224 and 227 have the argument.
 //
 //   Voter        what a node has promised and stored, in memory and on disk
 //   Election     a candidate collects promises, and claims the newest record
@@ -134,4 +134,13 @@ internal enum Rule : long
 
     /// <summary>The fence of a promise from before a restart is never lifted.</summary>
     RestartFence = 1L << 38,
+
+    /// <summary>Only a term that has begun waives its lease: it has outlasted the leases of all earlier terms.</summary>
+    WaiverAfterBegin = 1L << 39,
+
+    /// <summary>A waiver counts only for a claim of a record of the waiving term.</summary>
+    WaiverOfClaimedTerm = 1L << 40,
+
+    /// <summary>A term that has waived its lease never has one again, even if its handover is cancelled.</summary>
+    WaiverIsFinal = 1L << 41,
 }

@@ -7,7 +7,7 @@ namespace Hexad.Durability;
 /// <summary>
 /// A term at its primary. It is never stored: a primary that restarts or gives up needs a new term.
 ///
-///   first record proposed ─▶ decided ─▶ the granted lease has run out ─▶ marker ─▶ (change proposed ─▶ decided)*
+///   first record proposed ─▶ decided ─▶ the granted lease has run out, or is waived ─▶ marker ─▶ (change proposed ─▶ decided)*
 ///
 /// A later term may claim the decided record or the proposed one. So every life in either set has all that is committed, or every
 /// life but one if that record spares one.
@@ -26,6 +26,12 @@ internal sealed class Tenure
     }
 
     public Term Term => Proposed.Term;
+
+    /// <summary>The term of the record that this one has claimed; none for a first record or a takeover.</summary>
+    public Term Claimed { get; init; }
+
+    /// <summary>Whether the primary of that term has waived its lease.</summary>
+    public bool HasWaiver { get; private set; }
 
     /// <summary>The newest record of this term.</summary>
     public ShardRecord Proposed { get; private set; }
@@ -71,8 +77,20 @@ internal sealed class Tenure
     public bool TryLiftFence() => IsUnfenced |= Decided is { SparesOne: false } && !Proposed.SparesOne;
 
     /// <summary>Whether the primary may append its marker: no earlier primary still answers reads.</summary>
-    public bool MayBegin(MonotonicMs now, MonotonicMs grantedUntil) =>
-        Decided is not null && !Commit.HasBegun && now >= SecondsLeaseEnd && (now >= grantedUntil || (_without & Rule.Lease) != 0);
+    public bool MayBegin(MonotonicMs now, MonotonicMs grantedUntil) => Decided is not null && !Commit.HasBegun
+        && (HasWaiver || (now >= SecondsLeaseEnd && (now >= grantedUntil || (_without & Rule.Lease) != 0)));
+
+    /// <summary>Gives up the lease for good. Returns what a successor may learn; null if an earlier term may still have a lease.</summary>
+    public LeaseWaiver? WaiveLease()
+    {
+        if (!Commit.HasBegun && (_without & Rule.WaiverAfterBegin) == 0) return null;
+        if ((_without & Rule.WaiverIsFinal) == 0) Commit.GiveUpLease();
+        return new LeaseWaiver(Term);
+    }
+
+    /// <summary>No term between the claimed one and this one can begin, since the election would have found its record.</summary>
+    public void Accept(LeaseWaiver waiver) =>
+        HasWaiver |= !Claimed.IsNone && (waiver.Term == Claimed || (_without & Rule.WaiverOfClaimedTerm) != 0);
 
     /// <summary>Whether a replica may continue its stream, or else get a snapshot. Either is a step forward for it.</summary>
     public bool Admits(Member replica, Position position, bool canContinue) =>

@@ -37,8 +37,8 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     private const int ForgetMs = 60_000;
 
     private readonly Dictionary<NodeId, Contact> _contacts = [];
-    private (Stamp Stamp, bool IsSettled, bool IsServing, int Guests, bool AsksForTest, int CatchingUp, bool IsUnfenced) _sent;
     private readonly Dictionary<NodeId, ReplicationOffset> _entries = [];
+    private News _sent;
     private MonotonicMs _stalledUntil;
 
     public MonotonicMs NextAt { get; private set; }
@@ -112,7 +112,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     /// <summary>Sends heartbeats if they are due, or if there is news.</summary>
     public void Step(bool isServing)
     {
-        (Stamp, bool, bool, int, bool, int, bool) news = (tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count,
+        var news = new News(tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count,
             local.Health.IsSuspect, CatchingUp.Count(), tenure.IsUnfenced);
         if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
         if (IsOverdue) _stalledUntil = host.Now + (host.TimeoutMs * 3L / 4);
@@ -144,4 +144,8 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     private bool MayAnnounce() =>
         !HasEnded && own.MayAnnounce(tenure.Term)
         && (tenure.Decided?.Mode != ShardMode.Offered || own.Disk.Stamp >= tenure.Proposed.Stamp);
+
+    /// <summary>The facts whose change is sent at once, instead of with the next regular heartbeat.</summary>
+    private readonly record struct News(
+        Stamp Stamp, bool IsSettled, bool IsServing, int GuestCount, bool AsksForTest, int CatchingUpCount, bool IsUnfenced);
 }

@@ -282,7 +282,7 @@ internal sealed class Leadership : ITermCommit
     }
 
     /// <summary>Null while the term may go on.</summary>
-    public Resignation? WhyToEnd()
+    public Resignation? WhyToEnd(bool hasOpenReplies)
     {
         long timeoutMs = _host.TimeoutMs;
         if (!AwaitsVoters || Beats.AwaitsBusyVoters()) _settledAt = _host.Now;
@@ -299,7 +299,8 @@ internal sealed class Leadership : ITermCommit
         // Until the shard is on, a member outside the in-sync set may be elected, without this node noticing at its next commit.
         if (Tenure.Decided!.Mode < ShardMode.On && _host.Now - _proposedAt > timeoutMs
             && !Beats.HasMajority(Tenure.Decided, timeoutMs)) return new Resignation("too few voters answer");
-        return _handOver is var (then, deadline) ? FinishHandOver(then, deadline) : null;
+        if (_handOver is not var (then, deadline)) return null;
+        return hasOpenReplies && _host.Now < deadline ? null : FinishHandOver(then, deadline);
     }
 
     private NodeId Preferred(Func<ShardMessage, bool> suits) => Tenure.Proposed.InSync
@@ -307,7 +308,11 @@ internal sealed class Leadership : ITermCommit
             && _routing.Find(member.Node) is { IsGone: false }
             && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } answer && suits(answer))
         .OrderBy(member => _routing.Find(member.Node)?.Priority ?? int.MaxValue)
-        .ThenByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
+        .ThenByDescending(LastRestartMs).ThenByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
+
+    // In a rolling restart, a member that has had its turn will not have to hand over again.
+    private long LastRestartMs(Member member) => _local.IsStopping && !Beats.CatchingUp.Contains(member.Node)
+        && _local.SeenStoppingAt.TryGetValue(member.Node, out MonotonicMs at) ? at.Value : long.MinValue;
 
     // Without an election to follow, the end of the term would also end the reads that this node still serves.
     private bool CanElect(bool withMyVote)

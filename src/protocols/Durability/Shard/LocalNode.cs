@@ -15,6 +15,9 @@ internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberD
     /// <summary>Why the node cannot go on until its script has ended; null if it can.</summary>
     public string? WhyStuck { get; set; }
 
+    /// <summary>When each member of its shard last reported that it was shutting down.</summary>
+    public Dictionary<NodeId, MonotonicMs> SeenStoppingAt { get; } = [];
+
     public StorageHealth Health => health;
 
     /// <summary>What a member reports about itself.</summary>

@@ -27,6 +27,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     private string? _stopReason;
     private (MessageTraits Traits, Term Promised) _reported;
     private Release? _release;
+    private LeaseWaiver? _waiver;
 
     public ShardState State => state;
 
@@ -116,6 +117,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
 
     public void Receive(NodeId sender, ShardMessage message)
     {
+        if (message.Has(MessageTraits.Stopping)) local.SeenStoppingAt[sender] = _host.Now;
         switch (message.Kind)
         {
             case MessageKind.Heartbeat when sender != local.Myself && message.Has(MessageTraits.Serving)
@@ -144,6 +146,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
                 break;
             case MessageKind.HandOver when Leadership is null && message.Term >= state.Record!.Term:
                 Force(message.Term).Unfit = message.Has(MessageTraits.Unfit) ? sender : default;
+                if (message.Has(MessageTraits.WaivesLease) && message.Term.Node == sender) _waiver = new LeaseWaiver(message.Term);
                 break;
             case >= MessageKind.Receiving when message.Move is { } move:
                 Serving?.Exchange.Receive(sender, message.Kind, move);
@@ -212,6 +215,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     {
         Tenure tenure = leadership.Tenure;
         leadership.TimeClaim();
+        if (_waiver is { } waiver) tenure.Accept(waiver);
         if (state.Last is null && leadership.MayBegin()) Begin(leadership);
         if (leadership.HasBegun)
         {
@@ -229,7 +233,8 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
 
         bool isOffer = leadership is { IsFirst: true, HasBegun: false };
         Resignation? resignation = isOffer ? null
-            : state.Record!.Term > tenure.Term ? new Resignation("a later term has claimed the record") : leadership.WhyToEnd();
+            : state.Record!.Term > tenure.Term ? new Resignation("a later term has claimed the record")
+            : leadership.WhyToEnd(ports.Gate.HasOpenReplies);
         if (resignation is not null) Resign(resignation);
         else leadership.Beats.Step(leadership.HasBegun);
     }
@@ -269,7 +274,10 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         _host.Warn($"Term {ended.Tenure.Term.Number} of the durable shard ends: {resignation.Why}.", EventKind.Change);
         counts.Removals += ended.InSync.Removals;
         (Leadership, _routed, witness.HasTerm, _lostAt) = (null, null, false, _host.Now);
+        // The gate keeps the clients of a term that ends in a pause.
+        if (ended.IsHandingOver && !_isPaused) ports.Gate.Pause(_isPaused = true);
         if (ended.HasBegun) ports.Gate.TermEnded();
+        _waiver = ended.Tenure.WaiveLease();
         Wait();
         Succession = new Succession(state, local, _host, _routing, _data);
         if (resignation.Successor.IsNone) return;
@@ -287,7 +295,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         local.Send(resignation.Successor, new ShardMessage(MessageKind.HandOver, state.Shard)
         {
             Term = term,
-            Traits = resignation.IsUnfit ? MessageTraits.Unfit : 0,
+            Traits = (resignation.IsUnfit ? MessageTraits.Unfit : 0) | (_waiver?.Term == term ? MessageTraits.WaivesLease : 0),
         });
     }
 

@@ -13,6 +13,7 @@ namespace Hexad.Durability;
 /// </summary>
 public sealed class ShardMachine : IShardDecisions
 {
+    private const int PausedTickMs = 1;
     private const int UrgentTickMs = 10;
     private const int MemberTickMs = 50;
     private const int WitnessTickMs = 1000;
@@ -436,6 +437,8 @@ public sealed class ShardMachine : IShardDecisions
     {
         if (_member is not { } member)
             return _routing.HoldsRecords || !_file.Membership.IsNone ? _host.Now + WitnessTickMs : new(long.MaxValue);
+        // Clients wait, and neither the primary's own sync nor the release of its last replies causes a step.
+        if (member.Leadership is { IsHandingOver: true }) return _host.Now + PausedTickMs;
         bool isUrgent = member.IsHandingOver || !_requests.IsEmpty || member.Leadership?.IsUrgent == true
             || member.Succession?.IsUrgent == true;
         MonotonicMs next = _host.Now + (isUrgent ? UrgentTickMs : MemberTickMs), leaseEnd = _ports.Data.GrantedUntil;

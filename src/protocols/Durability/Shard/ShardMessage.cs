@@ -114,6 +114,9 @@ internal enum MessageTraits
 
     /// <summary>In a heartbeat: the term will spare no member any more, so one that has promised a later term may confirm.</summary>
     Unfenced = 1 << 18,
+
+    /// <summary>In a hand-over: it carries the <see cref="LeaseWaiver"/> of its term.</summary>
+    WaivesLease = 1 << 19,
 }
 
 /// <summary>
