@@ -67,6 +67,32 @@ public sealed class RelayEndTests : TlsScene
         Assert.Equal("closed ClosedByPeer", node.Next());
     }
 
+    [Theory]
+    [MemberData(nameof(Relays))]
+    public void A_lingering_connection_with_unread_requests_delivers_all_replies_and_ends_without_a_reset(string ground, bool usesTls)
+    {
+        using ScriptedNode node = Listen(ground, usesTls);
+        using Stream client = Open(node, usesTls);
+        node.Ask(() =>
+        {
+            node.Send(_links[0]);
+            return (_links[0].StaysOnLoop, _links[0].Lingers) = (false, true);
+        });
+        // An I/O thread has the connection once the loop has served a later one.
+        using Stream later = Open(node, usesTls);
+        node.Ask(() =>
+        {
+            node.Host.SetReading(_links[0], false);
+            _links[0].Output.Write(Pattern);
+            node.Send(_links[0]);
+            return true;
+        });
+        Assert.Equal(Pattern[0], client.ReadByte());
+        client.WriteByte(1);
+        node.Do(n => n.Host.Close(_links[0], CloseMode.AfterFlush));
+        Assert.True(Pattern.AsSpan(1).SequenceEqual(Rest(client)));
+    }
+
     private static Task SendAndEnd(Stream stream, Socket socket, byte[] bytes) => Task.Run(async () =>
     {
         await stream.WriteAsync(bytes);

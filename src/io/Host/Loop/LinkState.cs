@@ -79,6 +79,9 @@ internal sealed class LinkState
     /// <summary>Whether that has been done. The end of the input then looks like a failure to epoll.</summary>
     internal bool HasOutputEnded { get; set; }
 
+    /// <summary>Whether the node has closed it, and only the peer's end is awaited.</summary>
+    internal bool IsLingering => Phase == LinkPhase.Ending && HasOutputEnded;
+
     /// <summary>Whether the node has closed it, so that nothing about it is reported any more.</summary>
     internal bool Forgotten { get; set; }
 

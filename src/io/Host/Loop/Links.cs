@@ -24,7 +24,7 @@ internal sealed class Links : IDisposable
     private const int ReceiveBytes = 256 * 1024;
     private const int PartsAtOnce = 64;
     internal const int SendBytesAtOnce = 1024 * 1024;
-    private const int LastFlushMs = 30_000;
+    internal const int LastFlushMs = 30_000;
 
     private readonly SocketLayer _sockets;
     private readonly INode _node;
@@ -47,7 +47,11 @@ internal sealed class Links : IDisposable
         (_sockets, _node, _pool, _absolutePath) = (sockets, node, pool, absolutePath);
         Listeners = new LinkListeners(this, sockets, pool, absolutePath, host);
         Tls = new TlsLinks(this, sockets, node, pool, host, handshakes);
+        Endings = new LinkEndings(this, sockets);
     }
+
+    /// <summary>Ends the connections that the node closes.</summary>
+    internal LinkEndings Endings { get; }
 
     /// <summary>The encrypted ones.</summary>
     internal TlsLinks Tls { get; }
@@ -67,13 +71,13 @@ internal sealed class Links : IDisposable
     /// <summary>Whether there are reports for the node.</summary>
     internal bool HasReports => _reports.Count > 0;
 
-    /// <summary>Whether there is unsent output.</summary>
+    /// <summary>Whether there is unsent output, or a connection that lingers.</summary>
     internal bool HasOutput
     {
         get
         {
             foreach (LinkState? state in _bySocket)
-                if (state is { Phase: LinkPhase.Open or LinkPhase.Ending, HasOutput: true }) return true;
+                if (state is { Phase: LinkPhase.Open or LinkPhase.Ending, HasOutput: true } or { IsLingering: true }) return true;
             return false;
         }
     }
@@ -136,24 +140,6 @@ internal sealed class Links : IDisposable
         link.HostState is LinkState { Phase: LinkPhase.Open, Tls: null, Port: null, AwaitsRoom: false } state
             ? Math.Max(0, _sockets.Send(state.Socket, head, body, tail))
             : 0;
-
-    internal void Close(Link link, CloseMode mode, long nowMs)
-    {
-        if (link.HostState is not LinkState state) return;
-        state.Forgotten = true;
-        if (state.Phase is LinkPhase.Dead or LinkPhase.Ending) return;
-        if (mode == CloseMode.Now || state.Phase is LinkPhase.Connecting or LinkPhase.Handshake || !state.HasOutput)
-        {
-            Drop(state);
-            return;
-        }
-
-        state.Phase = LinkPhase.Ending;
-        state.Reading = false;
-        Watch(state);
-        SetDeadline(state, nowMs + LastFlushMs);
-        QueueFlush(link);
-    }
 
     internal void SetReading(Link link, bool reading)
     {
@@ -278,6 +264,7 @@ internal sealed class Links : IDisposable
     /// <summary>Closes connections whose deadline has passed, and resumes paused listeners.</summary>
     internal void Expire(long nowMs)
     {
+        Endings.NowMs = nowMs;
         for (int i = _timed.Count - 1; i >= 0; i--)
         {
             LinkState state = _timed[i];
@@ -417,7 +404,7 @@ internal sealed class Links : IDisposable
         if (state is { Phase: LinkPhase.Open, Reading: true }) _sockets.Watch(state.Socket, input: true, state.AwaitsRoom);
     }
 
-    private void Watch(LinkState state)
+    internal void Watch(LinkState state)
     {
         if (state.Port is null) _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
         else _threads!.Watch(state);
@@ -469,18 +456,10 @@ internal sealed class Links : IDisposable
         }
 
         if (left > 0 || !output.IsEmpty) return;
-        if (state is { EndsOutput: true, HasOutputEnded: false }) EndOutput(state);
-        if (state.Phase == LinkPhase.Ending) Drop(state);
+        if (state is { EndsOutput: true, HasOutputEnded: false }) Endings.EndOutput(state);
+        if (state.Phase == LinkPhase.Ending) Endings.Flushed(state);
         else if (state is { HasInputEnded: true, ExpectsOutput: false }) Fail(state, LinkFault.ClosedByPeer);
         else if (link.WantsDrained) _reports.Enqueue(new Report(ReportKind.Drained, state, null, link, default, null));
-    }
-
-    // The peer is a node, which needs no close_notify of TLS.
-    private void EndOutput(LinkState state)
-    {
-        state.HasOutputEnded = true;
-        if (state.Port is null) _sockets.EndOutput(state.Socket);
-        else state.Port.Orders.Add(new Order(OrderKind.EndOutput, state.Socket));
     }
 
     /// <summary>
@@ -581,6 +560,7 @@ internal sealed class Links : IDisposable
             _open--;
             if (state.Port is null) Tls.Ended(state);
             else _threads!.Close(state);
+            if (state is { Port: null, IsLingering: true }) _sockets.DiscardInput(state.Socket);
             state.Link.Output.Close();
             (state.Link.Descriptor, state.Link.IsInHandshake) = (-1, false);
         }

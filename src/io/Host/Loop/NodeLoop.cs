@@ -190,7 +190,7 @@ public sealed class NodeLoop : IHost, IDisposable
     /// <inheritdoc/>
     public void Close(Link link, CloseMode mode)
     {
-        lock (_socketLock) _links!.Close(link, mode, _now.Monotonic.Value);
+        lock (_socketLock) _links!.Endings.Close(link, mode, _now.Monotonic.Value);
     }
 
     /// <inheritdoc/>

@@ -288,16 +288,19 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     {
         EndHandshake(state);
         if (state.Tls is not { } tls) return;
-        if (state.Phase is LinkPhase.Open or LinkPhase.Ending && !state.HasOutput)
-        {
-            tls.Connection.End();
-            Span<byte> last = stackalloc byte[TlsConnection.OverheadBytes];
-            int length = tls.Connection.Take(last);
-            if (length > 0) _sockets.Send(state.Socket, last[..length]);
-        }
-
+        if (state.Phase is LinkPhase.Open or LinkPhase.Ending && !state.HasOutput && !state.HasOutputEnded) SendCloseNotify(state);
         _workers.Cancel(state);
         tls.Release();
+    }
+
+    /// <summary>Ends the stream of a connection whose output has been sent, if it is encrypted.</summary>
+    internal void SendCloseNotify(LinkState state)
+    {
+        if (state.Tls is not { } tls) return;
+        tls.Connection.End();
+        Span<byte> last = stackalloc byte[TlsConnection.OverheadBytes];
+        int length = tls.Connection.Take(last);
+        if (length > 0) _sockets.Send(state.Socket, last[..length]);
     }
 
     /// <inheritdoc/>

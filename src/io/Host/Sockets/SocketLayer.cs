@@ -97,6 +97,14 @@ public abstract class SocketLayer : IDisposable
     /// <summary>Closes the socket; its number may be given out again.</summary>
     public abstract void Close(int socket);
 
+    /// <summary>Discards up to 4 MB of input. Closing a socket that has any resets the connection, and loses unsent output.</summary>
+    public void DiscardInput(int socket)
+    {
+        Span<byte> buffer = stackalloc byte[16 * 1024];
+        for (int readCount = 0; readCount < 256; readCount++)
+            if (Receive(socket, buffer) <= 0) return;
+    }
+
     /// <summary>
     /// Waits until a socket is ready, <see cref="Wake"/> was called or <paramref name="timeoutMs"/> has passed (-1: for
     /// ever, 0: not at all), and says how many entries of <paramref name="ready"/> it filled.

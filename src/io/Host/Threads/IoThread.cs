@@ -192,6 +192,9 @@ internal sealed class IoThread
                 connection.EndsOutput = true;
                 ListToSend(connection);
                 break;
+            case OrderKind.Linger:
+                connection.Linger();
+                break;
             case OrderKind.StopReading or OrderKind.ResumeReading:
                 connection.IsReading = order.Kind == OrderKind.ResumeReading;
                 ListToReceive(connection);

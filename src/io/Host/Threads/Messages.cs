@@ -27,6 +27,9 @@ internal enum OrderKind : byte
     /// <summary>Send the end of the stream after what the partner has passed on, and read on.</summary>
     EndOutput,
 
+    /// <summary>The same for a client, with the close_notify of TLS. Its unread input is discarded before the socket is closed.</summary>
+    Linger,
+
     /// <summary>Send what the socket takes at once, and close it.</summary>
     Close,
 

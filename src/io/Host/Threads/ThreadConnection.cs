@@ -37,7 +37,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     private int _alertBytes;
     private int _relayEnd = GoesOn;
     private long _lastNotice, _noticeBefore;
-    private bool _mayHaveInput, _mustReadAll, _hasInputEnded, _isOver, _isReceiptAwaited;
+    private bool _mayHaveInput, _mustReadAll, _hasInputEnded, _isOver, _isReceiptAwaited, _isLingering;
 
     /// <summary>The connection that gets its input, in a relay.</summary>
     internal ThreadConnection? Partner { get; set; }
@@ -139,11 +139,22 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
         thread.ListToReceive(this);
     }
 
+    /// <summary>Ends the stream behind its output, all of which has had its receipt.</summary>
+    internal void Linger()
+    {
+        if (_isOver) return;
+        (_isLingering, EndsOutput) = (true, true);
+        _tls?.End();
+        if (_tls is not null) TlsLinks.CollectAll(_tls, _own);
+        Send();
+    }
+
     /// <summary>Sends what the socket takes now, and closes it.</summary>
     internal void Close(bool isWhole)
     {
         Send();
-        if (_tls is not null && isWhole && !_isOver && _own.IsEmpty && _loans.Count == 0)
+        if (_isLingering) sockets.DiscardInput(_socket);
+        else if (_tls is not null && isWhole && !_isOver && _own.IsEmpty && _loans.Count == 0)
         {
             _tls.End();
             TlsLinks.CollectAll(_tls, _own);
