@@ -22,6 +22,10 @@ public sealed class StatusReportTests
     }
 
     [Fact]
+    public void The_machine_that_sentinels_name_is_the_last_to_restart() =>
+        Assert.Contains("Restarts: one at a time, best in the order m2, m3, m1", Report().Overview());
+
+    [Fact]
     public void An_upgrade_need_not_wait_until_a_restarted_machine_gets_its_primaries_back() =>
         Assert.Empty(Risks(Report("123456 facts_manager_phase:waiting", "123456 facts_manager_code:returned")));
 

@@ -156,7 +156,7 @@ internal sealed class ManagerRound(
         // Among equal places, the plan takes the first.
         Copy[] copies = [.. _placed.Where(node => !IsLeftOver(node) && (survey.Stays(node) || node.Serves || node.Self.IsSlave))
             .OrderByDescending(node => _goal.IsSuccessor(_goal.MachineOf(node)))
-            .Select(node => Copy.Of(node) with { Stays = survey.Stays(node) })];
+            .Select(node => Copy.Of(node) with { Stays = survey.Stays(node), IsNamedBySentinels = node.Self.Slots.Has(0) })];
         bool regrows = _goal.FormerShards > 0 && _goal.FormerShards <= copies.Count(static copy => copy.Stays) / ShardSize;
         if (regrows) shards = Math.Max(shards, (int)_goal.FormerShards);
         bool divides = _goal.Division?.Stage == DivisionStage.Spreading;

@@ -15,6 +15,9 @@ public sealed record Copy(string Id, Location Location, string? PrimaryId, int S
     /// <summary>See <see cref="ObservedNode.Priority"/>.</summary>
     public int Priority { get; init; }
 
+    /// <summary>Whether sentinels send all clients to its machine, so that its failover would make them reconnect.</summary>
+    public bool IsNamedBySentinels { get; init; }
+
     /// <summary>The id of the primary of its shard, which may be its own.</summary>
     public string Shard => PrimaryId ?? Id;
 

@@ -65,9 +65,10 @@ public sealed class Placement(IReadOnlyList<Copy> copies)
     /// </summary>
     public Move? Failover()
     {
-        ILookup<string, Copy> zones = Primaries.ToLookup(primary => LocationOf(primary).Zone);
+        Copy[] cheapestFirst = [.. Primaries.OrderBy(static primary => primary.IsNamedBySentinels)];
+        ILookup<string, Copy> zones = cheapestFirst.ToLookup(primary => LocationOf(primary).Zone);
         Copy? successor = zones.SelectMany(zone => Chains(zone.Key, zones).Take(1)).OrderBy(static chain => chain.Length)
-            .Select(static chain => chain.Last).Concat(Primaries.SelectMany(primary => Successors(primary)
+            .Select(static chain => chain.Last).Concat(cheapestFirst.SelectMany(primary => Successors(primary)
                 .Where(replica => Crowding(replica, Primaries, primary) < Crowding(primary, Primaries, primary)))).FirstOrDefault();
         return successor is null ? null : new Move(MoveKind.Promote, successor);
     }

@@ -79,6 +79,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         .. CommitFindings.GuaranteeOf(Cluster) is { } guarantee ? [$"Commits:  {guarantee}"] : (string[])[],
         .. StandbyLag(),
         .. DivisionStatus.Lines(State),
+        .. RestartOrder() is [_, _, ..] order ? [$"Restarts: one at a time, best in the order {string.Join(", ", order)}"] : (string[])[],
         $"Backup:   {BackupText()}",
         $"Manager:  {ManagerText}",
     ];
@@ -88,7 +89,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     {
         yield return [("kind", "cluster"), ("single_shard", Cluster.IsSingleShard), ("used", State.UsedBytes),
             ("capacity", State.CapacityBytes > 0 ? State.CapacityBytes : null), ("manager", Codes.Of(State.Status.Phase)),
-            ("standby", IsStandby), ("standby_lag_ms", Standby()?.LagMs)];
+            ("standby", IsStandby), ("standby_lag_ms", Standby()?.LagMs), ("restart_order", RestartOrder())];
         foreach (ManagedMachine machine in State.Goal.Machines)
         {
             (string state, int primaries, int replicas, int spares, string[] versions) = FiguresOf(machine);
@@ -177,6 +178,11 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             ? [node.Address, replicas, $"{primary.Slots.Count}", $"{node.Keys}", NewMachine.Size(node.UsedBytes ?? 0)]
             : [primary.Address, replicas, $"{primary.Slots.Count}", "?", "?"];
     }
+
+    // Sentinels name the machine with the primary of slot 0. If that goes last, their clients move once.
+    private string[] RestartOrder() => [.. State.Goal.Machines.Where(static machine => machine.State != MachineState.Lost)
+        .OrderBy(machine => State.NodesOf(machine).Any(static node => node.Serves && node.Self.Slots.Has(0)))
+        .ThenBy(machine => State.NodesOf(machine).Count(static node => node.Serves)).Select(static machine => machine.Name)];
 
     private StandbyStatus? Standby() => IsStandby ? StandbyStatus.Of(Cluster) : Cluster.Nodes
         .Where(static node => node.Serves && node.Info["changes_standby_position"] is not null)
