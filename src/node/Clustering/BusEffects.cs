@@ -159,6 +159,8 @@ internal sealed class BusEffects(
 
     public void PauseWrites(MonotonicMs until) => _pause.Begin(PauseScope.Writes, until);
 
+    public bool TryPrepareHandOver() => serving.PlannedStops!.TryPrepareHandOver();
+
     public void ResumeWrites() => _pause.End();
 
     public void Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool sharded) =>

@@ -50,6 +50,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
 
     bool IShardHost.MayFailOver => node.Options.MayFailOver();
 
+    bool IShardHost.TryPrepareHandOver() => serving.PlannedStops!.TryPrepareHandOver();
+
     CommitQuorum IShardHost.Quorum => node.Options.ClusterDurableCommit;
 
     bool IShardHost.SyncsAlways => node.Options is { AppendOnly: true, AppendFsync: AppendFsync.Always };

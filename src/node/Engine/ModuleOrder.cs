@@ -30,6 +30,7 @@ internal static class ModuleOrder
         visitor.Visit(node.Web);
         visitor.Visit(node.Serving.Cron);
         visitor.Visit(node.Serving.Background);
+        visitor.Visit(node.Stops);
         visitor.Visit(node.Shutdown);
         visitor.Visit(node.Cluster);
         visitor.Visit(node.Cluster?.KeyGroups);
@@ -43,6 +44,7 @@ internal static class ModuleOrder
         visitor.Visit(node.SingleShard);
         visitor.Visit(node.OneServer);
         visitor.Visit(node.Converted);
+        visitor.Visit(node.ScriptSharing);
         visitor.Visit(node.ClientPorts);
         visitor.Visit(node.Storage.Persistence);
         visitor.Visit(node.Storage.Aof);

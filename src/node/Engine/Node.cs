@@ -96,6 +96,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable, Calls);
         Connect();
         if (options is { IsSharded: true, PrimaryPort: > 0 }) Converted = new ConvertedMember(State, Serving, Cluster!);
+        if (Calls is not null) Stops = new PlannedStops(Serving, Calls, SingleShard?.Relay ?? Converted?.Relay, OneServer);
+        if (Calls is not null) ScriptSharing = new ScriptSharing(State, Scripts, Cluster!, Calls);
         if (Cluster is not null && options.PrimaryPort > 0)
         {
             Action<Predicate<Link>> endRelays = SingleShard is null ? Converted!.EndRelays : SingleShard.EndRelays;
@@ -192,6 +194,12 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>Takes the clients of <c>primary-port</c> in a sharded cluster; null for others.</summary>
     internal ConvertedMember? Converted { get; }
+
+    /// <summary>Prepares clients for a hand-over or a shutdown; null outside cluster mode.</summary>
+    internal PlannedStops? Stops { get; }
+
+    /// <summary>Copies loaded scripts to the other nodes; null outside cluster mode.</summary>
+    internal ScriptSharing? ScriptSharing { get; }
 
     /// <summary>The listening sockets.</summary>
     internal Listeners Listeners { get; }

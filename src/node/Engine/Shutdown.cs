@@ -2,7 +2,7 @@
 //
 //   wait for a replica that synchronizes ─▶ hand over (cluster) ─▶ let transactions across shards end ─▶ wait for replicas to catch up
 //       ─▶ wait for the first base of the log ─▶ save the data, and the backlog for replicas that are behind
-//       ─▶ hand the calls of other nodes back ─▶ exit 0
+//       ─▶ let the clients of primary-port go ─▶ hand the calls of other nodes back ─▶ exit 0
 //
 // The primary of a durable shard takes the first two steps as one: it waits until an in-sync replica has taken over.
 // All waits together end after shutdown-timeout. Writes go on while a replica synchronizes, and are paused while replicas catch up.
@@ -36,11 +36,13 @@ public sealed class Shutdown(
         None,
         WaitingForSuccessor,
         WaitingForSync,
+        PreparingClients,
         HandingOver,
         WaitingForTransactions,
         WaitingForReplicas,
         WaitingForBase,
         Saving,
+        DismissingClients,
         HandingBack,
         Ended,
     }
@@ -155,6 +157,12 @@ public sealed class Shutdown(
     private void HandOver()
     {
         bool patient = (_ways & ShutdownModes.Now) == 0;
+        if (patient && LeftMs > 0 && serving.PlannedStops?.TryPrepareHandOver() == false)
+        {
+            _phase = Phase.PreparingClients;
+            return;
+        }
+
         bool handsOver = (_ways & ShutdownModes.Failover) != 0 || (patient && node.Options.AutoFailoverOnShutdown);
         if (handsOver && cluster is not null)
         {
@@ -174,7 +182,7 @@ public sealed class Shutdown(
     /// <summary>Cancels the shutdown; false if none is in progress. Clients that wait for it get an error.</summary>
     public bool Abort()
     {
-        if (_phase is Phase.None or Phase.HandingBack or Phase.Ended) return false;
+        if (_phase is Phase.None or Phase.DismissingClients or Phase.HandingBack or Phase.Ended) return false;
         node.Host.Log(LogLevel.Notice, "Shutdown manually aborted.");
         Cancel();
         return true;
@@ -196,10 +204,12 @@ public sealed class Shutdown(
             WaitForReplicas();
         }
         else if (_phase == Phase.WaitingForSync && !SynchronizingReplicas.AreWorthWaitingFor(node, replication, cluster)) HandOver();
+        else if (_phase == Phase.PreparingClients) HandOver();
         else if (_phase == Phase.HandingOver && late) WaitForReplicas();
         else if (_phase == Phase.WaitingForTransactions) WaitForReplicas();
         else if (_phase == Phase.WaitingForReplicas && (late || !MustWait())) SaveAndEnd(hasWaited: true);
         else if (_phase == Phase.WaitingForBase && (late || IsForced || !storage.Aof.LacksBase)) WaitForReplicas();
+        else if (_phase == Phase.DismissingClients) End(_isSaved);
         else if (_phase == Phase.HandingBack && (late || !calls!.HasCallers)) FinishFiles();
     }
 
@@ -297,7 +307,8 @@ public sealed class Shutdown(
 
     private void End(bool isSaved)
     {
-        _isSaved = isSaved;
+        (_phase, _isSaved) = (Phase.DismissingClients, isSaved);
+        if ((_ways & ShutdownModes.Now) == 0 && serving.PlannedStops?.TryLeave() == false) return;
         if (calls is not { HasCallers: true } || (_ways & ShutdownModes.Now) != 0)
         {
             FinishFiles();

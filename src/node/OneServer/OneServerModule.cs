@@ -5,6 +5,7 @@
 //   Plans/          a call or a script with keys in several slots, as the plan of a transaction
 //   Blocking/       such a call that waits for its keys
 //   Broadcast/      calls on all shards or nodes
+//   Restarts/       what lets clients outlast a planned stop: jobs that arrive, and shared scripts. A single shard uses it too
 //   Administration/ those about the clients, subscribers and logs of all nodes
 //
 // Calls are transactions also where one node has all the slots, so that a reshard changes no behaviour. Every node of a sharded cluster
@@ -53,6 +54,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Messages = new MessageOrder(_node, cluster, calls, pubSub, Broadcasts.Subscribers);
         Queues = new KeyQueues(_node, serving.KeyWaits, calls);
         DrainingSessions = new DrainingSessions(_node, serving);
+        Attempts = new PopAttempts(_node, calls);
         Redelivery = new PortRedelivery(serving, cluster, calls, crossShard);
         serving.Sessions.Accepted += session =>
         {
@@ -71,6 +73,8 @@ public sealed class OneServerModule : IModule, IDisposable
     public long RedeliveredCount => Redelivery.Count;
 
     internal PortRedelivery Redelivery { get; }
+
+    internal PopAttempts Attempts { get; }
 
     internal CallsModule Calls { get; }
 
@@ -128,6 +132,7 @@ public sealed class OneServerModule : IModule, IDisposable
     {
         DrainingSessions.Poll();
         Redelivery.EndBatch();
+        Attempts.Resume();
     }
 
     /// <summary>Frees the memory in which values are computed.</summary>

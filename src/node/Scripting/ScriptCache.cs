@@ -25,6 +25,9 @@ public sealed class Script(ScriptId id, ScriptFlags flags, byte[] source, Closur
     /// <summary>Its place in the list of those that may be evicted; null for a script that SCRIPT LOAD has loaded.</summary>
     public LinkedListNode<Script>? Evictable { get; set; }
 
+    /// <summary>Whether SCRIPT LOAD has run for it on this node.</summary>
+    internal bool IsLoadedHere { get; set; }
+
     /// <summary>What <see cref="DeclaredKeys"/> has found; null until that is needed.</summary>
     internal bool? UsesOnlyDeclaredKeys { get; set; }
 }
@@ -74,14 +77,7 @@ public sealed class ScriptCache
         _evictableBytes += script.Bytes;
         int evicted = 0;
         for (; _evictable.Count > MostEvictable || (_evictableBytes > MostEvictableBytes && _evictable.Count > 1); evicted++)
-        {
-            Script oldest = _evictable.First!.Value;
-            Keep(oldest);
-            _scripts.Remove(oldest.Id);
-            _bySource.Remove(oldest.Source);
-            MemoryBytes -= oldest.Bytes;
-        }
-
+            Remove(_evictable.First!.Value);
         return evicted;
     }
 
@@ -92,6 +88,15 @@ public sealed class ScriptCache
         _evictable.Remove(node);
         _evictableBytes -= script.Bytes;
         script.Evictable = null;
+    }
+
+    /// <summary>Removes a script that is in the cache.</summary>
+    public void Remove(Script script)
+    {
+        Keep(script);
+        _scripts.Remove(script.Id);
+        _bySource.Remove(script.Source);
+        MemoryBytes -= script.Bytes;
     }
 
     public void Clear()

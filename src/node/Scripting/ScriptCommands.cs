@@ -83,6 +83,7 @@ public static class ScriptSubcommands
         }
 
         scripts.Flush();
+        scripts.Shared?.Flushed(session);
         call.Reply.Ok();
     }
 
@@ -93,8 +94,14 @@ public static class ScriptSubcommands
     public static void Load(ref CommandContext call, Session session, Scripts scripts)
     {
         if (scripts.Load(call[2], isLoaded: true, out Script? script) is { } error)
+        {
             call.Reply.Error(Encoding.Latin1.GetBytes(error));
-        else call.Reply.Bulk(script!.Name);
+            return;
+        }
+
+        script!.IsLoadedHere = true;
+        scripts.Shared?.Loaded(session, script);
+        call.Reply.Bulk(script.Name);
     }
 
     [Command("SCRIPT|KILL", arity: 2, Flags.NoScript | Flags.AllowBusy, Group.Scripting, since: "2.6.0",

@@ -47,6 +47,9 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     /// <summary>The scripts that EVALSHA finds.</summary>
     public ScriptCache Cache { get; } = new();
 
+    /// <summary>Those that all nodes are to have; null outside cluster mode.</summary>
+    public SharedScripts? Shared { get; set; }
+
     /// <summary>The scripts that have failed halfway in place.</summary>
     public CrossSlotScripts CrossSlot { get; }
 
@@ -200,6 +203,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     public void Flush()
     {
         Cache.Clear();
+        Shared?.Clear();
         _sandbox = null;
     }
 

@@ -141,6 +141,9 @@ public sealed class ServingModule : IDisposable
     /// <summary>Remembers what workers take from lists; null unless the node belongs to a single shard.</summary>
     public IRedelivery? Redelivery { get; set; }
 
+    /// <summary>Null outside cluster mode.</summary>
+    public IPlannedStops? PlannedStops { get; set; }
+
     /// <summary>Transactions across shards; null outside cluster mode.</summary>
     public IOpenTransactions? OpenTransactions { get; set; }
 

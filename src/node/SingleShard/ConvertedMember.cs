@@ -26,6 +26,9 @@ public sealed class ConvertedMember : IModule, IRelayEnd
         _relay = new PrimaryPort(node, serving, cluster, this);
     }
 
+    /// <summary>The clients that this node relays.</summary>
+    public IRelay Relay => _relay;
+
     /// <summary>Puts back the jobs of relayed clients, too.</summary>
     public Redelivery Redelivery => (Redelivery)_serving.Redelivery!;
 

@@ -10,6 +10,8 @@
 //
 // The connection of a relayed client ends in the same way whether the client has left or the relay has died. So an element is not
 // forgotten before the bus has shown that its relay has outlived the reply, and it is put back if the relay is lost first.
+//
+// Before a planned change, PlannedStops settles the elements that have arrived. What is still remembered then is in doubt.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -19,7 +21,6 @@ using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
-using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.SingleShard;
@@ -33,9 +34,10 @@ public sealed class Redelivery : IRedelivery
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly IRedeliveryAcrossNodes? _cluster;
-    private readonly Dictionary<long, Element> _taken = [];
+    private readonly Dictionary<long, TakenElement> _taken = [];
     private readonly Dictionary<long, RelayedClient> _relayed = [];
     private readonly List<long> _undelivered = [];
+    private (string? Option, byte[][] Patterns) _lists = (null, []);
     private long _lastOrder;
     private bool _isServing;
     private bool _isAllDue;
@@ -47,7 +49,7 @@ public sealed class Redelivery : IRedelivery
         serving.Sessions.Ended += session =>
         {
             _relayed.Remove(session.Id);
-            if (!_isServing || !_taken.TryGetValue(session.Id, out Element? element)) return;
+            if (!_isServing || !_taken.TryGetValue(session.Id, out TakenElement? element)) return;
             element.EndedAt = _node.Now.Monotonic;
             if (session.MayHaveMissedOutput || element.IsReplyDropped) _undelivered.Add(session.Id);
         };
@@ -56,7 +58,24 @@ public sealed class Redelivery : IRedelivery
     /// <summary>The number of elements that this node has put back.</summary>
     public long Count { get; private set; }
 
+    /// <inheritdoc/>
+    public long RememberedCount => _lastOrder;
+
+    /// <summary>The elements that this node has handed out as the primary, and still remembers.</summary>
+    public IEnumerable<TakenElement> HandedOut => _isServing && !_isAllDue ? _taken.Values : [];
+
     private bool MayWrite => _isServing && _serving.MayWriteDespite(WriteObstacles.Shutdown | WriteObstacles.DiskFault);
+
+    /// <summary>Whether the elements of a list are remembered.</summary>
+    public bool Covers(ReadOnlySpan<byte> key)
+    {
+        if (_node.Options.RedeliveryWindowMs == 0) return false;
+        string option = _node.Options.RedeliveryLists;
+        if (option != _lists.Option) _lists = (option, PatternsOf(option));
+        foreach (byte[] pattern in _lists.Patterns)
+            if (Glob.IsAll(pattern) || Glob.Matches(pattern, key)) return true;
+        return false;
+    }
 
     /// <inheritdoc/>
     public bool Asked(Session session, bool mayBlock)
@@ -71,15 +90,16 @@ public sealed class Redelivery : IRedelivery
     /// <inheritdoc/>
     public void Taken(Session session, in PoppedElement popped)
     {
-        if (_node.Options.RedeliveryWindowMs == 0 || _isAllDue) return;
+        if (_isAllDue || !Covers(popped.Key)) return;
         (ClusterNode Origin, long ClientId, Session? Forwarded)? remote = _cluster?.WorkerOf(session, mayBlock: session.Link is not null);
         Session worker = remote?.Forwarded ?? session;
         // The element of a worker without a session here gets a number that no session has.
         long id = worker.Link is null ? ~_lastOrder : worker.Id;
-        Element element = Remember(id, session.Db.Index, popped, worker.Link?.Output);
+        TakenElement element = Remember(id, session.Db.Index, popped, worker.Link);
         // A sharded node has relayed clients from the time of its conversion. Their calls run in sessions other than their own.
         long clientId = remote is { Origin.IsMyself: true, ClientId: var own } ? own : id;
         (element.Client, element.Origin) = (_relayed.GetValueOrDefault(clientId), remote?.Origin);
+        element.OriginClientId = remote?.ClientId ?? 0;
         Propagation note = _serving.Services.Propagation;
         note.Also(session.Db.Index, 7, PropagationTarget.Replicas);
         note.Add("REPLCONF"u8);
@@ -96,13 +116,13 @@ public sealed class Redelivery : IRedelivery
     {
         if (!NumberText.TryInt64(call[2], out long id)) _taken.Clear();
         else if (call.Count != 7) _taken.Remove(id);
-        else Remember(id, call.Db.Index, new PoppedElement(call[4], call.IsKeyword(3, "LPOP"u8), call[6]), output: null);
+        else Remember(id, call.Db.Index, new PoppedElement(call[4], call.IsKeyword(3, "LPOP"u8), call[6]), link: null);
     }
 
     /// <inheritdoc/>
     public void DatabaseChanged(Database? db)
     {
-        foreach ((long id, Element element) in _taken)
+        foreach ((long id, TakenElement element) in _taken)
             if (db is null || db.Index == element.Database) _taken.Remove(id);
     }
 
@@ -110,17 +130,37 @@ public sealed class Redelivery : IRedelivery
     internal void Relayed(Session session, RelayedClient client) => _relayed[session.Id] = client;
 
     /// <summary>A relay reports that the connection of its client has broken.</summary>
-    internal void Broken(RelayedClient client)
+    internal void Broken(string token, Endpoint address) =>
+        PutBackSoon(element => element.Client is { } client && client.Token == token && client.Address == address);
+
+    /// <summary>The client of a session if it is relayed; otherwise null.</summary>
+    public RelayedClient? RelayedClientOf(long sessionId) => _relayed.GetValueOrDefault(sessionId);
+
+    /// <summary>Forgets the elements that have reached their workers, if this node may write now.</summary>
+    public void SettleArrived(Predicate<TakenElement> hasArrived)
     {
-        foreach ((long id, Element element) in _taken)
-            if (element.Client == client) _undelivered.Add(id);
+        if (_isAllDue || _undelivered.Count > 0 || !MayWrite) return;
+        foreach ((long id, TakenElement element) in _taken)
+        {
+            if (element.IsReplyWaiting) element.SentAt = _node.Now.Monotonic;
+            else if (!element.IsReplyDropped && hasArrived(element) && _taken.Remove(id)) Settle(element.Database, id);
+        }
+
+        _serving.Dispatcher.PropagatePending();
+    }
+
+    /// <summary>Puts some elements back at the end of the batch.</summary>
+    public void PutBackSoon(Predicate<TakenElement> isInDoubt)
+    {
+        foreach ((long id, TakenElement element) in _taken)
+            if (isInDoubt(element)) _undelivered.Add(id);
     }
 
     /// <summary>Forgets the elements whose window has ended, and finds those whose relay is lost.</summary>
     public void Tick()
     {
         if (_taken.Count == 0 || _isAllDue || _undelivered.Count > 0 || !MayWrite) return;
-        foreach ((long id, Element element) in _taken)
+        foreach ((long id, TakenElement element) in _taken)
         {
             if (element.IsReplyWaiting) element.SentAt = _node.Now.Monotonic;
             if (element is { Client: { } client, HasClientLeft: false } && IsInDoubt(id, element, client)) continue;
@@ -154,8 +194,7 @@ public sealed class Redelivery : IRedelivery
         if (_isAllDue) PutBackAll();
         if (_undelivered.Count == 0) return;
         // All connections of a lost relay go first, or one that waits would take the element again.
-        HashSet<RelayedClient?> due =
-            new(_undelivered.Select(id => _taken.GetValueOrDefault(id)?.Client), ReferenceEqualityComparer.Instance);
+        HashSet<RelayedClient?> due = [.. _undelivered.Select(id => _taken.GetValueOrDefault(id)?.Client)];
         foreach ((long id, RelayedClient client) in _relayed.ToList())
         {
             if ((client.Relay.IsMissing || due.Contains(client)) && _serving.Sessions.Find(id) is { } session)
@@ -163,7 +202,7 @@ public sealed class Redelivery : IRedelivery
         }
 
         for (int i = 0; i < _undelivered.Count; i++)
-            if (_taken.Remove(_undelivered[i], out Element? element)) PutBack([element], _undelivered[i]);
+            if (_taken.Remove(_undelivered[i], out TakenElement? element)) PutBack([element], _undelivered[i]);
         _undelivered.Clear();
     }
 
@@ -174,15 +213,18 @@ public sealed class Redelivery : IRedelivery
         return _taken.Count == 0;
     }
 
+    private static byte[][] PatternsOf(string option) => option.Equals("all", StringComparison.OrdinalIgnoreCase) ? [[(byte)'*']]
+        : [.. option.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries).Select(static pattern => LosslessUtf8.GetBytes(pattern))];
+
     private void PutBackAll()
     {
-        Element[] all = [.. _taken.Values.OrderByDescending(static element => element.Order)];
+        TakenElement[] all = [.. _taken.Values.OrderByDescending(static element => element.Order)];
         _taken.Clear();
         _isAllDue = false;
         PutBack(all, id: null);
     }
 
-    private bool IsInDoubt(long id, Element element, RelayedClient client)
+    private bool IsInDoubt(long id, TakenElement element, RelayedClient client)
     {
         element.HasClientLeft = element.EndedAt is { } endedAt && client.HasRelayLivedAfter(endedAt + LastPacketsMs);
         if (element.HasClientLeft) return false;
@@ -192,8 +234,8 @@ public sealed class Redelivery : IRedelivery
         return element.EndedAt is not null || !client.HasRelayLivedAfter(element.SentAt + LastPacketsMs);
     }
 
-    private Element Remember(long id, int database, in PoppedElement popped, OutputQueue? output) => _taken[id] =
-        new Element(database, popped.Key.ToArray(), popped.AtHead, popped.Text.ToArray(), ++_lastOrder, output)
+    private TakenElement Remember(long id, int database, in PoppedElement popped, Link? link) => _taken[id] =
+        new TakenElement(database, popped.Key.ToArray(), popped.AtHead, popped.Text.ToArray(), ++_lastOrder, link)
         {
             SentAt = _node.Now.Monotonic,
         };
@@ -209,16 +251,16 @@ public sealed class Redelivery : IRedelivery
     }
 
     // One transaction with the note, so that a replica has each element either in its list or in _taken.
-    private void PutBack(Element[] elements, long? id)
+    private void PutBack(TakenElement[] elements, long? id)
     {
         Invariant.That(_isServing);
-        ILookup<bool, Element> byPlace = elements.ToLookup(element => _cluster?.MayWrite(element.Key) != false);
-        foreach (Element later in byPlace[false]) _cluster!.PutBackLater(later.Database, later.Key, later.AtHead, later.Text);
+        ILookup<bool, TakenElement> byPlace = elements.ToLookup(element => _cluster?.MayWrite(element.Key) != false);
+        foreach (TakenElement later in byPlace[false]) _cluster!.PutBackLater(later.Database, later.Key, later.AtHead, later.Text);
         elements = [.. byPlace[true]];
         Session session = _serving.Sessions.AddInternal();
         var calls = new CommandEncoder();
         calls.AddEncoded("*1\r\n$5\r\nMULTI\r\n"u8);
-        foreach (Element element in elements.Where(element => element.Database < _node.Databases.SelectableCount))
+        foreach (TakenElement element in elements.Where(element => element.Database < _node.Databases.SelectableCount))
         {
             calls.Begin(2);
             calls.Add("SELECT"u8);
@@ -238,30 +280,5 @@ public sealed class Redelivery : IRedelivery
         Count += elements.Length - failed;
         if (failed > 0) _node.Host.Log(LogLevel.Warning, $"Could not redeliver {failed} list elements: their keys hold another type");
         else if (id is null && elements.Length > 0) _node.Host.Log(LogLevel.Notice, $"Redelivering {elements.Length} list elements");
-    }
-
-    /// <summary>On the primary, <paramref name="Output"/> is that of the client, and ends with the reply that has the element.</summary>
-    private sealed record Element(int Database, byte[] Key, bool AtHead, byte[] Text, long Order, OutputQueue? Output)
-    {
-        private readonly long _replyEnd = Output?.Written ?? 0;
-
-        /// <summary>When its window began.</summary>
-        public MonotonicMs SentAt { get; set; }
-
-        /// <summary>On the primary: the client, if it is relayed.</summary>
-        public RelayedClient? Client { get; set; }
-
-        /// <summary>On a primary of a sharded cluster: the node of the client. It has to outlive the reply, as a relay has.</summary>
-        public ClusterNode? Origin { get; set; }
-
-        /// <summary>Whether the relay has outlived the connection. It may still report that the client's side has broken.</summary>
-        public bool HasClientLeft { get; set; }
-
-        /// <summary>When the client's connection ended.</summary>
-        public MonotonicMs? EndedAt { get; set; }
-
-        public bool IsReplyDropped => Output?.Written < _replyEnd;
-
-        public bool IsReplyWaiting => Output?.Sent < _replyEnd && !IsReplyDropped;
     }
 }

@@ -58,6 +58,9 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     /// <summary>Leads clients to the primary.</summary>
     internal PrimaryPort PrimaryPort { get; }
 
+    /// <summary>The clients that this node relays.</summary>
+    public IRelay Relay => PrimaryPort;
+
     /// <summary>Puts back the jobs that workers may have missed.</summary>
     public Redelivery Redelivery { get; }
 

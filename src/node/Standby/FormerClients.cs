@@ -14,6 +14,9 @@ internal sealed class FormerClients(NodeState node, ServingModule serving)
     /// <summary>The notice to each node that its cluster is about to be sealed.</summary>
     public const string Topic = "standby.dismiss";
 
+    /// <summary>The notice before that one. A node responds when the jobs that it has handed out have arrived.</summary>
+    public const string PrepareTopic = "standby.prepare";
+
     // The time for the replies to calls that are under way, and for the seal that follows a notice.
     private const int GraceMs = 1_000, PollMs = 5;
 

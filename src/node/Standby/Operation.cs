@@ -24,7 +24,7 @@ namespace Hexad.Standby;
 
 internal sealed class Operation(NodeState node, ServingModule serving, CallsModule calls, Session session, StandbyRule disabled)
 {
-    private const int PollMs = 10, DismissMs = 200, ImportMs = 5_000, ImportBytesPerMs = 5_000;
+    private const int PollMs = 10, PrepareMs = 400, DismissMs = 200, ImportMs = 5_000, ImportBytesPerMs = 5_000;
     private const string Sealing = "Writes are refused, and transactions have yet to end";
 
     private readonly MonotonicMs _deadline = node.Now.Monotonic + calls.TimeoutMs;
@@ -248,7 +248,10 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     private void Dismiss(StandbyView view, Action then)
     {
         if (!view.Reports.Any(static it => it.Role.AcceptsWrites())) then();
-        else AskEach(new RpcRequest(FormerClients.Topic, []) { TimeoutMs = DismissMs }, _ => then());
+        else if (node.Options.RedeliveryWindowMs == 0) Notify();
+        else AskEach(new RpcRequest(FormerClients.PrepareTopic, []) { TimeoutMs = PrepareMs }, _ => Notify());
+
+        void Notify() => AskEach(new RpcRequest(FormerClients.Topic, []) { TimeoutMs = DismissMs }, _ => then());
     }
 
     // A node that is missing or too old is not asked, and has no response.

@@ -74,6 +74,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         calls.Handle(Order.Topic, _orders.Serve);
         calls.Handle(Imports.Topic, new Imports(node, serving, storage, calls, migrations, _store, writes).Serve);
         calls.Handle(NodeChecks.Topic, _checks.Serve);
+        calls.Handle(FormerClients.PrepareTopic, rpc => serving.PlannedStops!.PrepareHandOver(() => rpc.RespondAtOnce([])));
         calls.Handle(FormerClients.Topic, rpc =>
         {
             _clients.Begin();
@@ -267,7 +268,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         {
             bool isMovingKeys = (_node.Conditions & (uint)NodeConditions.MovingKeys) != 0;
             bool hasTransactions = _serving.OpenTransactions!.WhyStays(_store.Owned.ToSet()) is not null;
-            // As in a failover, the workers have lost their connections. A successor that is open already gets no more writes.
+            // The jobs that are still remembered may not have arrived. A successor that is open already gets no more writes.
             bool isPlanned = State.Successor is not { Era.IsNone: false };
             if (isPlanned && !hasTransactions && _serving.Redelivery?.TryPutBackAll() == false) return;
             _serving.Dispatcher.PropagatePending();

@@ -130,6 +130,9 @@ public sealed class ClusterNode
     /// <inheritdoc cref="HexadFlags.HasVersion08Features"/>
     public bool JudgesScripts => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
 
+    /// <summary>Whether it is known to have version 0.8.0 or newer.</summary>
+    public bool HasVersion08Features => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
+
     /// <summary>Whether it can parse the record of a durable shard in which a majority commits.</summary>
     public bool KnowsMajorityCommits => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
 

@@ -49,6 +49,9 @@ public interface IClusterEffects
     /// </summary>
     void PauseWrites(MonotonicMs until);
 
+    /// <summary>Prepares the clients for a planned hand-over, while writes go on. It returns true within a bounded time.</summary>
+    bool TryPrepareHandOver() => true;
+
     /// <summary>Let the writers go on.</summary>
     void ResumeWrites();
 

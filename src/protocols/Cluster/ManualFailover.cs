@@ -32,6 +32,9 @@ internal sealed class ManualFailover(ClusterState state)
     private bool _started;
     private bool _hadData;
 
+    // On the primary: the replica whose request waits until the clients are prepared.
+    private ClusterNode? _requester;
+
     // The primary must have answered a PING of this time or later.
     private MonotonicMs _confirmedFrom;
 
@@ -91,6 +94,12 @@ internal sealed class ManualFailover(ClusterState state)
     /// <summary>On the primary: a replica asked for it, or it was picked by a hand-over.</summary>
     public void Begin(ClusterNode successor, bool handOver)
     {
+        if (!handOver && !IsRunning && !state.Effects.TryPrepareHandOver())
+        {
+            _requester = successor;
+            return;
+        }
+
         Open();
         _handOver = handOver;
         Successor = successor;
@@ -130,6 +139,12 @@ internal sealed class ManualFailover(ClusterState state)
     /// <summary>Once a step: the time limit, the offset, the repeated ping.</summary>
     public void Tick()
     {
+        if (_requester is { } requester)
+        {
+            _requester = null;
+            if (requester.Primary == state.Myself && state.Myself.IsPrimary) Begin(requester, handOver: false);
+        }
+
         if (!IsRunning) return;
         if (_end < state.Now)
         {
@@ -150,7 +165,7 @@ internal sealed class ManualFailover(ClusterState state)
         _nextPing = default;
         _target = null;
         _handOver = false;
-        Successor = null;
+        Successor = _requester = null;
         _started = false;
         _hadData = false;
         _confirmedFrom = default;
@@ -158,7 +173,7 @@ internal sealed class ManualFailover(ClusterState state)
 
     public void NodeRemoved(ClusterNode node)
     {
-        if (Successor == node) Reset();
+        if (Successor == node || _requester == node) Reset();
     }
 
     private void Open()

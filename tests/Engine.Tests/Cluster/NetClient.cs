@@ -29,6 +29,9 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
 
     public bool IsClosed => host.Closed.Contains(link);
 
+    /// <summary>Whether it is closed, and has no output left.</summary>
+    public bool HasEnded => IsClosed && link.Output.IsEmpty;
+
     public bool UsesTls => link.UsesTls;
 
     public bool IsRead => !host.Unread.Contains(link);
@@ -60,6 +63,9 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
 
         return text.ToString();
     }
+
+    /// <summary>Ends its input while output is held, so that the host keeps the link.</summary>
+    public void EndInput() => link.HasInputEnded = true;
 
     /// <summary>Closes the connection.</summary>
     public void Leave(LinkFault fault = LinkFault.ClosedByPeer) => host.Step(() => host.Node.LinkClosed(host.Time, link, fault));

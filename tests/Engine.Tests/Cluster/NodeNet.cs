@@ -403,6 +403,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     {
     }
 
+    // A client has what the test has read.
+    long IHost.DeliveredBytes(Link link) => link.Output.Sent;
+
     void IHost.Submit(Work work) => Later(() =>
     {
         if (work is FileWork hanging && hanging.Verb == Hanging) _hanging.Add(work.Worker);

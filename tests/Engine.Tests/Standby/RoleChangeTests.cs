@@ -91,12 +91,15 @@ public sealed class RoleChangeTests
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
-    public void A_job_that_was_just_taken_returns_at_the_switch_and_not_at_the_switch_back(int shards)
+    public void A_job_that_has_not_arrived_returns_at_the_switch_and_not_at_the_switch_back(int shards)
     {
         TwoRegions scene = new TwoRegions(shards, shards, change: static options => options.RedeliveryWindowMs = 60_000).Follow();
-        scene.Source.Run("RPUSH b job");
-        Assert.Contains("job", scene.Source.Run("BRPOP b 0"));
+        scene.Source.Run("RPUSH b job done");
+        Assert.Contains("done", scene.Source.Run("BRPOP b 0"));
+        scene.Source.Port().Send("BRPOP b 0\r\n"u8.ToArray());
+        scene.Net.Run(100);
         scene.Switch();
+        Assert.Equal(":1\r\n", scene.Source.Run("LLEN b"));
         Assert.Equal("$3\r\njob\r\n", scene.Source.Run("LPOP b"));
         scene.Standby[0].Kill();
         scene.Net.Run(4000);

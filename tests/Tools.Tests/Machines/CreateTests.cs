@@ -34,6 +34,20 @@ public sealed class CreateTests
     });
 
     [Fact]
+    public void Only_job_queues_are_redelivered_and_status_notes_a_cluster_where_all_lists_are() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Type(1, "clients --sentinel on");
+        Assert.Contains("redelivery-lists 'queue:*,", machines.Type(1, "connect celery"));
+        foreach (string call in (string[])["config set redelivery-lists all", "rpush mutex token", "blpop mutex 1"])
+            machines.Type(1, $"cli -e {call}");
+        PrintedFinding note = Assert.Single(PrintedFinding.AllIn(machines.Type(2, "status --json")),
+            static found => found.Code == FindingCode.AllListsRedelivered);
+        Assert.Equal("OK", machines.Type(2, string.Join(' ', note.Commands.Single().Fill(static _ => null)!)));
+        Assert.DoesNotContain("semaphore", machines.Type(2, "status"));
+    });
+
+    [Fact]
     public void The_shape_is_chosen_once_and_neither_verb_passes_for_the_other() => Play(static machines =>
     {
         Assert.Contains("or add --sharded", machines.Type(1, "create --nodes 2", exitCode: 1));

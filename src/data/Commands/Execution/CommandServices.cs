@@ -194,6 +194,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>A client calls BLPOP or BRPOP. Returns whether <see cref="Popped"/> is to be called.</summary>
     public virtual bool BeginsPop(bool mayBlock) => false;
 
+    /// <summary>Whether that call is to block although a list may have an element, since its client is about to lose this node.</summary>
+    public virtual bool DefersPop() => false;
+
     /// <summary>That call has replied with an element, and is about to remove it.</summary>
     public virtual void Popped(in PoppedElement popped)
     {

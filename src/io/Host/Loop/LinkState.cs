@@ -71,7 +71,7 @@ internal sealed class LinkState
     internal bool ExpectsOutput => HasOutput || Link!.PassesEndTo is not null || Link.Owner is { IsAnswering: true };
 
     /// <summary>Whether the peer has ended its input. The connection is closed when the replies have been sent.</summary>
-    internal bool HasInputEnded { get; set; }
+    internal bool HasInputEnded { get => Link is { HasInputEnded: true }; set => Link!.HasInputEnded = value; }
 
     /// <summary>Whether the peer is to get the end of the stream after the present output, while its own bytes are still read.</summary>
     internal bool EndsOutput { get; set; }
@@ -85,8 +85,14 @@ internal sealed class LinkState
     /// <summary>The deadline for opening the connection, or for sending its last output; in monotonic milliseconds.</summary>
     internal long DeadlineMs { get; set; }
 
+    /// <summary>How much of the output has arrived; null until the node asks.</summary>
+    internal OutputDelivery? Delivery { get; set; }
+
     /// <summary>The I/O thread that has the socket; null if the loop has it. The properties below are about that case.</summary>
     internal ThreadPort? Port { get; set; }
+
+    /// <summary>What the thread has passed on to it in a relay; null for other connections.</summary>
+    internal RelayedBytes? Relayed { get; set; }
 
     /// <summary>Whether the last order to the thread was to read.</summary>
     internal bool ThreadReads { get; set; }

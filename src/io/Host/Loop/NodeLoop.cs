@@ -200,6 +200,12 @@ public sealed class NodeLoop : IHost, IDisposable
     }
 
     /// <inheritdoc/>
+    public long DeliveredBytes(Link link)
+    {
+        lock (_socketLock) return OutputDelivery.Of(link, _sockets);
+    }
+
+    /// <inheritdoc/>
     public void SetAckTimeout(Link link, int timeoutMs)
     {
         lock (_socketLock) _links!.SetAckTimeout(link, timeoutMs);

@@ -256,6 +256,16 @@ public sealed unsafe class EpollSockets : SocketLayer
     public override void SetAckTimeout(int socket, int timeoutMs) => SetOption(socket, LibC.LevelTcp, LibC.TcpUserTimeout, timeoutMs);
 
     /// <inheritdoc/>
+    public override int ReadTcpInfo(int socket, Span<byte> info)
+    {
+        uint length = (uint)info.Length;
+        fixed (byte* bytes = info)
+        {
+            return LibC.GetOption(socket, LibC.LevelTcp, TcpProgress.InfoOption, bytes, &length) < 0 ? 0 : (int)length;
+        }
+    }
+
+    /// <inheritdoc/>
     public override SocketAddress Local(int socket)
     {
         byte* native = stackalloc byte[AddressBytes];

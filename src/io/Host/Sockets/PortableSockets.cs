@@ -221,6 +221,21 @@ public sealed class PortableSockets : SocketLayer
     }
 
     /// <inheritdoc/>
+    public override int ReadTcpInfo(int socket, Span<byte> info)
+    {
+        if (!OperatingSystem.IsLinux()) return 0;
+        try
+        {
+            return SocketOf(socket).GetRawSocketOption(LibC.LevelTcp, TcpProgress.InfoOption, info);
+        }
+        catch (SocketException)
+        {
+            // An emulator may lack the option.
+            return 0;
+        }
+    }
+
+    /// <inheritdoc/>
     public override SocketAddress Local(int socket)
     {
         try

@@ -88,6 +88,9 @@ public abstract class SocketLayer : IDisposable
     /// </summary>
     public abstract void SetAckTimeout(int socket, int timeoutMs);
 
+    /// <summary>Reads Linux's <c>tcp_info</c>, and returns its length; 0 where there is none.</summary>
+    public virtual int ReadTcpInfo(int socket, Span<byte> info) => 0;
+
     /// <summary>The local address of the socket, nothing when the system has none.</summary>
     public abstract SocketAddress Local(int socket);
 

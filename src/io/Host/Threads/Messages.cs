@@ -69,6 +69,9 @@ internal sealed record Handover(int Socket, LinkState State, TlsConnection? Tls)
     /// <summary>The other connection of a relay, which comes along.</summary>
     internal Handover? Partner { get; init; }
 
+    /// <summary>In a relay: where the thread counts what it passes on to this connection.</summary>
+    internal RelayedBytes? Relayed { get; init; }
+
     /// <summary>Encrypted bytes that the socket has not taken.</summary>
     internal byte[] Unsent { get; init; } = [];
 }

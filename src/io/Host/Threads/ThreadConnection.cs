@@ -27,6 +27,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     private readonly int _socket = handover.Socket;
     private readonly LinkState _state = handover.State;
     private readonly TlsConnection? _tls = handover.Tls;
+    private readonly RelayedBytes? _relayed = handover.Relayed;
     private readonly List<Order> _loans = [];
     private readonly OutputQueue _own = new(pool);
 
@@ -210,6 +211,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
 
     private void Pass(ReadOnlySpan<byte> bytes)
     {
+        _relayed?.Add(bytes.Length);
         if (_tls is null) _own.Write(bytes);
         while (_tls is not null && !bytes.IsEmpty && !_isOver) bytes = bytes[Encrypt(bytes)..];
         Send();
@@ -227,6 +229,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
         }
 
         _alertBytes = 0;
+        _relayed?.NoteAllSent();
         return true;
     }
 

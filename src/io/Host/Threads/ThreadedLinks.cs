@@ -303,7 +303,8 @@ internal sealed class ThreadedLinks
 
     private Handover HandOver(LinkState state, ThreadPort port)
     {
-        var handover = new Handover(state.Socket, state, state.Tls?.Connection);
+        if (state.Link!.RelaysTo is not null) state.Relayed = new RelayedBytes();
+        var handover = new Handover(state.Socket, state, state.Tls?.Connection) { Relayed = state.Relayed };
         _sockets.Forget(state.Socket);
         (state.Port, state.Tls, state.ThreadReads, state.Link!.IoThread) = (port, null, true, port.Number);
         port.Counts.Clients++;

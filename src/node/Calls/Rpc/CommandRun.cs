@@ -20,6 +20,9 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRp
     /// <inheritdoc/>
     public long? CallerId => call.ClientId;
 
+    /// <inheritdoc/>
+    public bool HasCallerHere => call.From.IsMyself;
+
     /// <summary>Runs encoded commands. Nothing else runs between the last of them and the delivery of the replies.</summary>
     public void Begin(ReadOnlySpan<byte> commands)
     {

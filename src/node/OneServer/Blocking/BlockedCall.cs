@@ -6,6 +6,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
+using Hexad.Cluster;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.CrossShard;
@@ -36,6 +37,9 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
     // The reply if the try that is under way finds nothing.
     private byte[]? _ending;
 
+    /// <summary>Whether an element may be on its way to this call.</summary>
+    public bool IsTrying => _isTrying;
+
     public static void Begin(OneServerModule port, Pipeline pipeline, ClientCall request)
     {
         if (Of(port, pipeline, request) is not { } call)
@@ -58,6 +62,8 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
         return true;
     }
 
+    public bool HasKeyAt(ClusterNode owner) => request.Keys.Exists(key => port.Calls.OwnerOf(key.Slot) == owner);
+
     public void Unblock(Session session, bool withError)
     {
         _ending = withError ? RawReply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK") : RawReply.NullArray(request.IsResp3);
@@ -67,6 +73,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
     /// <summary>Gives up all places and signs.</summary>
     public void Leave()
     {
+        port.Attempts.End(this);
         foreach (long id in _places) port.Queues.Leave(id);
         ReturnUsedSigns(stays: false);
         while (_signs.TryDequeue(out IncomingRpc? sign, out _)) KeyQueues.Return(sign, stays: false);
@@ -86,6 +93,13 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
 
     private void Try(int keyCount)
     {
+        if (request.Row.MayWrite && !port.Attempts.TryBegin(this))
+        {
+            _hasLostPlace = true;
+            pipeline.NoteBlocked();
+            return;
+        }
+
         if (_kind != AcrossSlots.PopFirst) keyCount = request.Keys.Count;
         while (_signs.TryPeek(out _, out int index) && index < keyCount) _usedSigns.Add(_signs.Dequeue());
         (_isTrying, _hasLostPlace) = (true, false);
@@ -96,13 +110,14 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
             AcrossSlots.ReadStreams => StreamReads.PlanOf(request, port.Scratch, fixesIds: true),
             _ => ConditionalPlans.PlanOf(request, port.Scratch),
         };
-        if (port.Redelivery.Covers(request.Row))
+        if (port.Redelivery.MayCover(request.Row))
             pipeline.OpenSessions(request.Keys[..keyCount], () => pipeline.Submit(request, plan, Tried));
         else pipeline.Submit(request, plan, Tried);
     }
 
     private void Tried(Outcome outcome)
     {
+        port.Attempts.End(this);
         if (ClosedKeys.HaveRefused(outcome) && ClosedKeys.TryWait(port, ref _moveWait, GoOnAfterKeyMove))
         {
             ReturnUsedSigns(stays: false);
@@ -111,7 +126,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
 
         (_isTrying, _moveWait) = (false, null);
         // What a lost pop may have taken is put back, so it can be repeated.
-        bool isRepeated = outcome.Kind == OutcomeKind.Unknown && port.Redelivery.Covers(request.Row);
+        bool isRepeated = outcome.Kind == OutcomeKind.Unknown && port.Redelivery.Covers(request.Row, request.Whole.Arguments);
         if (isRepeated || (outcome.Kind == OutcomeKind.Done && RawReply.IsNull(outcome.Reply[0].Span)))
         {
             _hasLostPlace |= isRepeated;
@@ -150,7 +165,8 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
             port.Redelivery.PutBackLater(request.Database, key.ToArray(), request.Row.Has(Traits.TakesFirstJob), reader.Text().ToArray());
     }
 
-    private void GoOn()
+    /// <summary>Takes the next step, unless a try is under way.</summary>
+    public void GoOn()
     {
         if (_isTrying || pipeline.Session.IsClosing) return;
         if (_ending is not null || _timedOutCount == _places.Length)

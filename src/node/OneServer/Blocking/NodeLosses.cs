@@ -1,26 +1,46 @@
 using System.Collections.Generic;
+using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Core;
 
 namespace Hexad.OneServer;
 
-/// <summary>Notices that another node has failed, restarted or been replaced: clients anywhere may have got errors from that.</summary>
+/// <summary>Notices that another node has failed, restarted or been replaced without notice: any client may have got errors.</summary>
 internal sealed class NodeLosses
 {
-    private const int PollEveryMs = 50;
-    private Dictionary<ClusterNode, (string? Token, bool ServesSlots)> _living = [], _before = [];
+    private const int PollEveryMs = 50, HandOverMs = 10_000;
+    private readonly Dictionary<NodeId, string?> _stoppedRuns = [];
+    private readonly Dictionary<NodeId, MonotonicMs> _handsOverUntil = [];
+    private Dictionary<ClusterNode, (string? Token, int? FirstSlot)> _living = [], _before = [];
     private MonotonicMs _nextPoll;
 
+    /// <summary>The present process of a node has announced its exit.</summary>
+    public void ExpectExit(ClusterNode node) => _stoppedRuns[node.Id] = node.CallToken;
+
+    /// <summary>A primary has announced a hand-over.</summary>
+    public void ExpectHandOver(ClusterNode node, MonotonicMs now) => _handsOverUntil[node.Id] = now + HandOverMs;
+
     /// <summary>Whether one has been lost since the last time.</summary>
-    public bool Poll(IReadOnlyList<ClusterNode> nodes, MonotonicMs now)
+    public bool Poll(CallsModule calls, MonotonicMs now)
     {
         if (now < _nextPoll) return false;
         (_nextPoll, _before, _living) = (now + PollEveryMs, _living, _before);
         _living.Clear();
-        for (int i = 0; i < nodes.Count; i++)
-            if (nodes[i] is { IsMyself: false, IsMissing: false } node) _living[node] = (node.CallToken, node.ServesSlots);
-        foreach ((ClusterNode node, (string? token, bool servedSlots)) in _before)
-            if (node.IsMissing || (token is not null && node.CallToken != token) || (servedSlots && !node.ServesSlots)) return true;
+        for (int i = 0; i < calls.Nodes.Count; i++)
+        {
+            if (calls.Nodes[i] is { IsMissing: false } node)
+                _living[node] = (node.CallToken, node.ServesSlots ? node.Slots.Next(0, present: true) : null);
+        }
+
+        foreach ((ClusterNode node, (string? token, int? firstSlot)) in _before)
+        {
+            if (node.IsMyself || (token is not null && _stoppedRuns.GetValueOrDefault(node.Id) == token)) continue;
+            if (node.IsMissing || (token is not null && node.CallToken != token)) return true;
+            if (firstSlot is not { } slot || node.ServesSlots || now < _handsOverUntil.GetValueOrDefault(node.Id)) continue;
+            // A successor had no slots, unlike the target of the last move out of a shard.
+            if (calls.OwnerOf(slot) is not { } owner || _before.GetValueOrDefault(owner).FirstSlot is null) return true;
+        }
+
         return false;
     }
 }

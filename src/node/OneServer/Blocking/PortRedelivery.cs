@@ -7,6 +7,7 @@ using Hexad.CrossShard;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.SingleShard;
+using Hexad.Wire.Resp;
 
 namespace Hexad.OneServer;
 
@@ -22,7 +23,6 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
     private readonly CallsModule _calls;
     private readonly CrossShardModule _crossShard;
     private readonly Redelivery _taken;
-    private readonly NodeLosses _losses = new();
     private Session? _session;
     private bool _isPrimary, _hasLostNode;
     private long _laterCount;
@@ -35,10 +35,22 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
 
     public long Count => _taken.Count + _laterCount;
 
+    public NodeLosses Losses { get; } = new();
+
     /// <summary>Whether a command is BLPOP or BRPOP.</summary>
     public static bool TakesJobs(CommandRow row) => row.Has(Traits.TakesFirstJob | Traits.TakesLastJob);
 
-    public bool Covers(CommandRow row) => _node.Options.RedeliveryWindowMs > 0 && TakesJobs(row);
+    /// <summary>Whether the element that a command takes may be remembered.</summary>
+    public bool MayCover(CommandRow row) => _node.Options.RedeliveryWindowMs > 0 && TakesJobs(row);
+
+    /// <summary>Whether it is, from whichever of the call's lists it comes.</summary>
+    public bool Covers(CommandRow row, in Arguments call)
+    {
+        if (!MayCover(row)) return false;
+        for (int i = 1; i < call.Count - 1; i++)
+            if (!_taken.Covers(call[i])) return false;
+        return true;
+    }
 
     public void Tick()
     {
@@ -53,7 +65,7 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
 
         // A worker's next write, which notes its job, may have gone to or through any node.
         if (_node.Options.RedeliveryWindowMs > 0 && _cluster.IsStarted)
-            _hasLostNode |= _losses.Poll(_cluster.Machine.Nodes.All, _node.Now.Monotonic);
+            _hasLostNode |= Losses.Poll(_calls, _node.Now.Monotonic);
         if (isPrimary != _isPrimary || (_hasLostNode && isServing)) _taken.RoleChanged(_isPrimary = isPrimary);
         _hasLostNode &= !isServing;
         if (isServing) _taken.PutBackDue();

@@ -37,6 +37,9 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     // The request that runs alone, or did last.
     private (long Number, bool WantsReply) _alone;
 
+    // If that request may take a job: its slot, or NoSlot for a plan.
+    private int? _popSlot;
+
     public Pipeline(OneServerModule port, ServingModule serving, Session session)
     {
         (_port, _serving, Session, _link) = (port, serving, session, session.Link!);
@@ -67,6 +70,9 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     /// <summary>Whether the client's last blocking pop was served by another key than its first.</summary>
     public bool PopsFromLaterKeys { get; set; }
 
+    /// <summary>The position in its output behind the last reply that may have a job.</summary>
+    public long PoppedTo { get; private set; }
+
     /// <summary>The position of its last message from this node: see <see cref="MessageOrder"/>.</summary>
     public long PublishedTo { get; set; }
 
@@ -77,6 +83,10 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
 
     /// <summary>Whether a call with this slot runs at once on this node, as on the ordinary port.</summary>
     public bool RunsHere(int slot) => IsIdle && !_runs.ExpectsRun && _port.Calls.ServesAtOnce(slot);
+
+    /// <summary>Whether a job from this primary may be on its way to the client's output.</summary>
+    public bool MayAwaitJobFrom(ClusterNode owner) => Session.WaitsFor is BlockedCall call ? call.IsTrying && call.HasKeyAt(owner)
+        : _popSlot is { } slot && (slot < 0 || _port.Calls.OwnerOf(slot) == owner);
 
     /// <summary>The next request waits until the earlier ones have their replies.</summary>
     public PortVerdict Hold()
@@ -124,8 +134,9 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     public void ForwardBlocking(CommandRow row, in Arguments call, int slot)
     {
         BeginAlone(this);
+        if (PortRedelivery.TakesJobs(row)) _popSlot = slot;
         // What a lost pop may have taken is put back, so it can be repeated.
-        CallTraits traits = row.MayWrite && !_port.Redelivery.Covers(row) ? CallTraits.Writes : CallTraits.None;
+        CallTraits traits = row.MayWrite && !_port.Redelivery.Covers(row, call) ? CallTraits.Writes : CallTraits.None;
         Calls.Send(slot, call, traits | CallTraits.FollowsSplit, CallTag.Of(_alone.WantsReply, row.MayWrite));
     }
 
@@ -180,6 +191,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     {
         Invariant.That(_state == State.Open);
         _alone = (_alone.Number + 1, WantsReply);
+        if (wait is BlockedCall || (Session.Transaction?.Any & Flags.Blocking) == Flags.Blocking) _popSlot = CommandRouting.NoSlot;
         MoveTo(State.Alone, wait);
         if (wait is not null) _port.DrainingSessions.MayBlock(this, _alone.Number);
     }
@@ -222,6 +234,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     {
         Invariant.That(_state is State.Alone or State.Blocked);
         if (_alone.WantsReply) Write(reply);
+        if (_popSlot is not null) (PoppedTo, _popSlot) = (_link.Output.Written, null);
         CommitPoint.NoteAnswered(_link, openCount: 0);
         MoveTo(State.Open);
     }

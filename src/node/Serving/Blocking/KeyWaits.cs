@@ -292,6 +292,7 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
             if (member < 0 && _others[member].Waiter.TakesTurn()) break;
             if (member < 0) continue;
             Waiter waiter = _waiters[member];
+            if (_serving.PlannedStops?.IsLeaving(waiter.Session) == true) continue;
             if (waiter.AlsoWithoutKey || (isThere && entry.Type == waiter.Type)) RunAgain(waiter);
         }
 
@@ -301,8 +302,15 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
     // A call that blocks again keeps its waiter and its deadline: one entry in a stream runs the calls of all consumers of a group.
     private void RunAgain(Waiter waiter)
     {
-        LeaveQueues(waiter);
         Session session = waiter.Session;
+        if (session.Link is { HasInputEnded: true })
+        {
+            // The client has given up. Its link is still open only for the replies to earlier calls.
+            _serving.Sessions.Close(session, CloseMode.AfterFlush);
+            return;
+        }
+
+        LeaveQueues(waiter);
         session.EndWait();
         _runsAgain = waiter;
         int readyBefore = _ready.Count;

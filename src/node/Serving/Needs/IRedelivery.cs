@@ -6,6 +6,9 @@ namespace Hexad.Serving;
 /// <summary>Remembers the elements that workers have taken from lists, to put them back after a failover.</summary>
 public interface IRedelivery
 {
+    /// <summary>The number of elements that this node has remembered since its start, as a primary or a replica.</summary>
+    long RememberedCount { get; }
+
     /// <summary>A client asks for an element: it has received the one before. Returns whether this one is to be reported.</summary>
     bool Asked(Session session, bool mayBlock);
 

@@ -27,6 +27,8 @@ internal sealed class WriteThrottle(NodeState node, ServingModule serving)
     /// <summary>Stops reading from a client that has written.</summary>
     public void Stop(Link link)
     {
+        // One that waits for a key writes nothing more, and only reading shows when it has left.
+        if (link.Owner is Session { WaitsFor: KeyWaits }) return;
         if (!link.IsStoppedFor(ReadingStop.UnsafeWrites)) link.SetReading(node.Host, ReadingStop.UnsafeWrites, reading: false);
         _stopped[link] = serving.Commit.Gate.StreamEnd;
     }

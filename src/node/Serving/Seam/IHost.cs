@@ -95,6 +95,12 @@ public interface IHost
     void SetAckTimeout(Link link, int timeoutMs);
 
     /// <summary>
+    /// Returns at once how many bytes the machine of the peer is known to have acknowledged, counted without encryption and with those
+    /// that the host has relayed by itself. It may be too low, and catches up in later calls. A host that cannot tell returns 0.
+    /// </summary>
+    long DeliveredBytes(Link link) => 0;
+
+    /// <summary>
     /// Runs a file operation or a computation outside the event loop. Each <see cref="Worker"/> runs its work one by one, in order. The
     /// result is <see cref="INode.WorkDone"/>.
     /// </summary>

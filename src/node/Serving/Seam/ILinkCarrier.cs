@@ -12,6 +12,9 @@ public interface ILinkCarrier
     /// <summary>If the session runs one command that a client has sent for several nodes: the id of that client.</summary>
     long? CallerId => null;
 
+    /// <summary>Whether that client is connected to this node.</summary>
+    bool HasCallerHere => false;
+
     /// <summary>What the client's node has decided about the script of the present call.</summary>
     ScriptPlacement Placement => default;
 

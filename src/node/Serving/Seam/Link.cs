@@ -145,6 +145,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// </summary>
     public Link? PassesEndTo { get; set; }
 
+    /// <summary>Whether the peer sends no more, and may be gone. The host keeps the link open for the replies that are due.</summary>
+    public bool HasInputEnded { get; set; }
+
     /// <summary>The number of the I/O thread that serves the connection, for CLIENT LIST; 0 is the thread of the node.</summary>
     public int IoThread { get; set; }
 
@@ -225,6 +228,9 @@ public enum ReadingStop
 
     /// <summary>The commit point: too many writes wait for a disk.</summary>
     UnsafeWrites = 8,
+
+    /// <summary>The connection is closed as soon as its running requests have their replies.</summary>
+    Dismissal = 16,
 }
 
 /// <summary>An address at which connections are accepted.</summary>

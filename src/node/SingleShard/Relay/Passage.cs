@@ -60,6 +60,8 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
     public Link Client => client;
 
+    public bool IsRelaying => _stage == Stage.Relaying;
+
     public Admission Admission { get; private set; } = admission;
 
     // Requests that are followed by the end of the input still reach the primary.
@@ -106,6 +108,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         }
 
         bool wasRelaying = _stage == Stage.Relaying;
+        if (wasRelaying && (fault != LinkFault.ClosedByPeer || !client.Output.IsEmpty)) port.NoteCutOff(client.Remote);
         End();
         if (link != client) client.Close(node.Host, CloseMode.AfterFlush);
         else _upstream?.Close(node.Host, wasRelaying ? CloseMode.AfterFlush : CloseMode.Now);
@@ -137,6 +140,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
     public void Disconnect()
     {
+        if (IsRelaying) port.NoteCutOff(client.Remote);
         End();
         _upstream?.Close(node.Host, CloseMode.Now);
         client.Close(node.Host, CloseMode.AfterFlush);
@@ -202,7 +206,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         {
             End();
             client.Close(node.Host, CloseMode.Now);
-            port.Redelivery.Broken(new RelayedClient(relay, preamble.Token, preamble.Client));
+            port.Redelivery.Broken(preamble.Token, preamble.Client);
         }
         else
         {

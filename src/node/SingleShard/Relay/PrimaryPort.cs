@@ -13,12 +13,14 @@ using Hexad.Serving.Seam;
 namespace Hexad.SingleShard;
 
 /// <summary>The connections of <c>primary-port</c> that have not become sessions of this node.</summary>
-internal sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterModule cluster, IRelayEnd shard)
+internal sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterModule cluster, IRelayEnd shard) : IRelay
 {
     private const int LookEveryMs = 20, TokenBytes = 20, MaxSurplus = 64;
     private readonly SortedDictionary<long, Passage> _passages = [];
     private readonly SortedSet<long> _waiting = [];
     private readonly List<Passage> _surplus = [];
+    private readonly Queue<(Endpoint Client, MonotonicMs At)> _cutOff = [];
+    private ILookup<Endpoint, Passage>? _byClient;
     private (string? PrimaryRun, bool IsServing) _seen;
     private MonotonicMs _nextLook;
     private long _lastId;
@@ -27,6 +29,9 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
 
     /// <summary>When a connection that waits has to be looked at.</summary>
     public MonotonicMs NextWake => _waiting.Count == 0 ? new MonotonicMs(long.MaxValue) : _nextLook;
+
+    /// <inheritdoc/>
+    public bool HasClients => _passages.Values.Any(static passage => passage.IsRelaying);
 
     /// <summary>The clock for the timeouts of waiting connections. It stands still while this node or the primary is busy.</summary>
     internal MonotonicMs WaitClock => new(node.Now.Monotonic.Value - node.BusyMs - _busyPrimaryMs);
@@ -68,10 +73,23 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
         link.StaysOnLoop = true;
         link.KeepAliveSeconds = node.Options.TcpKeepaliveSeconds;
         _passages.Add(passage.Id, passage);
+        _byClient = null;
         Wait(passage);
         if (hasRoom) serving.Sessions.OtherLinks += 2;
         else TakeSurplus(passage);
     }
+
+    /// <inheritdoc/>
+    public long DeliveredTo(Endpoint client)
+    {
+        if (_cutOff.Any(cut => cut.Client == client)) return 0;
+        _byClient ??= _passages.Values.ToLookup(static passage => passage.Client.Remote);
+        // The primary's output begins with the byte that accepts the preamble.
+        return _byClient[client].Select(passage => node.Host.DeliveredBytes(passage.Client) + 1).DefaultIfEmpty(IRelay.Everything).Min();
+    }
+
+    /// <summary>A relayed connection has ended in a way that may have cost its client a reply.</summary>
+    internal void NoteCutOff(Endpoint client) => _cutOff.Enqueue((client, node.Now.Monotonic));
 
     /// <summary>A secret for this run of the node.</summary>
     internal static string NewToken(NodeState node)
@@ -85,6 +103,7 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
     {
         if (Target?.IsBusy(node.Now.Monotonic) == true) _busyPrimaryMs += WaitClock - _tickedAt;
         _tickedAt = WaitClock;
+        while (_cutOff.Count > 0 && node.Now.Monotonic - _cutOff.Peek().At >= node.Options.RedeliveryWindowMs) _cutOff.Dequeue();
         if (_waiting.Count == 0 || node.Now.Monotonic < _nextLook) return;
         _nextLook = node.Now.Monotonic + LookEveryMs;
         foreach (long id in _waiting.ToList()) _passages.GetValueOrDefault(id)?.Continue();
@@ -127,6 +146,7 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
 
     internal void Forget(Passage passage)
     {
+        _byClient = null;
         EndWait(passage);
         if (_passages.Remove(passage.Id) && !_surplus.Remove(passage)) serving.Sessions.OtherLinks -= 2;
     }

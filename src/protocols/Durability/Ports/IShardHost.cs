@@ -17,6 +17,9 @@ public interface IShardHost
     /// <summary>Whether this node may replace a lost primary without an operator.</summary>
     bool MayFailOver { get; }
 
+    /// <summary>Prepares the clients for a planned hand-over, while writes go on. It returns true within a bounded time.</summary>
+    bool TryPrepareHandOver() => true;
+
     /// <summary><c>cluster-durable-commit</c>.</summary>
     CommitQuorum Quorum { get; }
 

@@ -28,6 +28,7 @@ internal sealed class Leadership : ITermCommit
     private MonotonicMs? _outbidAt;
     private (Resignation Then, MonotonicMs Deadline)? _handOver;
     private (long Count, MonotonicMs At) _postponed;
+    private Resignation? _preparing;
     private Lag _ownLag;
     private Lag _commitLag;
 
@@ -81,7 +82,8 @@ internal sealed class Leadership : ITermCommit
 
     public bool IsHandingOver => _handOver is not null;
 
-    public bool IsUrgent => !HasBegun || IsHandingOver || InSync.IsUrgent || Moves.HasOpen || Tenure.Commit.Planned is not null;
+    public bool IsUrgent => !HasBegun || IsHandingOver || InSync.IsUrgent || Moves.HasOpen || Tenure.Commit.Planned is not null
+        || _preparing is not null;
 
     /// <summary>Whether a majority of the voters has recently confirmed this term.</summary>
     public bool IsCurrent => Beats.IsConfirmed(Tenure.Decided ?? Tenure.Proposed);
@@ -180,8 +182,15 @@ internal sealed class Leadership : ITermCommit
         : Preferred(static answer => answer.IsAble);
 
     /// <summary>The term ends when all is committed. The caller pauses the clients.</summary>
-    public void HandOver(Resignation then) => _handOver ??=
-        (then, _host.Now + (!then.IsUnfit || !NeedsOwnSync ? _host.TimeoutMs / 2 : _local.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
+    public void HandOver(Resignation then)
+    {
+        if (IsHandingOver) return;
+        bool isPlanned = !then.IsUnfit && !then.Successor.IsNone && then.Successor != _local.Myself;
+        _preparing = isPlanned && !_host.TryPrepareHandOver() ? then : null;
+        if (_preparing is not null) return;
+        _handOver =
+            (then, _host.Now + (!then.IsUnfit || !NeedsOwnSync ? _host.TimeoutMs / 2 : _local.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
+    }
 
     /// <summary>Hands over to <see cref="PassedOver"/>, once, if that catches up soon.</summary>
     public void HandOverIfPreferred()
@@ -262,6 +271,7 @@ internal sealed class Leadership : ITermCommit
     /// <summary>Proposes the change that is due, if any.</summary>
     public void Govern()
     {
+        if (_preparing is { } planned) HandOver(planned);
         // A change that has to wait is tried again in each step, for as long as it is wanted.
         if (_postponed.Count != Tenure.Postponements) _postponed = (Tenure.Postponements, _host.Now);
         else if (_host.Now - _postponed.At > PlanMs) Tenure.Commit.Planned = null;

@@ -68,6 +68,7 @@ internal sealed class ConnectCommand(CommandLine line)
         if (target.OtherRegions.Length == 0) WarnAboutRegions(node, kind);
         if (kind is { IsJobQueue: true } && Machine.Settings.IsCache)
             line.Warn("This cluster was set up with --cache. It can evict jobs, and a failover can lose a job or end a worker.");
+        else if (kind is { IsJobQueue: true } && RedeliveredLists.AdviceForWorkers(node, line.Commands) is { } advice) Remark(advice);
         return 0;
     }
 

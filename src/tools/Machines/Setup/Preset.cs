@@ -29,6 +29,7 @@ internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<Pre
         new("cluster-durable-commit", "majority", "With three copies, a write is acknowledged once two have it on disk."),
         new("aof-preallocate", "yes", "Appends overwrite zeros, which makes syncs cheaper."),
         new(ClientLimit, $"{LeastClientPercent}%", "The largest clients are closed when buffers exceed this share of maxmemory."),
+        new(RedeliveredLists.Option, RedeliveredLists.OfJobQueues, "After a crash, jobs that were just taken return to these lists."),
     ]);
 
     public static Preset Of(MachineDirectory machine) => Files.Exists(machine.PathOf(CreatedMark)) ? Create : Init;
@@ -60,7 +61,7 @@ internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<Pre
     {
         if (Of(line.Directory) == this) return;
         IEnumerable<string> values = Create.OptionsFor(line.Directory)
-            .Select(option => $"{option.Name} {(this == Create ? option.Value : NodeOptions.Find(option.Name)!.DefaultText)}");
+            .Select(option => $"{option.Name} {(this == Create ? option.Quoted : NodeOptions.Find(option.Name)!.DefaultText)}");
         throw new MachineException($"This machine is set up already, and not by 'hexad {Verb}'. To give its cluster the options of that "
             + $"command, run: {line.Commands.Program("cli")} config set {string.Join(' ', values)}");
     }
@@ -74,4 +75,8 @@ internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<Pre
 }
 
 /// <summary>An option with its value, and a sentence that explains it to the operator.</summary>
-internal sealed record PresetOption(string Name, string Value, string Effect);
+internal sealed record PresetOption(string Name, string Value, string Effect)
+{
+    /// <summary>The value as it is typed in a shell.</summary>
+    public string Quoted => Value.Contains('*') ? $"'{Value}'" : Value;
+}

@@ -62,6 +62,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             .Concat(Findings.Where(found => !IsSaidOtherwise(found)).Select(ProblemOf))
             .Concat(new CapacityFindings(State, Services, Commands).All()).Concat(new WriteFindings(State, Findings, Commands).All())
             .Concat(DivisionStatus.Findings(State, Commands))
+            .Concat(RedeliveredLists.Findings(State, Commands))
             .Concat(WeakSettings.Of(State, IsCache, Commands)).Select(WithStrictness)
             .OrderByDescending(static problem => problem.Severity),
     ];

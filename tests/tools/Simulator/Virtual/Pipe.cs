@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Core;
 using Hexad.Serving.Seam;
 
@@ -43,6 +44,8 @@ internal sealed class Pipe(World world, Socket from, Socket to) : IScheduled
     public bool HasUnread => _arrived.Count > 0;
 
     public bool IsAtEnd => _endArrived && _arrived.Count == 0;
+
+    public long BytesInFlight => _inFlight.Sum(static piece => (long)piece.Length);
 
     public bool IsEmpty => _arrived.Count == 0 && _inFlight.Count == 0;
 

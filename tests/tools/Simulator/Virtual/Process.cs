@@ -489,6 +489,9 @@ public sealed class Process : IHost, IAcceptor, IScheduled
 
     public void SetAckTimeout(Link link, int timeoutMs) => _effects.Add(new Effect(EffectKind.SetAckTimeout, link, timeoutMs));
 
+    public long DeliveredBytes(Link link) =>
+        link.HostState is Socket { IsOpen: true, Peer.IsKnown: true, Outgoing: { } pipe } ? link.Output.Sent - pipe.BytesInFlight : 0;
+
     public void Submit(Work work)
     {
         if (work is FileWork file) _occupant.Submitted(file);

@@ -1,0 +1,218 @@
+// A planned stop must neither repeat a job nor lose one. So no further element is handed out, and those on their way get time to arrive.
+// All other commands go on meanwhile.
+//
+//   a primary hands over,   defer pops ─▶ the other nodes defer their tries, and elements are settled ─▶ the hand-over begins
+//   or is sealed
+//
+//   a node exits            notify all nodes ─────────────────────────────────────────▶ dismiss its own clients ─▶ exit
+//     each other node          └─▶ defer the pops of its clients ─▶ settle their elements ─▶ dismiss those that it relays ─▶ respond
+//
+// Each wait is bounded. An element that is not known to have arrived by then is put back, as after a crash.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Calls;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.SingleShard;
+
+namespace Hexad.OneServer;
+
+/// <inheritdoc cref="IPlannedStops"/>
+public sealed class PlannedStops : IModule, IPlannedStops
+{
+    /// <summary>A client's machine may delay its acknowledgement: Linux by 40 ms, and Windows by up to 200.</summary>
+    internal const int ArrivalMs = 250;
+
+    private const string HandOverTopic = "stop.hand-over", ExitTopic = "stop.exit";
+    private const int PollMs = 2, RepliesMs = 300, NoticeMs = ArrivalMs + RepliesMs + 100;
+
+    // Celery and RQ record a job with further commands before they run it, and drop it if those fail.
+    private const int RecordingMs = 30;
+
+    // Pops go on after these times if the announced change has not come.
+    private const int HandOverMs = 1000, ExitMs = 2000;
+
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly CallsModule _calls;
+    private readonly IRelay? _relay;
+    private readonly OneServerModule? _port;
+    private readonly Redelivery _taken;
+    private readonly Arrivals _arrivals;
+    private readonly List<Wait> _waits = [];
+    private readonly List<ClusterNode> _exiting = [];
+    private Stage _handOver, _exit;
+    private MonotonicMs _pollAt;
+
+    public PlannedStops(ServingModule serving, CallsModule calls, IRelay? relay, OneServerModule? port)
+    {
+        (_node, _serving, _calls, _relay, _port, _taken) = (serving.State, serving, calls, relay, port, (Redelivery)serving.Redelivery!);
+        _arrivals = new Arrivals(serving, calls, _taken, relay);
+        serving.PlannedStops = this;
+        calls.Handle(HandOverTopic, PrimaryHandsOver);
+        calls.Handle(ExitTopic, NodeExits);
+    }
+
+    private enum Stage { None, Preparing, Ready }
+
+    /// <inheritdoc/>
+    public MonotonicMs NextWake => _waits.Count > 0 ? _pollAt : new MonotonicMs(long.MaxValue);
+
+    private IEnumerable<Session> PortClients => _serving.Sessions.All.Where(static session => session.Port is not null);
+
+    /// <inheritdoc/>
+    public void Start()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Tick()
+    {
+        if (_waits.Count == 0 || _node.Now.Monotonic < _pollAt) return;
+        _pollAt = _node.Now.Monotonic + PollMs;
+        for (int i = 0; i < _waits.Count; i++)
+        {
+            Wait wait = _waits[i];
+            if (!wait.IsOver() && _node.Now.Monotonic < wait.Deadline) continue;
+            _waits.RemoveAt(i--);
+            wait.Then();
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool TryPrepareHandOver()
+    {
+        if (_node.Options.RedeliveryWindowMs == 0 || !_calls.IsServing) return true;
+        if (_handOver != Stage.None) return _handOver == Stage.Ready;
+        _handOver = Stage.Preparing;
+        Func<bool> haveAllResponded = _port is null ? static () => true : NotifyAll(HandOverTopic, ArrivalMs);
+        Await(() => TrySettle(static _ => true) && haveAllResponded(), ArrivalMs, () =>
+        {
+            _handOver = Stage.Ready;
+            LogDoubt(static _ => true, "this node hands over");
+            Await(() => !_calls.IsServing, HandOverMs, () =>
+            {
+                _handOver = Stage.None;
+                ResumePops();
+            });
+        });
+        return false;
+    }
+
+    /// <inheritdoc/>
+    public void PrepareHandOver(Action done) => Await(TryPrepareHandOver, HandOverMs, done);
+
+    /// <inheritdoc/>
+    public bool TryLeave()
+    {
+        if (_exit != Stage.None) return _exit == Stage.Ready;
+        bool isWatched = _port is not null && _node.Options.RedeliveryWindowMs > 0 && _calls.Myself.CallToken is not null;
+        if (!isWatched && _relay is not { HasClients: true } && !PortClients.Any()) return true;
+        _exit = Stage.Preparing;
+        _port?.Attempts.Close();
+        Await(() => _port is not { Attempts.AnyRuns: true }, RepliesMs, Announce);
+        return false;
+
+        void Announce() => Await(NotifyAll(ExitTopic, NoticeMs), NoticeMs, () => Dismiss([.. PortClients], AwaitRelayedClients));
+
+        void AwaitRelayedClients() => Await(() => _relay is not { HasClients: true }, RepliesMs, () => _exit = Stage.Ready);
+    }
+
+    /// <inheritdoc/>
+    public bool DefersPop(Session session) => (_handOver != Stage.None && (_port is null || session.IsForwarded)) || IsLeaving(session);
+
+    /// <inheritdoc/>
+    public bool IsLeaving(Session session)
+    {
+        if (_exiting.Count == 0) return false;
+        (ClusterNode Node, long ClientId, bool Tracks)? origin = CallsModule.OriginOf(session);
+        if (origin is { Node: var entry } && _exiting.Contains(entry)) return true;
+        long clientId = origin is { Node.IsMyself: true, ClientId: var own } ? own : session.Id;
+        return _taken.RelayedClientOf(clientId) is { } client && _exiting.Contains(client.Relay);
+    }
+
+    private void PrimaryHandsOver(IncomingRpc notice)
+    {
+        _port?.Redelivery.Losses.ExpectHandOver(notice.From, _node.Now.Monotonic);
+        _port?.Attempts.Avoid(notice.From, _node.Now.Monotonic + ArrivalMs + HandOverMs);
+        Await(() => _port?.Attempts.AnyRunsAt(notice.From) != true, ArrivalMs, () => notice.RespondAtOnce([]));
+    }
+
+    private void NodeExits(IncomingRpc notice)
+    {
+        (ClusterNode node, string? run) = (notice.From, notice.From.CallToken);
+        _port?.Redelivery.Losses.ExpectExit(node);
+        _exiting.Add(node);
+        Await(() => node.IsFailed || node.CallToken != run, ExitMs, () =>
+        {
+            _exiting.Remove(node);
+            ResumePops();
+        });
+        Await(() => TrySettle(PassesNode), ArrivalMs, () =>
+        {
+            LogDoubt(PassesNode, $"{node.Address}:{node.Port} stops");
+            _taken.PutBackSoon(PassesNode);
+            Dismiss([.. _serving.Sessions.All.Where(session => _taken.RelayedClientOf(session.Id)?.Relay == node)], Respond);
+        });
+
+        bool PassesNode(TakenElement element) => element.Origin == node || element.Client?.Relay == node;
+
+        // The replies that wait for a commit leave first, also those with elements that are not remembered.
+        void Respond() => _calls.WhenCommitted(_ => notice.RespondAtOnce([]));
+    }
+
+    // Returns the condition that all have responded, or cannot.
+    private Func<bool> NotifyAll(string topic, int timeoutMs)
+    {
+        ClusterNode[] nodes = [.. _calls.Nodes.Where(Arrivals.CanAnswer)];
+        int openCount = nodes.Length;
+        foreach (ClusterNode node in nodes)
+            _calls.Soon(() => _calls.RequestFromNode(node, new RpcRequest(topic, []) { TimeoutMs = timeoutMs }, _ => openCount--));
+        return () => openCount == 0;
+    }
+
+    // Returns whether no element is left that is worth waiting for.
+    private bool TrySettle(Func<TakenElement, bool> isConcerned)
+    {
+        if (!_calls.IsServing) return true;
+        _taken.SettleArrived(element =>
+            isConcerned(element) && _arrivals.HasArrived(element) && _node.Now.Monotonic - element.SentAt >= RecordingMs);
+        return !_taken.HandedOut.Where(isConcerned).Any(Arrivals.IsProvable);
+    }
+
+    private void LogDoubt(Func<TakenElement, bool> isConcerned, string occasion)
+    {
+        if (_taken.HandedOut.Count(isConcerned) is not (> 0 and var count)) return;
+        _node.Host.Log(LogLevel.Warning,
+            $"{count} list elements are not known to have reached their clients. They are put back when {occasion}, and may run twice.");
+    }
+
+    // A client cannot know whether a command without a reply has run, and would send it again.
+    private void Dismiss(List<Session> clients, Action then)
+    {
+        foreach (Session client in clients) client.Link!.SetReading(_node.Host, ReadingStop.Dismissal, reading: false);
+        Await(() =>
+        {
+            foreach (Session client in clients)
+                if (!client.IsAnswering) _serving.Sessions.Close(client, CloseMode.AfterFlush);
+            return clients.TrueForAll(static client => client.IsClosing);
+        }, RepliesMs, () =>
+        {
+            foreach (Session client in clients) _serving.Sessions.Close(client, CloseMode.AfterFlush);
+            then();
+        });
+    }
+
+    // In a single shard, the clients of a former primary are sent away instead.
+    private void ResumePops()
+    {
+        if (_calls.IsServing || _port is not null) _serving.KeyWaits.DatabaseChanged(null);
+    }
+
+    private void Await(Func<bool> isOver, int limitMs, Action then) => _waits.Add(new Wait(isOver, _node.Now.Monotonic + limitMs, then));
+
+    private sealed record Wait(Func<bool> IsOver, MonotonicMs Deadline, Action Then);
+}

@@ -1,0 +1,172 @@
+using System.Linq;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.OneServer;
+using Hexad.Serving.Seam;
+using Xunit;
+
+namespace Hexad.Engine.Tests.Restarts;
+
+/// <summary>Which elements of BLPOP come back.</summary>
+public sealed class PlannedStopTests
+{
+    private const string Doubt = "not known to have reached";
+
+    [Theory]
+    [InlineData(false, true, 0, 0, "b")]
+    [InlineData(false, true, 1, 0, "b")]
+    [InlineData(false, true, 1, 1, "b")]
+    [InlineData(false, false, 1, 0, "b")]
+    [InlineData(true, true, 0, 0, "b")]
+    [InlineData(true, true, 1, 0, "a b")]
+    [InlineData(true, true, 4, 4, "a b")]
+    [InlineData(true, false, 1, 1, "b")]
+    public void A_stop_puts_back_only_what_has_not_arrived(bool isSharded, bool isDurable, int entry, int stopped, string keys)
+    {
+        var scene = new RestartScene(isSharded, isDurable);
+        TakeThree(scene, entry, keys);
+        scene.Restart(stopped);
+        Assert.Equal("*1 $6 unread", scene.Ask(2, "LRANGE b 0 -1"));
+        Assert.True(scene.HasLogged(Doubt));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void So_does_a_requested_failover(bool isDurable)
+    {
+        var scene = new RestartScene(isSharded: false, isDurable);
+        TakeThree(scene, entry: 1, "b");
+        Assert.Equal("+OK", scene.Ask(scene[2].Connect(), "CLUSTER FAILOVER"));
+        scene.Run(2000);
+        Assert.Equal("*1 $6 unread", scene.Ask(2, "LRANGE b 0 -1"));
+    }
+
+    [Fact]
+    public void The_stop_of_an_uninvolved_primary_puts_nothing_back_but_a_crash_of_its_next_process_does()
+    {
+        var scene = new RestartScene(isSharded: true);
+        TakeThree(scene, entry: 1, "b");
+        scene.Restart(2);
+        Assert.Equal(":0", scene.Ask(1, "LLEN b"));
+        scene[2].Kill();
+        scene.Run(4000);
+        Assert.Equal(":3", scene.Ask(1, "LLEN b"));
+    }
+
+    [Theory]
+    [InlineData("single", "b", "all")]
+    [InlineData("divided", "b", "all")]
+    [InlineData("sharded", "a b", "all")]
+    [InlineData("single", "b", "queue:*", Traits = ["stage", "soak"])]
+    [InlineData("divided", "a b", "all", Traits = ["stage", "soak"])]
+    [InlineData("sharded", "b", "all", Traits = ["stage", "soak"])]
+    [InlineData("sharded", "b", "queue:*", Traits = ["stage", "soak"])]
+    [InlineData("sharded", "a b", "queue:*", Traits = ["stage", "soak"])]
+    public void A_busy_mutex_keeps_one_token_in_a_rolling_restart(string shape, string keys, string lists)
+    {
+        var scene = new RestartScene(shape == "sharded", lists: lists);
+        scene.Ask(0, "RPUSH b token");
+        Contender[] contenders = [.. Enumerable.Range(0, 6).Select(number => new Contender(scene, number, keys))];
+        scene.Load = () =>
+        {
+            foreach (Contender contender in contenders) contender.Step();
+        };
+        scene.Run(200);
+        if (shape == "divided") scene.Convert();
+        for (int node = 0; node < scene.Net.Hosts.Count; node++) scene.Restart(node);
+        foreach (Contender contender in contenders) contender.WantsToken = false;
+        scene.Run(2000);
+        Assert.Equal(":1", scene.Ask(0, "LLEN b"));
+        Assert.All(contenders, static contender => Assert.True(contender.TurnCount > 10));
+        Assert.False(scene.HasLogged(Doubt));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_crash_puts_elements_back_only_into_the_named_lists(bool isSharded)
+    {
+        var scene = new RestartScene(isSharded, lists: "other,{b}queue:*");
+        foreach (string key in (string[])["{b}queue:mail", "{b}mutex"])
+        {
+            scene.Ask(1, $"RPUSH {key} x");
+            Assert.EndsWith("x", scene.Ask(1, $"BLPOP {key} 0"));
+        }
+
+        scene[0].Kill();
+        scene.Run(4000);
+        Assert.Equal((":1", ":0"), (scene.Ask(1, "LLEN {b}queue:mail"), scene.Ask(1, "LLEN {b}mutex")));
+    }
+
+    [Fact]
+    public void Pops_go_on_if_the_prepared_hand_over_does_not_come()
+    {
+        var scene = new RestartScene(isSharded: false);
+        scene[0].Step(() => scene[0].Node.Serving.PlannedStops!.TryPrepareHandOver());
+        NetClient worker = scene.Connect(0).Post("BLPOP b 0");
+        Assert.Equal(":1", scene.Ask(0, "RPUSH b job"));
+        Assert.Equal(":1", scene.Ask(0, "LLEN b"));
+        scene.Run(1500);
+        Assert.Contains("job", worker.Read());
+    }
+
+    [Theory]
+    [InlineData(1, "BLPOP b 0")]
+    [InlineData(5 << 20, "BLMOVE b c LEFT LEFT 0")]
+    public void A_worker_that_leaves_while_an_earlier_reply_is_held_takes_no_job(int uncommittedBytes, string pop)
+    {
+        var scene = new RestartScene(isSharded: false);
+        Assert.Equal("+OK", scene.Ask(scene[0].Connect(), "CONFIG SET cluster-durable-commit majority"));
+        scene.Connect(0).Call("SET", "large", new string('x', uncommittedBytes));
+        NetClient worker = scene.Connect(0).Post($"SET done 1; {pop}");
+        Assert.True(worker.IsRead);
+        worker.EndInput();
+        scene.Ask(0, "RPUSH b job");
+        Assert.Equal((":1", "+OK\r\n"), (scene.Ask(0, "LLEN b"), worker.Read()));
+    }
+
+    private static void TakeThree(RestartScene scene, int entry, string keys)
+    {
+        scene.Ask(entry, "RPUSH b stays leaves unread");
+        Assert.EndsWith("stays", scene.Ask(scene.Connect(entry, machine: 2), $"BLPOP {keys} 0"));
+        NetClient leaving = scene.Connect(entry, machine: 3);
+        Assert.EndsWith("leaves", scene.Ask(leaving, $"BLPOP {keys} 0"));
+        leaving.Leave();
+        scene.Connect(entry, machine: 4).Post($"BLPOP {keys} 0; PING");
+        scene.Run(100);
+    }
+
+    /// <summary>Takes the token and returns it. As libraries do, it repeats a command whose connection has ended without a reply.</summary>
+    private sealed class Contender(RestartScene scene, int number, string keys)
+    {
+        private NetClient? _client;
+        private int _node = number;
+        private bool _hasToken, _awaitsReply;
+
+        public bool WantsToken { get; set; } = true;
+
+        public int TurnCount { get; private set; }
+
+        public void Step()
+        {
+            if (_client?.Read() is [_, ..] reply)
+            {
+                Assert.Matches(_hasToken ? "^:1\r" : "token", reply);
+                (_hasToken, _awaitsReply) = (!_hasToken, false);
+                TurnCount++;
+            }
+
+            if (_client is null || !scene[_node].IsUp || _client.HasEnded) Reconnect();
+            if (_awaitsReply || !(_hasToken || WantsToken)) return;
+            if (!_client!.IsClosed && _client.IsRead) _client.Post(_hasToken ? "RPUSH b token" : $"BLPOP {keys} 0");
+            _awaitsReply = true;
+        }
+
+        private void Reconnect()
+        {
+            do _node = (_node + 1) % scene.Net.Hosts.Count;
+            while (scene[_node] is not { IsUp: true, Node.Phase: NodePhase.Ready });
+            (_client, _awaitsReply) = (scene.Connect(_node, machine: 10 + number), false);
+        }
+    }
+}
