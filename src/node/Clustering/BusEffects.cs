@@ -163,6 +163,8 @@ internal sealed class BusEffects(
         serving.Handover.Expect(_pause);
     }
 
+    public bool TryPrepareHandOver() => serving.PlannedStops!.TryPrepareHandOver();
+
     public void ResumeWrites() => _pause.End();
 
     public void Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool sharded) =>
