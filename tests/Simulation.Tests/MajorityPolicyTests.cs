@@ -49,8 +49,7 @@ public sealed class MajorityPolicyTests
     {
         using DurableScene scene = Start(Three with { IsSingleShard = false });
         scene.Send(1, "CLUSTER", "FAILOVER");
-        Assert.True(scene.World.RunUntil(() => scene[1].Shards!.Record!.Term.Number == 2, Second));
-        scene.World.RunFor(Second / 20);
+        Assert.True(scene.World.RunUntil(() => scene[1].Shards!.Leading is not null, Second));
         Deafen(scene, 1);
         scene.AwaitStatus(1, "state", "primary", Second);
         scene.AwaitValue("old", 9 * Second, 0, 2);

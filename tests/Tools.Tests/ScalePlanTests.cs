@@ -110,6 +110,14 @@ public sealed class ScalePlanTests
         Assert.Equal("Assign s b, Reassign c a" + (hasReplica ? ", Detach d" : ""), string.Join(", ", moves));
     }
 
+    [Fact]
+    public void Of_two_primaries_on_a_machine_the_one_that_sentinels_name_stays()
+    {
+        var layout = new Placement([Node("a", "1", null, 8192) with { IsNamedBySentinels = true }, Node("b", "1", null, 8192),
+            Node("c", "2", "a", 0), Node("d", "2", "b", 0)]);
+        Assert.Equal("d", layout.Failover()!.Node!.Id);
+    }
+
     /// <summary>Shards, machines and zones have any sizes. Some nodes leave, and some are spare.</summary>
     [Fact, Trait("length", "long")]
     public void From_ten_thousand_layouts_the_plan_ends_and_brute_force_finds_no_safer_one()

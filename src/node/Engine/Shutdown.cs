@@ -2,7 +2,7 @@
 //
 //   wait for a replica that synchronizes ─▶ hand over (cluster) ─▶ let transactions across shards end ─▶ wait for replicas to catch up
 //       ─▶ wait for the first base of the log ─▶ save the data, and the backlog for replicas that are behind
-//       ─▶ let the clients of primary-port go ─▶ hand the calls of other nodes back ─▶ exit 0
+//       ─▶ wait for the sentinels ─▶ let the clients of primary-port go ─▶ hand the calls of other nodes back ─▶ exit 0
 //
 // The primary of a durable shard takes the first two steps as one: it waits until an in-sync replica has taken over.
 // All waits together end after shutdown-timeout. Writes go on while a replica synchronizes, and are paused while replicas catch up.
@@ -56,6 +56,7 @@ public sealed class Shutdown(
     private const int LeastScriptMs = 5000;
     private readonly List<Session> _waiting = [];
     private readonly PauseSwitch _pause = new(serving.Pause, "shutdown_in_progress");
+    private AnnouncementWait? _announcement;
     private Phase _phase;
     private ShutdownModes _ways;
     private MonotonicMs _deadline, _drainsSince;
@@ -308,7 +309,8 @@ public sealed class Shutdown(
     private void End(bool isSaved)
     {
         (_phase, _isSaved) = (Phase.DismissingClients, isSaved);
-        if ((_ways & ShutdownModes.Now) == 0 && serving.PlannedStops?.TryLeave() == false) return;
+        _announcement ??= new AnnouncementWait(node, serving, cluster);
+        if ((_ways & ShutdownModes.Now) == 0 && (!_announcement.IsOver() || serving.PlannedStops?.TryLeave() == false)) return;
         if (calls is not { HasCallers: true } || (_ways & ShutdownModes.Now) != 0)
         {
             FinishFiles();

@@ -56,11 +56,12 @@ public sealed class HandoverTests
     {
         ShardScene scene = Scene(isDurable: true);
         NetClient worker = Calling(scene[0], "BLPOP jobs 0"), client = Relayed(scene[0]);
-        scene[1].ReceivesAtMs = scene.Net.NowMs + 700;
+        scene[1].ReceivesAtMs = scene.Net.NowMs + (scene[0].Node.State.Options.ClusterDurableTimeoutMs / 2) + 100;
         Calling(scene[0], "SET a 1");
         Begin(scene, "cluster");
         scene.Net.Run(20);
-        Assert.Equal(":1\r\n", scene.Ask(client, "RPUSH jobs one"));
+        Assert.Equal("", client.Run("RPUSH jobs one"));
+        scene.Until(() => client.Read() == ":1\r\n");
         Assert.Contains(scene[0].Lines, static line => line.Contains("No hand-over", StringComparison.Ordinal));
         Assert.Contains("one", worker.Read(), StringComparison.Ordinal);
         Assert.False(client.IsClosed || worker.IsClosed);

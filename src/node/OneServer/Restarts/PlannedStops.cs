@@ -197,11 +197,11 @@ public sealed class PlannedStops : IModule, IPlannedStops
         Await(() =>
         {
             foreach (Session client in clients)
-                if (!client.IsAnswering) _serving.Sessions.Close(client, CloseMode.AfterFlush);
+                if (!client.IsAnswering) _serving.Sessions.Dismiss(client);
             return clients.TrueForAll(static client => client.IsClosing);
         }, RepliesMs, () =>
         {
-            foreach (Session client in clients) _serving.Sessions.Close(client, CloseMode.AfterFlush);
+            foreach (Session client in clients) _serving.Sessions.Dismiss(client);
             then();
         });
     }

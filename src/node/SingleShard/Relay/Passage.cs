@@ -260,6 +260,13 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
             return;
         }
 
+        // The shared port of a node that stops is closed. Its exit could take the replies of a client that has got in just before.
+        if (node is { IsStopping: true, Options.PrimaryPortShared: true })
+        {
+            Disconnect();
+            return;
+        }
+
         Invariant.That(_upstream is null);
         (_stage, _primary, _primaryRun, _attemptEnds) = (Stage.Connecting, primary, port.TargetRun, port.WaitClock + AttemptMs);
         _upstream = new Link(LinkKind.AsClient, node.Segments)
