@@ -140,7 +140,7 @@ public sealed class PlannedStopTests
     private sealed class Contender(RestartScene scene, int number, string keys)
     {
         private NetClient? _client;
-        private int _node = number;
+        private int _node = number % scene.Net.Hosts.Count;
         private bool _hasToken, _awaitsReply;
 
         public bool WantsToken { get; set; } = true;

@@ -6,7 +6,7 @@ using Hexad.Machines;
 
 using Xunit;
 
-namespace Hexad.Tools.Tests.Machines;
+namespace Hexad.Tools.Tests;
 
 public sealed class RedeliveredListTests
 {

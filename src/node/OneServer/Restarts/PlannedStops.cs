@@ -109,7 +109,8 @@ public sealed class PlannedStops : IModule, IPlannedStops
     public bool TryLeave()
     {
         if (_exit != Stage.None) return _exit == Stage.Ready;
-        bool isWatched = _port is not null && _node.Options.RedeliveryWindowMs > 0 && _calls.Myself.CallToken is not null;
+        // Also without clients, an exit that is not announced would put elements back.
+        bool isWatched = _node.Options.RedeliveryWindowMs > 0 && _calls.Myself.CallToken is not null;
         if (!isWatched && _relay is not { HasClients: true } && !PortClients.Any()) return true;
         _exit = Stage.Preparing;
         _port?.Attempts.Close();
