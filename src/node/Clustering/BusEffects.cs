@@ -165,8 +165,6 @@ internal sealed class BusEffects(
 
     public bool TryPrepareHandOver() => serving.PlannedStops!.TryPrepareHandOver();
 
-    public bool TryPrepareHandOver() => serving.PlannedStops!.TryPrepareHandOver();
-
     public void ResumeWrites() => _pause.End();
 
     public void Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool sharded) =>
