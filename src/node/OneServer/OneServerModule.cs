@@ -54,7 +54,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Messages = new MessageOrder(_node, cluster, calls, pubSub, Broadcasts.Subscribers);
         Queues = new KeyQueues(_node, serving.KeyWaits, calls);
         DrainingSessions = new DrainingSessions(_node, serving);
-        Attempts = new PopAttempts(_node, calls);
+        Attempts = new PopAttempts(serving, calls);
         Redelivery = new PortRedelivery(serving, cluster, calls, crossShard);
         serving.Sessions.Accepted += session =>
         {

@@ -16,10 +16,10 @@ public sealed class PlannedStopTests
     [InlineData(false, true, 1, 0, "b")]
     [InlineData(false, true, 1, 1, "b")]
     [InlineData(false, false, 1, 0, "b")]
-    [InlineData(true, true, 0, 0, "b")]
+    [InlineData(true, true, 0, 0, "b", Traits = ["stage", "soak"])]
     [InlineData(true, true, 1, 0, "a b")]
     [InlineData(true, true, 4, 4, "a b")]
-    [InlineData(true, false, 1, 1, "b")]
+    [InlineData(true, false, 1, 1, "b", Traits = ["stage", "soak"])]
     public void A_stop_puts_back_only_what_has_not_arrived(bool isSharded, bool isDurable, int entry, int stopped, string keys)
     {
         var scene = new RestartScene(isSharded, isDurable);
@@ -54,11 +54,11 @@ public sealed class PlannedStopTests
     }
 
     [Theory]
-    [InlineData("single", "b", "all")]
-    [InlineData("divided", "b", "all")]
-    [InlineData("sharded", "a b", "all")]
+    [InlineData("single", "b", "all", Traits = ["stage", "soak"])]
+    [InlineData("divided", "b", "all", Traits = ["stage", "soak"])]
+    [InlineData("sharded", "a b", "all", Traits = ["stage", "soak"])]
     [InlineData("single", "b", "queue:*", Traits = ["stage", "soak"])]
-    [InlineData("divided", "a b", "all", Traits = ["stage", "soak"])]
+    [InlineData("divided", "a b", "all")]
     [InlineData("sharded", "b", "all", Traits = ["stage", "soak"])]
     [InlineData("sharded", "b", "queue:*", Traits = ["stage", "soak"])]
     [InlineData("sharded", "a b", "queue:*", Traits = ["stage", "soak"])]

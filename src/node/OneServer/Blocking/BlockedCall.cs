@@ -37,6 +37,8 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
     // The reply if the try that is under way finds nothing.
     private byte[]? _ending;
 
+    public Session Session => pipeline.Session;
+
     /// <summary>Whether an element may be on its way to this call.</summary>
     public bool IsTrying => _isTrying;
 

@@ -8,13 +8,16 @@ using Hexad.Serving;
 namespace Hexad.OneServer;
 
 /// <summary>The tries of blocking pops across slots. They cannot block at an owner, so they wait here during a planned stop.</summary>
-internal sealed class PopAttempts(NodeState node, CallsModule calls)
+internal sealed class PopAttempts(ServingModule serving, CallsModule calls)
 {
     private readonly HashSet<BlockedCall> _running = [], _deferred = [];
     private readonly Dictionary<ClusterNode, MonotonicMs> _avoidedUntil = [];
     private bool _isClosed;
 
     public bool AnyRuns => _running.Count > 0;
+
+    /// <summary>After a conversion, clients of this node can come through a relay that is about to exit.</summary>
+    public bool AnyRunsForLeavingClient => _running.Any(IsLeaving);
 
     public bool AnyRunsAt(ClusterNode owner) => _running.Any(call => call.HasKeyAt(owner));
 
@@ -27,7 +30,7 @@ internal sealed class PopAttempts(NodeState node, CallsModule calls)
     /// <summary>False if the call has to wait. It is continued later.</summary>
     public bool TryBegin(BlockedCall call)
     {
-        bool waits = _isClosed || (_avoidedUntil.Count > 0 && _avoidedUntil.Keys.Any(call.HasKeyAt));
+        bool waits = _isClosed || IsLeaving(call) || (_avoidedUntil.Count > 0 && _avoidedUntil.Keys.Any(call.HasKeyAt));
         (waits ? _deferred : _running).Add(call);
         return !waits;
     }
@@ -43,11 +46,15 @@ internal sealed class PopAttempts(NodeState node, CallsModule calls)
         if (_avoidedUntil.Count == 0) return;
         foreach ((ClusterNode owner, MonotonicMs until) in _avoidedUntil)
         {
-            if (owner.ServesSlots && node.Now.Monotonic < until) continue;
+            if (owner.ServesSlots && serving.State.Now.Monotonic < until) continue;
             _avoidedUntil.Remove(owner);
-            calls.Soon(ContinueDeferred);
+            RetryDeferred();
         }
     }
+
+    public void RetryDeferred() => calls.Soon(ContinueDeferred);
+
+    private bool IsLeaving(BlockedCall call) => serving.PlannedStops!.IsLeaving(call.Session);
 
     private void ContinueDeferred()
     {

@@ -152,7 +152,7 @@ public sealed class PlannedStops : IModule, IPlannedStops
             _exiting.Remove(node);
             ResumePops();
         });
-        Await(() => TrySettle(PassesNode), ArrivalMs, () =>
+        Await(() => TrySettle(PassesNode) && _port is not { Attempts.AnyRunsForLeavingClient: true }, ArrivalMs, () =>
         {
             LogDoubt(PassesNode, $"{node.Address}:{node.Port} stops");
             _taken.PutBackSoon(PassesNode);
@@ -211,6 +211,7 @@ public sealed class PlannedStops : IModule, IPlannedStops
     private void ResumePops()
     {
         if (_calls.IsServing || _port is not null) _serving.KeyWaits.DatabaseChanged(null);
+        _port?.Attempts.RetryDeferred();
     }
 
     private void Await(Func<bool> isOver, int limitMs, Action then) => _waits.Add(new Wait(isOver, _node.Now.Monotonic + limitMs, then));
