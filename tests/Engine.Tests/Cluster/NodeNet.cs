@@ -371,8 +371,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         ChangesOutput?.Invoke(bytes);
         net.At(Math.Max(end.Host.DistanceMs, end.Host.ReceivesAtMs - net.NowMs), () => end.Host.Step(() =>
         {
-            // A link that was opened while the node was frozen has no owner.
-            if (end.Host._ends.ContainsKey(end.Link) && end.Link.Owner is not null) end.Host.Node.Received(end.Host.Time, end.Link, bytes);
+            // A link that was opened while the node was frozen never gets an owner. During a script, it gets one later.
+            bool isKnown = end.Link.Owner is not null || end.Host.Node.Serving.LongScripts.IsActive;
+            if (end.Host._ends.ContainsKey(end.Link) && isKnown) end.Host.Node.Received(end.Host.Time, end.Link, bytes);
         }));
         if (link.Output.IsEmpty && Closed.Contains(link)) Disconnect(link);
         if (!link.WantsDrained || !link.Output.IsEmpty) return;

@@ -53,12 +53,15 @@ public sealed class PlannedStopTests
         Assert.Equal(":3", scene.Ask(1, "LLEN b"));
     }
 
+    [Fact]
+    public void A_mutex_that_is_taken_across_slots_keeps_one_token_in_a_division() =>
+        A_busy_mutex_keeps_one_token_in_a_rolling_restart("divided", "a b", "all");
+
     [Theory]
     [InlineData("single", "b", "all", Traits = ["stage", "soak"])]
     [InlineData("divided", "b", "all", Traits = ["stage", "soak"])]
     [InlineData("sharded", "a b", "all", Traits = ["stage", "soak"])]
     [InlineData("single", "b", "queue:*", Traits = ["stage", "soak"])]
-    [InlineData("divided", "a b", "all")]
     [InlineData("sharded", "b", "all", Traits = ["stage", "soak"])]
     [InlineData("sharded", "b", "queue:*", Traits = ["stage", "soak"])]
     [InlineData("sharded", "a b", "queue:*", Traits = ["stage", "soak"])]
