@@ -68,6 +68,16 @@ public sealed class HandoverTests
     }
 
     [Fact]
+    public void No_other_member_overtakes_a_successor_that_is_a_little_slow()
+    {
+        ShardScene scene = Scene(isDurable: true);
+        scene[1].ReceivesAtMs = scene.Net.NowMs + 350;
+        Begin(scene, "cluster");
+        scene.AwaitSuccessor();
+        Assert.Same(scene[1], scene.Primary);
+    }
+
+    [Fact]
     public void Clients_are_not_held_for_ever_if_no_successor_is_elected()
     {
         ShardScene scene = Scene(isDurable: true);

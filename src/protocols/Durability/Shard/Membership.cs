@@ -283,7 +283,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         if (resignation.Successor.IsNone) return;
         _handedOver = (resignation, ended.Tenure.Term, _host.Now + _host.TimeoutMs, _host.Now);
         if (resignation.Successor == local.Myself) Force(ended.Tenure.Term);
-        else Succession.HoldBack(resignation.IsUnfit ? _host.TimeoutMs : _host.TimeoutMs / 2);
+        else Succession.HoldBack(resignation.IsUnfit);
     }
 
     private void RepeatHandOver()

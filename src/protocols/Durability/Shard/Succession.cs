@@ -19,6 +19,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     private const int EagerMs = 40;
     private const int PatientMs = 250;
     private const int SiblingsMs = 100;
+    private const int PlannedHeadStartMs = 500;
     private const int HealthierTimeouts = 4;
     private const int CutEndTimeouts = 5;
 
@@ -79,10 +80,14 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
 
     /// <summary>
     /// This node has handed over to another. Its inquiry would tell all members that the term has ended, and one of them could overtake
-    /// the successor, so that gets a head start.
+    /// the successor, so that gets a head start. It is longer in a planned handover, where the choice of the successor matters.
     /// </summary>
-    public void HoldBack(int durationMs) =>
-        (HoldsBackUntil, _askAt, _asked) = (host.Now + durationMs, host.Now + Math.Min(SiblingsMs, durationMs), Record.Stamp);
+    public void HoldBack(bool isUnfit)
+    {
+        int durationMs = isUnfit ? host.TimeoutMs : host.TimeoutMs / 2;
+        int headStartMs = Math.Min(durationMs, isUnfit ? SiblingsMs : PlannedHeadStartMs);
+        (HoldsBackUntil, _askAt, _asked) = (host.Now + durationMs, host.Now + headStartMs, Record.Stamp);
+    }
 
     public void Answered(NodeId sender, ShardMessage answer)
     {
