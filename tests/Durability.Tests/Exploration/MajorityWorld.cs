@@ -417,7 +417,8 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         (me.Log, me.Synced, me.GrantedUntil) = (me.Log[..kept], Math.Min(me.Synced, kept), GrantEnd);
     }
 
-    private void Detach(int n) => _nodes[n] = _nodes[n] with { Election = null, Tenure = null, Moves = null, Link = default, IsPaused = false };
+    private void Detach(int n) =>
+        _nodes[n] = _nodes[n] with { Election = null, Tenure = null, Moves = null, Link = default, IsPaused = false };
 
     /// <summary>A node whose rules are about to change.</summary>
     private ref Node Own(int n)
