@@ -53,7 +53,7 @@ public sealed class PlannedStopTests
         Assert.Equal(":3", scene.Ask(1, "LLEN b"));
     }
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_mutex_that_is_taken_across_slots_keeps_one_token_in_a_division() =>
         A_busy_mutex_keeps_one_token_in_a_rolling_restart("divided", "a b", "all");
 
