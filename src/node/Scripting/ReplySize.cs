@@ -25,7 +25,7 @@ internal ref struct ReplySize(ReplyFields fields)
         if (result.AsTable is null) return null;
         Size size = new ReplySize(sandbox.Fields).Of(result, 0);
         // As Redis: a single chain without end is written down to the deepest level, where it has an error.
-        if (size.Endless > 1) return "ERR reached lua stack limit: the result of the script contains itself, or is nested too deeply";
+        if (size.Endless > 1) return "ERR reached lua stack limit";
         long limit = Math.Min(sandbox.State.MemoryLimit, sandbox.State.MemoryUsed + RepeatedBytes);
         double bytes = size.Endless == 0 ? size.Bytes : size.Bytes * LuaToReply.DeepestTable;
         return bytes > limit ? $"ERR The reply of the script would be longer than {limit} bytes (see script-memory-limit)" : null;

@@ -23,10 +23,6 @@ public sealed class SingleShardModule : IModule, IRelayEnd
 {
     internal const string NotPrimary = "Only the primary of the shard accepts this command";
 
-    // Client libraries look for the text before it.
-    private const string WhyHidden = " for clients, since it belongs to a single shard (cluster-single-shard). Connect as to a standalone "
-        + "server. To manage the shard by hand, send CLIENT CAPA cluster first";
-
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly ClusterModule _cluster;
@@ -113,7 +109,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
         bool isAboutSlots = row.Has(Traits.NeedsSlots | Traits.EmptiesSlots);
         if (row.Group != Group.Cluster && !isAboutSlots) return null;
         bool isHidden = (row.Flags & (Flags.Admin | Flags.NoAuth)) == 0 && (session.Flags & SessionFlags.SeesCluster) == 0;
-        if (isHidden) return System.Text.Encoding.ASCII.GetString(ErrorReplies.ClusterDisabled) + WhyHidden;
+        if (isHidden) return System.Text.Encoding.ASCII.GetString(ErrorReplies.ClusterDisabled);
         return isAboutSlots ? "ERR This cluster is a single shard (cluster-single-shard): its keys are not divided into hash slots" : null;
     }
 

@@ -294,7 +294,7 @@ public sealed class PortAdministrationTests
     {
         _cluster = PortScene.Start();
         foreach (string call in (string[])["SELECT 1", "MOVE a 1", "MOVE b 1", "EVAL redis.call('SELECT',1) 1 a"])
-            Assert.Contains("cluster-databases", _cluster.Talk(call), StringComparison.Ordinal);
+            Assert.EndsWith("-ERR DB index is out of range", _cluster.Talk(call), StringComparison.Ordinal);
         Assert.Equal("-ERR SELECT is not allowed in cluster mode\r\n", _cluster.Ask(_cluster[0], "SELECT 1"));
     }
 

@@ -7,7 +7,7 @@ namespace Hexad.Engine.Tests.SingleShard;
 /// <summary>What clients see of a single shard, and what keeps it single.</summary>
 public sealed class SingleShardTests
 {
-    private const string Ok = "+OK\r\n", NoCluster = "^-ERR This instance has cluster support disabled .*single shard.*CLIENT CAPA cluster";
+    private const string Ok = "+OK\r\n", NoCluster = "^-ERR This instance has cluster support disabled\r\n$";
 
     [Theory]
     [InlineData(false)]

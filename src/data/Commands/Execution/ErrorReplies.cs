@@ -130,8 +130,6 @@ public static class ErrorReplies
     public static ReadOnlySpan<byte> MoveInCluster => "ERR MOVE is not allowed in cluster mode"u8;
     public static ReadOnlySpan<byte> SwapInCluster => "ERR SWAPDB is not allowed in cluster mode"u8;
     public static ReadOnlySpan<byte> SelectInCluster => "ERR SELECT is not allowed in cluster mode"u8;
-    public static ReadOnlySpan<byte> OneDatabase =>
-        "ERR DB index is out of range: this cluster has one database. For more, start all nodes with cluster-databases"u8;
     public static ReadOnlySpan<byte> InvalidFirstDb => "ERR invalid first DB index"u8;
     public static ReadOnlySpan<byte> InvalidSecondDb => "ERR invalid second DB index"u8;
     public static ReadOnlySpan<byte> IntegerOutOfRange => "ERR value is out of range, value must between -2147483648 and 2147483647"u8;

@@ -122,7 +122,7 @@ internal static class KeyCommands
     {
         if (call.Services.Databases is { Settings.ClusterMode: true, VisibleCount: 1 })
         {
-            call.Reply.Error(call.Services.ShowsOneServer ? ErrorReplies.OneDatabase : ErrorReplies.MoveInCluster);
+            call.Reply.Error(call.Services.ShowsOneServer ? ErrorReplies.DbIndexOutOfRange : ErrorReplies.MoveInCluster);
             return;
         }
 

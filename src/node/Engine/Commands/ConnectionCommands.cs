@@ -86,7 +86,7 @@ internal static class ConnectionCommands
         bool exists = isFromLog ? all.Has(index) : index >= 0 && index < all.SelectableCount;
         if (index is < int.MinValue or > int.MaxValue) call.Reply.Error(ErrorReplies.IntegerOutOfRange);
         else if (!exists && all is { Settings.ClusterMode: true, VisibleCount: 1 })
-            call.Reply.Error(call.Services.ShowsOneServer ? ErrorReplies.OneDatabase : ErrorReplies.SelectInCluster);
+            call.Reply.Error(call.Services.ShowsOneServer ? ErrorReplies.DbIndexOutOfRange : ErrorReplies.SelectInCluster);
         else if (!exists) call.Reply.Error(ErrorReplies.DbIndexOutOfRange);
         else
         {

@@ -66,7 +66,13 @@ internal sealed class SentinelTable
     {
         string name = words[0].ToLowerInvariant();
         CommandRow? row = name.Contains('|', StringComparison.Ordinal) ? null : _rows.GetValueOrDefault(name);
-        error = $"ERR unknown command '{SentinelCommands.Shown(name)}' (this is the sentinel port; data is on the primary's client port)";
+        error = $"ERR unknown command '{SentinelCommands.Shown(words[0])}'";
+        if (row is null && words.Length > 1)
+        {
+            string arguments = string.Concat(words.Skip(1).Select(static word => $"'{SentinelCommands.Shown(word)}' "));
+            error += $", with args beginning with: {SentinelCommands.Shown(arguments)}";
+        }
+
         if (row is not null && words.Length > 1 && (row.Subcommands is not null || name == "sentinel"))
         {
             row = _rows.GetValueOrDefault($"{name}|{words[1].ToLowerInvariant()}");

@@ -49,7 +49,8 @@ internal class ShardView(NodeState node, ClusterModule cluster)
     /// <summary>How many of those who vote are in touch with this node, itself included.</summary>
     public virtual int Usable => Voters.Count(static voter => !voter.IsMissing);
 
-    public string NoQuorum => $"NOQUORUM {Usable} usable Sentinels. An election needs {Quorum}";
+    public string NoQuorum => $"NOQUORUM {Usable} usable Sentinels. Not enough available Sentinels to reach the specified quorum for this "
+        + "master. Not enough available Sentinels to reach the majority and authorize a failover";
 
     protected NodeState Node => node;
 
