@@ -21,6 +21,11 @@ public sealed partial class NodeOptions
             + "sentinel-port. It still refuses writes, so clients cannot follow a switch of regions by these probes.")]
     public partial bool StandbyReportsPrimary { get; set; }
 
+    [Option("standby-names-source", false, Live = true,
+        Help = "Hexad only. Whether the sentinel-port of a standby names the primary of its source, while that answers and accepts writes. "
+            + "Clients that ask only one sentinel need this to follow a switch of regions. standby-reports-primary takes precedence.")]
+    public partial bool StandbyNamesSource { get; set; }
+
     [Option("standby-window", 67108864L, Live = true, Min = 1, Unit = OptionUnit.Memory,
         Help = "Hexad only. Bytes of changes that a standby's shard stores ahead of the slowest shard. maxmemory does not count them.")]
     public partial long StandbyWindowBytes { get; set; }

@@ -13,5 +13,6 @@ public static class RecentOptions
 
     public static IReadOnlyList<OptionRow> Rows { get; } = Array.FindAll(NodeOptions.Rows.ToArray(), Has);
 
-    public static bool Has(OptionRow row) => row.Id is OptionId.ClusterDurableCommit or OptionId.AppendPreallocate;
+    public static bool Has(OptionRow row) =>
+        row.Id is OptionId.ClusterDurableCommit or OptionId.AppendPreallocate or OptionId.StandbyNamesSource;
 }

@@ -34,8 +34,6 @@ internal sealed class Listeners(NodeState node) : IModule
 
     private bool IsSentinelPortShared => node.Options is { PrimaryPortShared: true, SentinelPortTarget: not SentinelTarget.Port };
 
-    private bool UsesTlsOnOtherPorts => node.Options.TlsPort != 0 && (node.Options.TlsReplication || node.Options.Port == 0);
-
     /// <summary>New listeners for the ports that are left to <see cref="TransientListeners"/>.</summary>
     public IEnumerable<Listener> Transient() => AllPlaces().Where(IsTransient).Select(ListenerAt);
 
@@ -200,7 +198,7 @@ internal sealed class Listeners(NodeState node) : IModule
             Add(LinkKind.Client, node.Options.Port, usesTls: false);
             Add(LinkKind.Client, node.Options.TlsPort, usesTls: true);
             Add(LinkKind.Web, node.Options.MetricsPort, usesTls: false);
-            Add(LinkKind.Sentinel, node.Options.SentinelPort, UsesTlsOnOtherPorts && !namesPlainPort);
+            Add(LinkKind.Sentinel, node.Options.SentinelPort, node.UsesTlsOnOtherPorts && !namesPlainPort);
             Add(LinkKind.BusInbound, node.Options.ClusterEnabled ? node.Options.BusPort : 0, node.Options.TlsCluster);
 
             void Add(LinkKind kind, int port, bool usesTls)
@@ -218,7 +216,7 @@ internal sealed class Listeners(NodeState node) : IModule
         IEnumerable<string> addresses = node.Options.PrimaryPortBind is [_, ..] own ? [own] : node.Options.Bind.Addresses;
         IEnumerable<Place> At(int port, bool usesTls) => port == 0 ? [] : addresses.Select(address => new Place(LinkKind.Client,
             new Endpoint(address.TrimStart('-'), port), IsOptional: address.StartsWith('-'), usesTls, LeadsToPrimary: true));
-        return At(node.Options.PrimaryPort, UsesTlsOnOtherPorts).Concat(At(node.Options.PrimaryPortPlain, usesTls: false));
+        return At(node.Options.PrimaryPort, node.UsesTlsOnOtherPorts).Concat(At(node.Options.PrimaryPortPlain, usesTls: false));
     }
 
     private void Listen(Place place)

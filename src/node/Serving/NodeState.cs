@@ -121,6 +121,15 @@ public sealed class NodeState
     /// <summary>Whether probes for a primary find none: on <c>primary-port</c>, the sentinel port and <c>/health/primary</c>.</summary>
     public bool ReportsStandby => ClusterRefusesWrites && !Options.StandbyReportsPrimary;
 
+    /// <summary>Whether <c>primary-port</c> and the sentinel port have TLS.</summary>
+    public bool UsesTlsOnOtherPorts => Options.TlsPort != 0 && (Options.TlsReplication || Options.Port == 0);
+
+    /// <summary>What this node's sentinel would answer; null if it has none, or names no primary.</summary>
+    public Func<Referral?> OwnReferral { get; set; } = static () => null;
+
+    /// <summary>The primary in another region, to which the sentinel of this standby sends clients; or null.</summary>
+    public Endpoint? SourcePrimary { get; set; }
+
     /// <summary>Whether a script has kept a write from the replicas (<c>redis.set_repl</c>).</summary>
     public bool HasLocalWrites { get; set; }
 

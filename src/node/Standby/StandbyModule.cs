@@ -5,7 +5,7 @@
 //                 Survey: how far have all shards stored?
 //                 SourceWatch: does the source's data fit?      Fence: seals the former source after a promotion
 //                 Imports: the writes of a Redis server, which a tool follows
-//   each node     NodeChecks before a switch, and FormerClients after it
+//   each node     NodeChecks before a switch, and FormerClients after it      SourceLookup: where does the sentinel send clients?
 //   each member   ShardStore: the records
 //
 // While the shard accepts writes and no call is open, the module never wakes.
@@ -48,6 +48,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
     private readonly NodeChecks _checks;
     private readonly FormerClients _clients;
     private readonly Fence _fence;
+    private readonly SourceLookup _lookup;
     private readonly List<Operation> _operations = [];
     private MonotonicMs _upkeepAt;
     private bool _isActive;
@@ -70,6 +71,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _checks = new NodeChecks(node, serving, functions, () => Users!());
         _clients = new FormerClients(node, serving);
         _fence = new Fence(node, serving, _store);
+        _lookup = new SourceLookup(node, serving);
         _store.Sealing += _clients.Begin;
         calls.Handle(Order.Topic, _orders.Serve);
         calls.Handle(Imports.Topic, new Imports(node, serving, storage, calls, migrations, _store, writes).Serve);
@@ -124,7 +126,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
                 : Math.Min(_upkeepAt.Value, Math.Min(_follower.NextWake.Value, _survey.NextWake.Value));
             next = Math.Min(Math.Min(next, _checks.NextWake.Value), Math.Min(_clients.NextWake.Value, _fence.NextWake.Value));
             foreach (Operation operation in _operations) next = Math.Min(next, operation.NextWake.Value);
-            return new MonotonicMs(next);
+            return new MonotonicMs(Math.Min(next, _lookup.NextWake.Value));
         }
     }
 
@@ -156,6 +158,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _checks.Tick();
         _clients.Tick();
         _fence.Tick();
+        _lookup.Tick(RoleOfCluster ?? Role);
         if (!_isActive && !_node.IsStandby) return;
         _follower.Tick();
         if (_node.Now.Monotonic >= _upkeepAt) Upkeep();

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Text;
 using Hexad.Core;
+using Hexad.Serving;
 
 namespace Hexad.ChangeLog;
 
@@ -51,6 +52,9 @@ public sealed record SourceDescription(
     /// <summary>Whether its key groups are being changed. This line may be absent.</summary>
     public bool IsRegrouping { get; init; }
 
+    /// <summary>Where its sentinels send clients. This line may be absent.</summary>
+    public Referral? Referral { get; init; }
+
     /// <summary>That of the link.</summary>
     internal long Version { get; init; } = LinkProtocol.Version;
 
@@ -71,6 +75,7 @@ public sealed record SourceDescription(
             TakesGrants = lines.ContainsKey("takes_grants"),
             HasBarriers = lines.ContainsKey("regrouping"),
             IsRegrouping = lines.GetValueOrDefault("regrouping") == "1",
+            Referral = Referral.Decode(lines.GetValueOrDefault("referral")),
             IsStandby = lines.GetValueOrDefault("standby") == "1",
             MaxMemoryBytes = lines.ContainsKey("maxmemory") ? Number("maxmemory") : 0,
         };
@@ -88,6 +93,7 @@ public sealed record SourceDescription(
         $"version:{Version}\r\nidentity:{Identity}\r\nera:{Era}\r\nsharded:{(IsSharded ? 1 : 0)}\r\nkey_groups:{KeyGroups}\r\n" +
         $"databases:{Databases}\r\nstamp:{Stamp}\r\nmax_age_ms:{MaxAgeMs}\r\nmax_bytes:{MaxBytes}\r\n" +
         $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\n")
+        + (Referral is null ? "" : $"referral:{Referral.Encode()}\r\n")
         + (TakesGrants ? "takes_grants:1\r\n" : "")
         + (HasBarriers ? $"regrouping:{(IsRegrouping ? 1 : 0)}\r\n" : "") + (RegistersCopies ? "registers_copies:1\r\n" : ""));
 }

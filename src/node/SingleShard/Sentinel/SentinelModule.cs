@@ -38,6 +38,7 @@ public sealed class SentinelModule(
         _options = (_node.Options.SentinelPort, _node.Options.SentinelPortTarget);
         _port?.Disconnect(static _ => true);
         ShardView view = _options.Target == SentinelTarget.Port ? new ShardView(_node, cluster) : new MachineView(_node, cluster);
+        _node.OwnReferral = _options.Port == 0 ? static () => null : view.Refer;
         var access = new SentinelAccess(_node, users, permissions, tls);
         _port = _options.Port == 0 ? null : new SentinelPort(_node, serving, access, view, shard?.Failover);
     }

@@ -24,6 +24,7 @@ internal sealed class SentinelPort
     private readonly HashSet<ClusterNode> _sentinels = [];
     private (int Begun, int Aborted) _requests;
     private ClusterNode? _primary;
+    private Endpoint? _sourcePrimary;
     private bool _hasRefusedWrites;
     private bool _wasIsolated;
     private long _nextLookMs;
@@ -90,6 +91,7 @@ internal sealed class SentinelPort
         bool isNewToClients = !_node.ReportsStandby && _hasRefusedWrites && !hasMoved;
         if (isNewToClients) PublishSwitch(primary, primary);
         (_primary, _hasRefusedWrites) = (primary, _node.ReportsStandby);
+        PublishSourcePrimary(primary);
         foreach (ClusterNode member in _view.Members) LookAt(member, primary);
         if (_known.Count == _view.Members.Count()) return;
         foreach (ClusterNode gone in _known.Keys.Except(_view.Members).ToList())
@@ -114,6 +116,16 @@ internal sealed class SentinelPort
 
     private void PublishSwitch(ClusterNode old, ClusterNode primary) =>
         Publish("+switch-master", link => $"{_view.Name} {Place(old, link)} {Place(primary, link)}");
+
+    // Jedis asks only once, and then relies on this event.
+    private void PublishSourcePrimary(ClusterNode own)
+    {
+        if (!_node.ReportsStandby) _sourcePrimary = null;
+        if (_view.SourcePrimary is not { } next || next == _sourcePrimary) return;
+        string? old = _sourcePrimary is { } last ? $"{last.Address} {last.Port}" : null;
+        Publish("+switch-master", link => $"{_view.Name} {old ?? Place(own, link)} {next.Address} {next.Port}");
+        _sourcePrimary = next;
+    }
 
     private void LookAt(ClusterNode member, ClusterNode primary)
     {

@@ -120,13 +120,13 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
 
     private void Address(SentinelClient client, ClusterNode? primary)
     {
-        if (primary is not { IsReachable: true } || view.MayBeOutdated(primary))
+        if (primary is null || (view.SourcePrimary is null && (!primary.IsReachable || view.MayBeOutdated(primary))))
         {
             client.Reply.NullArray();
             return;
         }
 
-        Endpoint at = view.AddressOf(primary, client.Link);
+        Endpoint at = view.SourcePrimary ?? view.AddressOf(primary, client.Link);
         client.Reply.Array(2);
         client.Reply.Bulk(at.Address);
         client.Reply.BulkInteger(at.Port);
@@ -138,7 +138,7 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
         switch (name)
         {
             // node-redis asks the next sentinel only after an error.
-            case "master" or "primary" when view.MayBeOutdated(primary):
+            case "master" or "primary" when view.SourcePrimary is null && view.MayBeOutdated(primary):
                 reply.Error("MASTERDOWN This node knows no primary that serves. Ask another one; SENTINEL MASTERS shows the last"u8);
                 break;
             case "master" or "primary": Write(reply, view.DescribePrimary(primary, client.Link)); break;

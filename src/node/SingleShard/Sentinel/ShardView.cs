@@ -34,6 +34,9 @@ internal class ShardView(NodeState node, ClusterModule cluster)
     /// <summary>The primary as far as this node knows; null before the shard has been created.</summary>
     public virtual ClusterNode? Primary => cluster.IsStarted ? cluster.Machine.Slots.Owner(0) : null;
 
+    /// <summary>What a standby names in place of its own primary; null for nothing.</summary>
+    public Endpoint? SourcePrimary => node.ReportsStandby ? node.SourcePrimary : null;
+
     /// <summary>All known nodes, but for lost ones whose address is unknown or another member's by now.</summary>
     public virtual IEnumerable<ClusterNode> Members => Known.Where(member => member.IsReachable && !(IsDown(member) && HasHeir(member)));
 
@@ -100,14 +103,22 @@ internal class ShardView(NodeState node, ClusterModule cluster)
     public Endpoint AddressOf(ClusterNode member, Link link)
     {
         var view = new ClientView(link.UsesTls, link.Remote.Address.Contains(':', StringComparison.Ordinal));
-        bool usesName = node.Options.ClusterEndpointType == EndpointType.HostName && member.Hostname.Length > 0;
-        string host = usesName ? member.Hostname : view.AddressOf(member);
+        string host = HostOf(member, view);
         return new Endpoint(host.Length == 0 && member.IsMyself ? link.Local.Address : host, PortOf(member, view));
+    }
+
+    /// <summary>What the sentinels of a standby pass on; null unless this one names a primary.</summary>
+    public Referral? Refer()
+    {
+        if (Primary is not { IsReachable: true } primary || MayBeOutdated(primary)) return null;
+        var view = new ClientView(node.UsesTlsOnOtherPorts, false);
+        return new Referral(new Endpoint(HostOf(primary, view), PortOf(primary, view)),
+            [.. Members.Select(member => HostOf(member, view)).Where(static host => host.Length > 0).Distinct().Take(Referral.MaxHosts)]);
     }
 
     public List<(string Field, object Value)> DescribePrimary(ClusterNode primary, Link link) =>
     [
-        .. Describe(Name, primary, AddressOf(primary, link), "master"), .. Role(primary, "master"),
+        .. Describe(Name, primary, SourcePrimary ?? AddressOf(primary, link), "master"), .. Role(primary, "master"),
         ("config-epoch", primary.ConfigEpoch), ("num-slaves", Replicas.Count()), ("num-other-sentinels", Sentinels.Count()),
         ("quorum", Quorum), ("failover-timeout", FailoverTimeoutMs), ("parallel-syncs", 1),
     ];
@@ -132,6 +143,9 @@ internal class ShardView(NodeState node, ClusterModule cluster)
 
     protected virtual int PortOf(ClusterNode member, ClientView client) => client.PortOf(member);
 
+    private string HostOf(ClusterNode member, ClientView client) =>
+        node.Options.ClusterEndpointType == EndpointType.HostName && member.Hostname is [_, ..] name ? name : client.AddressOf(member);
+
     private bool HasHeir(ClusterNode lost) => lost != Primary && Known.Any(other => !IsDown(other) && other.Hostname == lost.Hostname
         && (other.Port, other.TlsPort) == (lost.Port, lost.TlsPort) && (lost.Hostname.Length > 0 || other.Address == lost.Address));
 
@@ -141,7 +155,7 @@ internal class ShardView(NodeState node, ClusterModule cluster)
     private List<(string Field, object Value)> Describe(string name, ClusterNode member, Endpoint at, string role)
     {
         string down = !IsShownDown(member) ? "" : role == "master" && member.IsFailed ? "s_down,o_down," : "s_down,";
-        string flags = down + role + (member.IsMyself || member.Link is { Up: true } ? "" : ",disconnected");
+        string flags = at == SourcePrimary ? role : down + role + (member.IsMyself || member.Link is { Up: true } ? "" : ",disconnected");
         long waitingMs = member.PingSent.Value == 0 ? 0 : node.Now.Monotonic - member.PingSent;
         return
         [
