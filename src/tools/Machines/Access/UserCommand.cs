@@ -11,20 +11,20 @@ internal static class UserCommand
     public const string NewPassword = "--new-password";
 
     public static readonly MachineCommand Command = new("add-user", "NAME", """
-        Creates a user for an application, and prints its password once. It may use all keys, channels and scripts.
+        Creates a user, and prints its password once. An application may use all keys, channels and scripts.
         It cannot read secrets, or change users, options, machines or the backup.
-        """, [new(NewPassword, "", "Replaces all passwords of an existing user at once, and keeps its rights")], Run)
-    { Example = "web" };
+        """,
+        [
+            new(Role, "ROLE", $"One of: {UserRole.Names} (default: application)"),
+            new(Rotate, "", "Adds a password to an existing user. The old ones stay valid"),
+            new(Finish, "", $"With {Rotate}: removes all passwords but the newest"),
+            new(NewPassword, "", "Replaces all passwords of an existing user at once, and keeps its rights"),
+        ], Run)
+    { Example = "web\nexporter --role monitoring\nweb --rotate" };
 
+    private const string Role = "--role", Rotate = "--rotate", Finish = "--finish";
+    private const string OldPasswordsEnd = "The old passwords open no new connection. Those that are open stay.\n";
     private const int PasswordBytes = 20, MaxNameLength = 64;
-
-    private static readonly string[] Rights =
-    [
-        "~*", "&*", "+@all", "-@admin", "-@dangerous", "-client|import-source",
-
-        // Clients find the primary with these, job queues list their workers, and caches search and clear their database.
-        "+info", "+role", "+client|list", "+keys", "+sort", "+sort_ro", "+flushdb",
-    ];
 
     /// <summary>What to tell whoever is about to give an application the user that may do everything.</summary>
     public static string Advice(CommandLine line) => "The user default can also manage the cluster, and switch its backup off. "
@@ -32,7 +32,11 @@ internal static class UserCommand
 
     private static int Run(CommandLine line)
     {
-        bool isNew = !line.Has(NewPassword);
+        if (((string[])[Role, Rotate, NewPassword]).Count(line.Has) > 1)
+            throw MachineException.Usage($"Give only one of {Role}, {Rotate} and {NewPassword}.");
+        if (line.Has(Finish) && !line.Has(Rotate)) throw MachineException.Usage($"{Finish} needs {Rotate}.");
+        UserRole role = UserRole.Find(line.Value(Role));
+        bool isNew = !line.Has(NewPassword) && !line.Has(Rotate);
         if (line.Argument is not { Length: > 0 } name || (isNew && (name.Length > MaxNameLength || !name.All(IsNameCharacter))))
             throw new MachineException($"Name the user, with up to {MaxNameLength} letters, digits, dots, hyphens and underscores.");
         if (name is "default" or MachineDirectory.User)
@@ -42,7 +46,7 @@ internal static class UserCommand
         if (InfoText.Number(node.Call("INFO", "facts").Text, "facts_shared_settings") != 1)
             throw new MachineException($"Shared settings are off, so only one node would get the user. See '{line.Typed("status")}'.");
         bool exists = node.Call("ACL", "USERS").Elements.Any(user => user.Text == name);
-        if (!isNew && !exists) throw new MachineException($"There is no user {name}. To create it, leave {NewPassword} out.");
+        if (!isNew && !exists) throw new MachineException($"There is no user {name}. To create it: {line.Typed("add-user NAME")}");
         if (isNew && exists)
         {
             throw new MachineException($"The user {name} exists, and its password cannot be shown. Choose another name, replace the "
@@ -50,16 +54,55 @@ internal static class UserCommand
                 + $"{line.Commands.Program("cli")} acl deluser {name}");
         }
 
+        if (isNew) AddPassword(line, node, name, ["on", .. role.Rules], $"added the user {name}");
+        else if (line.Has(NewPassword)) ReplacePasswords(line, node, name);
+        else if (line.Has(Finish)) FinishRotation(line, node, name);
+        else BeginRotation(line, node, name);
+        return 0;
+    }
+
+    private static void ReplacePasswords(CommandLine line, NodeSession node, string name)
+    {
+        AddPassword(line, node, name, ["resetpass"], $"replaced the password of the user {name}");
+        line.Console.WriteError(OldPasswordsEnd);
+    }
+
+    private static void BeginRotation(CommandLine line, NodeSession node, string name)
+    {
+        // The first password would lock out the clients of a user with "nopass".
+        _ = RequireHashes(node, name);
+        AddPassword(line, node, name, [], $"added a password to the user {name}");
+        line.Console.WriteError("The old passwords stay valid. When all clients have the new one, run: "
+            + $"{line.Typed($"add-user {name} {Rotate} {Finish}")}\n");
+    }
+
+    private static void FinishRotation(CommandLine line, NodeSession node, string name)
+    {
+        string[] old = RequireHashes(node, name)[..^1];
+        if (old.Length == 0)
+        {
+            line.Console.WriteError($"The user {name} has only one password, which stays.\n");
+            return;
+        }
+
+        node.Call(["ACL", "SETUSER", name, .. old.Select(static hash => $"!{hash}")]);
+        AuditLog.Write(line.Machine, $"removed the old passwords of the user {name}");
+        line.Console.WriteError(OldPasswordsEnd);
+    }
+
+    // They are in the order in which they were added.
+    private static string[] RequireHashes(NodeSession node, string name) =>
+        node.Call("ACL", "GETUSER", name).Find("passwords")?.Elements.Select(static hash => hash.Text).ToArray() is [_, ..] hashes ? hashes
+        : throw new MachineException($"The user {name} has no password to rotate. Give it one with {NewPassword}.");
+
+    private static void AddPassword(CommandLine line, NodeSession node, string name, string[] rules, string auditLine)
+    {
         string password = Convert.ToHexStringLower(Ambient.RandomBytes(PasswordBytes));
-        string digest = UserPasswords.HashOf(password);
-        string[] rules = isNew ? ["on", $"#{digest}", .. Rights] : ["resetpass", $"#{digest}"];
-        node.Call(["ACL", "SETUSER", name, .. rules]);
+        node.Call(["ACL", "SETUSER", name, .. rules, $"#{UserPasswords.HashOf(password)}"]);
         line.Print(password);
-        AuditLog.Write(line.Machine, isNew ? $"added the user {name}" : $"replaced the password of the user {name}");
-        if (!isNew) line.Console.WriteError("The old passwords open no new connection. Those that are open stay.\n");
+        AuditLog.Write(line.Machine, auditLine);
         line.Console.WriteError("Store this password now: the cluster keeps only its hash. "
             + $"For the application's settings, run '{line.Typed($"connect --user {name}")}'.\n");
-        return 0;
     }
 
     private static bool IsNameCharacter(char c) => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_';

@@ -43,11 +43,12 @@ internal sealed record ListedUser(string Name, bool IsOn, string Logins, string 
     }
 
     /// <summary>The rules of ACL SETUSER that lead here. They name only what differs, so that a revocation meanwhile stays.</summary>
-    public List<string> RulesFrom(ListedUser? present)
+    public List<string> RulesFrom(ListedUser? present, string sourceLine = "")
     {
         (string[] had, string[] wanted) = (Split(present?.Logins ?? ""), Split(Logins));
         List<string> rules = [.. had.Except(wanted).Select(static login => login == NoPassword ? "resetpass" : "!" + login[1..])];
-        rules.AddRange(wanted.Except(had));
+        // The end of a rotation keeps the last password, so they are added in the order of the source.
+        rules.AddRange(wanted.Except(had).OrderBy(login => sourceLine.IndexOf(login, StringComparison.Ordinal)));
         if (IsOn != present?.IsOn) rules.Add(Switch);
         if (Permissions != present?.Permissions)
             rules.AddRange(["resetkeys", "resetchannels", "alldbs", "-@all", "clearselectors", .. Split(Permissions)]);

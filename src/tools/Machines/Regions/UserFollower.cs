@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
+using Hexad.Client;
+
 namespace Hexad.Machines;
 
 /// <summary>Repeats in this region how the users of its source have changed since the <see cref="UserBaseline"/>.</summary>
@@ -13,7 +15,8 @@ internal sealed class UserFollower(string ownId, NodeSession node)
         // The entry is read before the users, so that a manager which has been replaced meanwhile fails to store its plan.
         string? stored = node.Facts.Get(UserBaseline.Entry);
         UserBaseline? ofSource = UserBaseline.Parse(source.Facts.Get(UserBaseline.Entry));
-        Dictionary<string, ListedUser> theirs = UserBaseline.UsersIn(source.Call("ACL", "LIST"));
+        Reply listed = source.Call("ACL", "LIST");
+        Dictionary<string, ListedUser> theirs = UserBaseline.UsersIn(listed);
         Dictionary<string, ListedUser> ours = UserBaseline.UsersIn(node.Call("ACL", "LIST"));
         UserBaseline? baseline = UserBaseline.Parse(stored)?.Settled(ours);
         // After a switch, the new source knows best what the two had in common.
@@ -25,13 +28,13 @@ internal sealed class UserFollower(string ownId, NodeSession node)
         // Without this, a user that an interrupted round has made would count as made here, and outlive its deletion in the source.
         string plan = (baseline with { Pending = [.. theirs.Values.Except(baseline.Users.Values)] }).Encode();
         if (!node.Facts.TrySet(UserBaseline.Entry, stored, plan)) return [];
-        List<string> changed = Apply(baseline.Users, theirs);
+        List<string> changed = Apply(baseline.Users, theirs, listed);
         node.Facts.TrySet(UserBaseline.Entry, plan, (baseline with { Users = theirs }).Encode());
         return changed;
     }
 
     // A user that this region refuses must not hold up the revocation of another.
-    private List<string> Apply(Dictionary<string, ListedUser> before, Dictionary<string, ListedUser> theirs)
+    private List<string> Apply(Dictionary<string, ListedUser> before, Dictionary<string, ListedUser> theirs, Reply listed)
     {
         List<string> changed = [], failures = [];
         foreach (string name in before.Keys.Union(theirs.Keys))
@@ -41,9 +44,10 @@ internal sealed class UserFollower(string ownId, NodeSession node)
             ListedUser? own = UserBaseline.UsersIn(node.Call("ACL", "LIST")).GetValueOrDefault(name);
             ListedUser? merged = ListedUser.Merge(before.GetValueOrDefault(name), theirs.GetValueOrDefault(name), own);
             if (merged == own) continue;
+            string line = listed.Elements.Select(static it => it.Text).FirstOrDefault(it => it.Split(' ')[1] == name, "");
             try
             {
-                node.Call(merged is null ? ["ACL", "DELUSER", name] : ["ACL", "SETUSER", name, .. merged.RulesFrom(own)]);
+                node.Call(merged is null ? ["ACL", "DELUSER", name] : ["ACL", "SETUSER", name, .. merged.RulesFrom(own, line)]);
                 changed.Add(name);
             }
             catch (MachineException e)
