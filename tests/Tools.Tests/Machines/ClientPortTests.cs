@@ -93,8 +93,8 @@ public sealed class ClientPortTests
     {
         FormSingleShard(machines, "");
         string password = machines.FileOn(1, "secrets/password")!.Trim();
-        string[] clients = machines.Type(1, "connect").Split('\n')[^1].Trim().Split(", ");
-        Assert.Equal(11, clients.Length);
+        string[] clients = machines.Type(1, "connect").Split("for:\n")[^1].Split(',', StringSplitOptions.TrimEntries);
+        Assert.Equal(16, clients.Length);
         foreach (string command in clients.Select(static client => $"connect {client}").Append("connect"))
         {
             Assert.DoesNotContain(password, machines.Type(1, command));

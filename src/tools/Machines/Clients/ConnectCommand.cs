@@ -8,6 +8,8 @@ namespace Hexad.Machines;
 /// <summary><c>hexad connect</c> prints the settings of a client. Remarks go to standard error, so the output can be saved.</summary>
 internal sealed class ConnectCommand(CommandLine line)
 {
+    private const int NamesInLine = 9;
+
     private static readonly ClientKind[] Kinds =
     [
         new("redis-cli", Route.OneAddress, BalancerSettings.RedisCli),
@@ -20,6 +22,11 @@ internal sealed class ConnectCommand(CommandLine line)
         new("sidekiq", Route.Sentinel, LibrarySettings.Sidekiq, IsJobQueue: true),
         new("go-redis", Route.Sentinel, LibrarySettings.GoRedis),
         new("stackexchange.redis", Route.AllAddresses, LibrarySettings.StackExchange),
+        new("lettuce", Route.Sentinel, JavaSettings.Lettuce) { AsksOneSentinel = true },
+        new("spring-boot", Route.Sentinel, JavaSettings.SpringBoot) { AsksOneSentinel = true },
+        new("jedis", Route.Sentinel, JavaSettings.Jedis),
+        new("phpredis", Route.Sentinel, PhpSettings.PhpRedis),
+        new("laravel", Route.Sentinel, PhpSettings.Laravel),
         new("haproxy", Route.Balancer, BalancerSettings.HaProxy),
     ];
 
@@ -43,13 +50,19 @@ internal sealed class ConnectCommand(CommandLine line)
         Balancer,
     }
 
-    private static string Names => string.Join(", ", Kinds.Select(static kind => kind.Name));
+    private static string Names =>
+        string.Join(",\n  ", Kinds.Select(static kind => kind.Name).Chunk(NamesInLine).Select(static names => string.Join(", ", names)));
 
     private MachineDirectory Machine => line.Machine;
 
     private string FailoverCommand => line.Typed($"clients --{ClientPorts.Sentinel} on --{ClientPorts.CloseIsolated} on");
 
     private string AllRegionsCommand => line.Typed("connect haproxy --all-regions");
+
+    /// <summary>What to tell the operator when an address leaves the cluster.</summary>
+    public static string StaleListNotice(CommandLine line, string address) =>
+        $"Clients' lists of sentinels or machines that name {address} are going stale. A client cannot start once all its entries are\n"
+        + $"gone. After this change, give clients and load balancers new settings: {line.Typed("connect CLIENT")}";
 
     private int Run()
     {
@@ -66,6 +79,7 @@ internal sealed class ConnectCommand(CommandLine line)
         line.Report.Add("login", ("user", target.User), ("ca_file", Machine.TrustFile),
             ("password", kind is { Route: Route.Balancer } ? null : target.Password));
         if (target.OtherRegions.Length == 0) WarnAboutRegions(node, kind);
+        else if (kind is { AsksOneSentinel: true }) WarnAboutSilentStandby(node);
         if (kind is { IsJobQueue: true } && Machine.Settings.IsCache)
             line.Warn("This cluster was set up with --cache. It can evict jobs, and a failover can lose a job or end a worker.");
         return 0;
@@ -133,7 +147,8 @@ internal sealed class ConnectCommand(CommandLine line)
             throw new MachineException($"The port without TLS refuses new clients. Close it first: {line.Typed("clients --plain off")}");
 
         line.Print(kind.Write(Shown(target)));
-        line.Report.Add("settings", ("client", kind.Name), ("text", kind.Write(target)));
+        line.Report.Add("settings", ("client", kind.Name), ("text", kind.Write(target)), ("versions", ClientVersions.Of(kind.Name)));
+        Remark(ClientVersions.Of(kind.Name));
         if (kind.Route == Route.Balancer) return;
         if (target.OtherRegions.Length > 0)
             Remark("'hexad clients' must show a sentinel port in each region, all with TLS or all without.");
@@ -155,10 +170,21 @@ internal sealed class ConnectCommand(CommandLine line)
             + (kind is { Route: Route.Sentinel } ? "as sentinels, with --all-regions." : $"to a load balancer: {AllRegionsCommand}"));
     }
 
+    private void WarnAboutSilentStandby(NodeSession node)
+    {
+        const string Option = "standby-names-source";
+        if (node.Call("CONFIG", "GET", Option).Find(Option)?.Text == "yes") return;
+        line.Warn("Lettuce asks only the first sentinel that answers, and that of a standby names no primary. In each region, run: "
+            + $"{line.Commands.Program("cli")} config set {Option} yes");
+    }
+
     private ClientTarget Shown(ClientTarget target) =>
         target.Password is { } password ? target with { Password = line.Shown(password) } : target;
 
     private void Remark(string text) => line.Console.WriteError($"{text}\n");
 
-    private sealed record ClientKind(string Name, Route Route, Func<ClientTarget, string> Write, bool IsJobQueue = false);
+    private sealed record ClientKind(string Name, Route Route, Func<ClientTarget, string> Write, bool IsJobQueue = false)
+    {
+        public bool AsksOneSentinel { get; init; }
+    }
 }

@@ -10,29 +10,35 @@ namespace Hexad.Machines;
 /// <summary>Source code that connects a library, and lets it find another machine.</summary>
 internal static class LibrarySettings
 {
-    public static string RedisPy(ClientTarget target) => $"""
-        {PythonSentinel(target, "NoBackoff")}
+    public static string RedisPy(ClientTarget target) => $$"""
+        import socket
+        import sys
+        {{PythonSentinel(target, "NoBackoff")}}
+        # Only these probes free a subscriber. Let it call get_message(timeout=1) in a loop that goes on after an error.
+        probes = {socket.TCP_KEEPIDLE: 2, socket.TCP_KEEPINTVL: 1, socket.TCP_KEEPCNT: 5} if sys.platform == "linux" else {}
         # Keep blocking calls, such as BLPOP, shorter than socket_timeout.
-        client = sentinel.master_for({Literal(target.View.MasterName)}, socket_timeout=10, **login)
+        client = sentinel.master_for({{Literal(target.View.MasterName)}}, socket_timeout=10,
+                                     socket_keepalive=True, socket_keepalive_options=probes, **login)
         """;
 
-    public static string Rq(ClientTarget target) => $"""
-        from redis.sentinel import SentinelManaged{target.IfTls("SSL")}Connection
-        from rq import Worker
-        {PythonSentinel(target, "ConstantBackoff, NoBackoff")}
+    public static string Rq(ClientTarget target) => $$"""
+        from redis.sentinel import SentinelManaged{{target.IfTls("SSL")}}Connection
+        from rq import VERSION, Worker
+        {{PythonSentinel(target, "ConstantBackoff, NoBackoff")}}
 
         # Without retries, a worker quits at the first timeout. Without this class, each retry goes to the same machine.
-        class RediscoveringConnection(SentinelManaged{target.IfTls("SSL")}Connection):
+        class RediscoveringConnection(SentinelManaged{{target.IfTls("SSL")}}Connection):
             def send_packed_command(self, *args, **kwargs):
                 self.connect()
                 super().send_packed_command(*args, **kwargs)
 
-        connection = sentinel.master_for({Literal(target.View.MasterName)}, socket_timeout=15, retry=Retry(ConstantBackoff(1), 30),
+        connection = sentinel.master_for({{Literal(target.View.MasterName)}}, socket_timeout=15, retry=Retry(ConstantBackoff(1), 30),
                                          connection_class=RediscoveringConnection, **login)
 
         # With this worker_ttl, a worker blocks for 5 s, not 405. With a second queue, it takes jobs in a way that a failover redelivers.
         def make_worker(worker_class=Worker):
-            return worker_class(["default", "spare"], connection=connection, worker_ttl=20)
+            ttl = "default_worker_ttl" if VERSION.startswith("1.") else "worker_ttl"
+            return worker_class(["default", "spare"], connection=connection, **{ttl: 20})
         """;
 
     public static string Celery(ClientTarget target) => $$"""
@@ -70,6 +76,8 @@ internal static class LibrarySettings
           socketTimeout: 10000, // Keep blocking calls, such as BLPOP, shorter.
         });
         client.on("error", console.error);
+        // A subscriber notices a silent machine only if it sends something. Each duplicate() that subscribes needs this too.
+        setInterval(() => client.status === "ready" && client.ping().catch(console.error), 2000).unref();
         """;
 
     public static string BullMq(ClientTarget target) => $$"""
@@ -113,6 +121,8 @@ internal static class LibrarySettings
           connect_timeout: 1,
           timeout: 5 # A worker blocks for 2 s.
         )
+        # For the sentinels that the client discovers. Sidekiq 6 discovers none, and would log this password.
+        connection.update(sentinel_username: login[:username], sentinel_password: login[:password]) if Sidekiq::VERSION.to_i >= 7
         Sidekiq.configure_client { |config| config.redis = connection }
         Sidekiq.configure_server { |config| config.redis = connection }
         """;
@@ -197,7 +207,8 @@ internal static class LibrarySettings
           name: {Literal(target.View.MasterName)},
           sentinels: [{HostsAndPorts(target)}],
           username, password, sentinelUsername: username, sentinelPassword: password,
-          connectTimeout: 1000, sentinelCommandTimeout: 1000, failoverDetector: true,
+          connectTimeout: 1000, sentinelCommandTimeout: 1000,
+          failoverDetector: false, // With it, a failover can close ioredis 5 for good.
         """ + target.IfTls("\n  tls: { ca }, sentinelTLS: { ca }, enableTLSForSentinelMode: true,");
 
     private static string HostsAndPorts(ClientTarget target) =>

@@ -63,6 +63,7 @@ internal static class DrainCommand
                 + $"If strangers may get its disk, replace all secrets: {line.Typed($"rotate --stolen {name}")}"
             : rescue is not null ? $"{name} is out of the cluster, and has stopped. Keep its directory. {rescue}"
             : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
+        line.Print(ConnectCommand.StaleListNotice(line, name));
         if (uploads && !isLost) line.Print("It has written the backup, so first wait until 'hexad status' is OK on another machine.");
         return 0;
     }

@@ -38,7 +38,7 @@ internal static class AddressCommand
         if (ServiceUser.IsNeededFor(machine)) WriteAsService(address, peers);
         else Write(machine, address, peers);
         machine.Settings = machine.Settings with { Address = address };
-        line.Print($"This machine has the address {address}. Give it to the clients or their load balancer.");
+        line.Print($"This machine has the address {address}. Give it to the clients, in their lists of sentinels, or to their balancer.");
         if (line.Has("--no-start")) return 0;
 
         line.ShowProgress(ServiceControl.Starting);

@@ -80,7 +80,8 @@ internal sealed class JoinCommand(CommandLine line)
             + (isMember ? $" '{line.Typed("status")}' shows its machines and shards." : ""));
         if (isMember && Succession.NamedIn(line) is { } predecessor)
         {
-            line.Print($"It takes the copies of {predecessor}, which then deletes its secrets and stops. Give clients the new address.\n"
+            line.Print($"It takes the copies of {predecessor}, which then deletes its secrets and stops.\n"
+                + $"{ConnectCommand.StaleListNotice(line, predecessor)}\n"
                 + $"Before the next machine, wait for that: {line.Typed("status --wait")}");
             return;
         }
