@@ -14,19 +14,27 @@ public sealed class ConnectTests(ITestOutputHelper output)
     private static string Python => SourceTree.PathTo(".servers/python-queues/bin/python");
 
     [Fact]
-    public void Each_client_writes_again_and_loses_nothing_when_its_machine_is_silent_cut_off_or_killed()
+    public void Commands_blocking_reads_and_subscriptions_go_on_when_their_machine_is_stopped_killed_or_without_power() =>
+        RunFaults("--faults", "stopped", "killed", "powerless", "--without", "bullmq-5", "node-redis-5");
+
+    [Fact, Trait("stage", "soak")]
+    public void They_go_on_in_all_faults_with_the_defaults_of_init() => RunFaults("--setups", "init --single-shard");
+
+    [Fact, Trait("stage", "soak")]
+    public void Ten_rolling_restarts_of_each_shape_lose_and_repeat_no_job_and_leave_a_mutex_one_token() => Run("restarts.py", []);
+
+    private void RunFaults(params string[] options) =>
+        Run("run.py", ["--stackexchange", typeof(ConnectionMultiplexer).Assembly.Location, .. options]);
+
+    private void Run(string script, string[] options)
     {
         if (NetworkNamespaces.WhyUnavailable(NetworkNamespaces.Bridged, mapsRoot: false) is { } reason) Assert.Skip(reason);
         Assert.SkipUnless(
-            File.Exists(Python) && File.Exists("/usr/sbin/haproxy")
-                && Directory.Exists(SourceTree.PathTo("tests/tools/Applications/node_modules")),
-            "The clients are not installed (run scripts/prepare test)");
-        string[] arguments =
-        [
-            SourceTree.PathTo("tests/tools/Applications/connect/run.py"), "--hexad", SourceTree.Hexad, "--init=--single-shard",
-            "--stackexchange", typeof(ConnectionMultiplexer).Assembly.Location,
-        ];
-        Outcome outcome = Shell.Run(Python, arguments, limitMs: 900_000);
+            File.Exists(Python) && File.Exists("/usr/sbin/haproxy") && Directory.Exists("/usr/share/php/Illuminate/Redis")
+                && Directory.Exists(SourceTree.PathTo("tests/tools/Applications/previous/node_modules")),
+            "The clients are not installed (run scripts/prepare test libraries)");
+        string[] arguments = [SourceTree.PathTo($"tests/tools/Applications/connect/{script}"), "--hexad", SourceTree.Hexad, .. options];
+        Outcome outcome = Shell.Run(Python, arguments, limitMs: 1_800_000);
         output.WriteLine(outcome.Output);
         Assert.True(outcome.Code == 0, $"{outcome}");
     }

@@ -2,6 +2,7 @@
 
 In the role "write", a program stores each number that it reads, and replies "ok" or an error. To "list" it replies "ok" and all stored
 numbers. A job queue gets two jobs: one stays in the queue "kept", and the role "work" runs the other and prints "done NUMBER".
+A library also pushes each number to a second list, and publishes it. Its roles "block" and "listen" wait for these, and print the same.
 """
 from __future__ import annotations
 
@@ -18,7 +19,10 @@ WRITE_EVERY_SECONDS = 0.25
 
 # Seconds after which the printed settings give up a reply. HAProxy takes two checks.
 TIMEOUTS = {"redis-cli": 6, "redis-py": 10, "celery": 5, "rq": 15, "ioredis": 10, "bullmq": 15, "node-redis": 10, "sidekiq": 5,
-            "stackexchange.redis": 2, "go-redis": 3}
+            "stackexchange.redis": 2, "go-redis": 3, "phpredis": 10, "laravel": 10}
+# The major versions before the current ones, from the directory "previous". They have keys of their own, so they can run beside those.
+PREVIOUS = {"ioredis-5": "ioredis", "bullmq-5": "bullmq", "node-redis-5": "node-redis"}
+MUTEXES = {"mutex-a": "redis-py", "mutex-b": "redis-py"}
 QUEUES = {"celery", "rq", "bullmq", "sidekiq"}
 PYTHON_FILES = {"redis-cli": "redis-cli.sh", "redis-py": "redis-py.py", "celery": "celeryconfig.py", "rq": "rq_settings.py"}
 PROJECT = """<Project Sdk="Microsoft.NET.Sdk">
@@ -33,14 +37,33 @@ PROJECT = """<Project Sdk="Microsoft.NET.Sdk">
 </Project>"""
 
 
+def kind_of(name: str) -> str:
+    """The argument of "hexad connect"."""
+    return (PREVIOUS | MUTEXES).get(name, name)
+
+
+def reading_roles(name: str) -> list[str]:
+    if name in ("redis-cli", "go-redis", *MUTEXES):
+        return []
+    # StackExchange.Redis has no blocking reads.
+    return ["work"] if kind_of(name) in QUEUES else ["listen"] if name == "stackexchange.redis" else ["block", "listen"]
+
+
 def build(name: str, settings: str, dotnet_library: str, go_module: str) -> list[str]:
     """Writes the program into the current directory, and returns its command."""
     def with_driver(file: str, driver: str) -> str:
         Path(file).write_text(settings + (HERE / driver).read_text())
         return file
 
-    if name in PYTHON_FILES:
-        Path(PYTHON_FILES[name]).write_text(settings)
+    if name in PREVIOUS:
+        os.mkdir(name)
+        os.symlink(HERE.parent / "previous/node_modules", f"{name}/node_modules")
+        return ["node", with_driver(f"{name}/main.js", "driver.js")]
+    if name in ("phpredis", "laravel"):
+        Path(f"{name}.php").write_text(settings)
+        return ["php", "-d", "display_errors=stderr", str(HERE / "driver.php")]
+    if kind_of(name) in PYTHON_FILES:
+        Path(PYTHON_FILES[kind_of(name)]).write_text(settings)
         return [sys.executable, str(HERE / "driver.py")]
     if name == "sidekiq":
         return ["ruby", with_driver("./jobs.rb", "driver.rb")]
@@ -63,7 +86,7 @@ class Program:
     """A process, and a thread that records the numbers with which it has succeeded, each with its timestamp."""
 
     def __init__(self, name: str, role: str, command: list[str]):
-        self.name, self.title = name, f"{name} ({role})"
+        self.name, self.role, self.title = name, role, f"{name} ({role})"
         self.successes: list[tuple[int, float]] = []
         self.log = open(f"{name}-{role}.log", "a", buffering=1, encoding="utf-8")
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log, text=True, bufsize=1)
@@ -72,24 +95,38 @@ class Program:
     def follow(self) -> None:
         raise NotImplementedError
 
+    def pause_since(self, start: float) -> float:
+        """The longest time without a success. That of a reader includes the pause of its writer."""
+        timestamps = [start, *(timestamp for _, timestamp in self.successes if timestamp > start)]
+        return max(later - earlier for earlier, later in zip(timestamps, timestamps[1:]))
+
 
 class Writer(Program):
     def __init__(self, name: str, command: list[str]):
         self.number = 0
+        self.is_resting = False
+        self.waits: list[tuple[float, float]] = []
         self.worker: Program | None = None
         self.ending = threading.Event()
         self.stored: set[int] | None = None
         super().__init__(name, "write", [*command, name, "write"])
 
     def follow(self) -> None:
+        first_attempt = None
         while not self.ending.wait(WRITE_EVERY_SECONDS):
-            if self.is_worker_behind():
+            if self.is_resting or self.is_worker_behind():
                 continue
             self.number += 1
+            first_attempt = first_attempt or time.monotonic()
             if self.call(self.number) is not None:
+                self.waits.append((first_attempt, time.monotonic()))
+                first_attempt = None
                 self.successes.append((self.number, time.monotonic()))
         while self.stored is None:
             self.stored = self.call("list")
+
+    def pause_since(self, start: float) -> float:
+        return max(end - begin for begin, end in self.waits if end > start)
 
     def is_worker_behind(self) -> bool:
         """On a busy machine, jobs can take longer than their interval. A worker that has stalled holds nothing up."""
@@ -108,8 +145,8 @@ class Writer(Program):
 
 
 class Worker(Program):
-    def __init__(self, name: str, command: list[str]):
-        super().__init__(name, "work", ["sidekiq", "-c", "2", "-r", command[1]] if name == "sidekiq" else [*command, name, "work"])
+    def __init__(self, name: str, command: list[str], role: str = "work"):
+        super().__init__(name, role, ["sidekiq", "-c", "2", "-r", command[1]] if name == "sidekiq" else [*command, name, role])
 
     def follow(self) -> None:
         for line in self.process.stdout:

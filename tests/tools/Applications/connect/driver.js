@@ -1,16 +1,31 @@
 // Is appended to the settings of ioredis, BullMQ or node-redis. clients.py describes the roles.
 /* global client, connected, connection */
 const [name, role] = process.argv.slice(2);
+const [, kind, suffix] = /^(.*?)(-\d+|)$/.exec(name);
+const note = number => console.log('done', String(number));
 
 const libraries = {
-  ioredis: async () => ({ write: number => client.rpush(name, number), stored: () => client.lrange(name, 0, -1) }),
+  ioredis: async () => ({
+    write: number => Promise.all([client.rpush(name, number), client.rpush(`${name}:new`, number), client.publish(name, number)]),
+    stored: () => client.lrange(name, 0, -1),
+    block: () => keepPopping(async () => (await client.blpop(`${name}:new`, 2))?.[1]),
+    listen: () => client.on('message', (_, number) => note(number)).subscribe(name),
+  }),
   async 'node-redis'() {
     await connected;
-    return { write: number => client.rPush(name, number), stored: () => client.lRange(name, 0, -1) };
+    return {
+      write: number => Promise.all([client.rPush(name, number), client.rPush(`${name}:new`, number), client.publish(name, number)]),
+      stored: () => client.lRange(name, 0, -1),
+      block: () => keepPopping(async () => (await client.blPop(`${name}:new`, 2))?.element),
+      listen: () => client.subscribe(name, note),
+    };
   },
   async bullmq() {
-    const { Queue } = require('bullmq');
-    const queues = ['kept', 'notes'].map(queue => new Queue(queue, { connection }).on('error', console.error));
+    const { Queue, Worker } = require('bullmq');
+    if (role === 'work') {
+      return { work: () => new Worker(`notes${suffix}`, async job => note(job.data.number), { connection }).on('error', console.error) };
+    }
+    const queues = ['kept', 'notes'].map(queue => new Queue(queue + suffix, { connection }).on('error', console.error));
     return {
       write: number => Promise.all(queues.map(queue => queue.add('note', { number }))),
       stored: async () => (await queues[0].getWaiting()).map(job => job.data.number),
@@ -18,17 +33,23 @@ const libraries = {
   },
 };
 
-async function answer() {
-  const { write, stored } = await libraries[name]();
+async function keepPopping(pop) {
+  for (;;) {
+    try {
+      const number = await pop();
+      if (number) note(number);
+    } catch (fault) {
+      console.error(fault);
+      await require('node:timers/promises').setTimeout(100);
+    }
+  }
+}
+
+async function answer({ write, stored }) {
   for await (const line of require('node:readline').createInterface({ input: process.stdin })) {
     const call = line === 'list' ? stored() : write(line).then(() => []);
     console.log(await call.then(numbers => ['ok', ...numbers].join(' '), fault => String(fault).split('\n')[0]));
   }
 }
 
-if (role === 'work') {
-  const { Worker } = require('bullmq');
-  new Worker('notes', async job => console.log('done', job.data.number), { connection }).on('error', console.error);
-} else {
-  answer();
-}
+libraries[kind]().then(library => (role === 'write' ? answer(library) : library[role]()));

@@ -5,17 +5,57 @@ import os
 import runpy
 import subprocess
 import sys
+import time
 
 NAME, ROLE = sys.argv[1:]
+HOLD_SECONDS, RETRY_SECONDS = 0.3, 0.1
+# It is harmless to repeat this after a lost reply, so a second token can only come from the server.
+RELEASE = 'if redis.call("SADD", KEYS[2], ARGV[1]) == 1 then redis.call("RPUSH", KEYS[1], "token") end'
 
 
 def note(number):
     print("done", number, flush=True)
 
 
+def insist(call):
+    from redis import RedisError
+
+    while True:
+        try:
+            return call()
+        except RedisError as fault:
+            print(time.strftime("%X"), repr(fault), file=sys.stderr, flush=True)
+            time.sleep(RETRY_SECONDS)
+
+
 def use_redis_py():
     client = runpy.run_path("redis-py.py")["client"]
-    return lambda number: client.rpush(NAME, number), lambda: client.lrange(NAME, 0, -1)
+    while ROLE == "block":
+        if popped := insist(lambda: client.blpop(f"{NAME}:new", 2)):
+            note(int(popped[1]))
+    if ROLE == "listen":
+        subscription = client.pubsub()
+        insist(lambda: subscription.subscribe(**{NAME: lambda message: note(int(message["data"]))}))
+        while True:
+            insist(lambda: subscription.get_message(timeout=1))
+
+    def write(number):
+        client.pipeline(transaction=False).rpush(NAME, number).rpush(f"{NAME}:new", number).publish(NAME, number).execute()
+
+    return write, lambda: client.lrange(NAME, 0, -1)
+
+
+def use_mutex():
+    client = runpy.run_path("redis-py.py")["client"]
+    release, turns = client.register_script(RELEASE), f"{{mutex}}:{NAME}"
+
+    def hold(number):
+        if not client.blpop("mutex", 2):
+            raise TimeoutError("no token")
+        time.sleep(HOLD_SECONDS)
+        insist(lambda: release(["mutex", turns], [number]))
+
+    return hold, lambda: client.smembers(turns)
 
 
 def use_redis_cli():
@@ -58,7 +98,8 @@ def use_rq():
 
 
 def main():
-    write, stored = {"redis-py": use_redis_py, "redis-cli": use_redis_cli, "celery": use_celery, "rq": use_rq}[NAME]()
+    uses = {"redis-py": use_redis_py, "redis-cli": use_redis_cli, "celery": use_celery, "rq": use_rq}
+    write, stored = use_mutex() if NAME.startswith("mutex") else uses[NAME]()
     for line in sys.stdin:
         try:
             if line.strip() == "list":

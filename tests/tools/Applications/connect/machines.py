@@ -1,4 +1,4 @@
-"""Three machines of "hexad init", each in a network namespace, at a bridge in the namespace of the clients."""
+"""Three machines of "hexad create", each in a network namespace, at a bridge in the namespace of the clients."""
 from __future__ import annotations
 
 import os
@@ -45,12 +45,23 @@ class Machine:
         return self.inside("env", f"HEXAD_DIR={os.path.abspath(self.name)}", self.program, *arguments)
 
     @contextmanager
-    def killed(self) -> Iterator[None]:
-        while processes := ip(f"netns pids {self.name}").split():
-            for process in processes:
-                with suppress(ProcessLookupError):
-                    os.kill(int(process), signal.SIGKILL)
+    def stopped(self) -> Iterator[None]:
+        self.hexad("service", "stop")
         yield
+        self.hexad("service", "start")
+
+    @contextmanager
+    def killed(self) -> Iterator[None]:
+        self._kill()
+        yield
+        self.hexad("service", "start")
+
+    @contextmanager
+    def powerless(self) -> Iterator[None]:
+        """As clients see a power failure: no connection is closed. The disk keeps what was not synced."""
+        with self.silent():
+            self._kill()
+            yield
         self.hexad("service", "start")
 
     def silent(self):
@@ -58,6 +69,12 @@ class Machine:
 
     def cut_off(self):
         return self._reaching_only(f"{self.address},{CLIENTS}")
+
+    def _kill(self) -> None:
+        while processes := ip(f"netns pids {self.name}").split():
+            for process in processes:
+                with suppress(ProcessLookupError):
+                    os.kill(int(process), signal.SIGKILL)
 
     # ARP still works, so no error tells a client that the machine is gone.
     @contextmanager

@@ -1,0 +1,99 @@
+#!/usr/bin/env python3
+"""Measures the pause of a handover, and that of each client with the settings of "hexad connect". It fails if one exceeds its limit."""
+from __future__ import annotations
+
+import argparse
+import binascii
+import itertools
+import socket
+import ssl
+import statistics
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Iterator
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tests/tools/Applications/connect"))
+import run as faults  # noqa: E402
+from clients import TIMEOUTS, Program, kind_of  # noqa: E402
+from machines import Machine  # noqa: E402
+from trial import AUTHORITY, PASSWORD, PATIENCE_SECONDS, USER, primary_of, run_isolated  # noqa: E402
+
+HANDOVER_LIMIT_MS = 100
+WRITE_EVERY_SECONDS = 0.002
+KEY_OF_SLOT_0 = next(key for key in map(str, itertools.count()) if binascii.crc_hqx(key.encode(), 0) % 16384 == 0)
+# Where connections are closed. In the other faults, a client first waits for its timeout.
+LIMIT_SECONDS = {"stopped": 2, "killed": 3}
+AFTER_TIMEOUT_SECONDS = 10
+# What libraries wait by themselves after a closed connection.
+OWN_SECONDS = {}
+
+
+def limit_of(program: Program, fault: str) -> float:
+    kind = kind_of(program.name)
+    return LIMIT_SECONDS.get(fault, TIMEOUTS[kind] + AFTER_TIMEOUT_SECONDS) + OWN_SECONDS.get(kind, 0)
+
+
+def encode(*arguments: str) -> bytes:
+    return (f"*{len(arguments)}\r\n" + "".join(f"${len(argument.encode())}\r\n{argument}\r\n" for argument in arguments)).encode()
+
+
+def acknowledgments(address: str) -> Iterator[float]:
+    """The timestamp of each write of a client that reconnects at once."""
+    context = ssl.create_default_context(cafile=AUTHORITY)
+    deadline, failure = time.monotonic() + PATIENCE_SECONDS, None
+    while time.monotonic() < deadline:
+        try:
+            with context.wrap_socket(socket.create_connection((address, 6379), 10), server_hostname=address) as connection:
+                connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                connection.sendall(encode("AUTH", USER, PASSWORD))
+                while (reply := connection.recv(1024))[:1] in (b"+", b":"):
+                    if reply.startswith(b":"):
+                        yield time.monotonic()
+                        time.sleep(WRITE_EVERY_SECONDS)
+                    connection.sendall(encode("INCR", KEY_OF_SLOT_0))
+                failure = reply
+        except OSError as fault:
+            failure = fault
+    sys.exit(f"{address} takes no writes: {failure}")
+
+
+def handover_ms(machines: list[Machine], number: int) -> float:
+    """The longest time between two writes at another machine, while that of the primary stops."""
+    primary = primary_of(machines)
+    writes = acknowledgments([machine for machine in machines if machine != primary][number % 2].address)
+    timestamps = [next(writes)]
+    with ThreadPoolExecutor() as pool:
+        stop = pool.submit(primary.hexad, "service", "stop")
+        while not stop.done():
+            timestamps.append(next(writes))
+        stop.result()
+    timestamps.append(next(writes))
+    writes.close()
+    primary.hexad("service", "start")
+    primary.hexad("status", "--wait", "120")
+    return 1000 * max(later - earlier for earlier, later in itertools.pairwise(timestamps))
+
+
+def play(options: argparse.Namespace, machines: list[Machine]) -> None:
+    excesses = []
+    if samples := [round(handover_ms(machines, number)) for number in range(options.handovers)]:
+        median = statistics.median(samples)
+        print(f"A handover pauses writes for {median} ms, the median of {samples}.")
+        if median >= HANDOVER_LIMIT_MS:
+            excesses.append(f"handover: {median} ms, limit {HANDOVER_LIMIT_MS} ms")
+    if options.faults:
+        excesses += [f"{program.title}, {fault}: {pause:.1f} s, limit {limit_of(program, fault)} s"
+                     for program, pauses in faults.play(options, machines).items()
+                     for fault, pause in pauses.items() if pause > limit_of(program, fault)]
+    if excesses:
+        sys.exit("\n  ".join(["These pauses are too long:", *excesses]))
+    print("All pauses are within their limits.")
+
+
+if __name__ == "__main__":
+    parser = faults.make_parser(__doc__)
+    parser.add_argument("--handovers", type=int, default=7, help="how many to measure, before the clients start")
+    parser.set_defaults(faults=["stopped", "killed", "powerless"], each_machine=True)
+    run_isolated(parser.parse_args(), play)
