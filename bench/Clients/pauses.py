@@ -26,13 +26,17 @@ KEY_OF_SLOT_0 = next(key for key in map(str, itertools.count()) if binascii.crc_
 # Where connections are closed. In the other faults, a client first waits for its timeout.
 LIMIT_SECONDS = {"stopped": 2, "killed": 3}
 AFTER_TIMEOUT_SECONDS = 10
-# What libraries wait by themselves after a closed connection.
-OWN_SECONDS = {}
+# After a closed connection, these wait before they retry, and a worker of Celery also looks for its peers.
+RETRY_SECONDS = {"celery": 3, "rq": 1, "sidekiq": 1, "node-redis": 1}
+# A worker of BullMQ uses its second connection only after it has given up the blocking call on the first.
+BULLMQ_BLOCK_SECONDS = 10
 
 
 def limit_of(program: Program, fault: str) -> float:
     kind = kind_of(program.name)
-    return LIMIT_SECONDS.get(fault, TIMEOUTS[kind] + AFTER_TIMEOUT_SECONDS) + OWN_SECONDS.get(kind, 0)
+    if fault in LIMIT_SECONDS:
+        return LIMIT_SECONDS[fault] + RETRY_SECONDS.get(kind, 0)
+    return TIMEOUTS[kind] + AFTER_TIMEOUT_SECONDS + (BULLMQ_BLOCK_SECONDS if (kind, program.role) == ("bullmq", "work") else 0)
 
 
 def encode(*arguments: str) -> bytes:

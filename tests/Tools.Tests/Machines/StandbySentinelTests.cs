@@ -1,6 +1,7 @@
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 
 using Xunit;
 

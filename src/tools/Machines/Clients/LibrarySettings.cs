@@ -208,7 +208,7 @@ internal static class LibrarySettings
           sentinels: [{HostsAndPorts(target)}],
           username, password, sentinelUsername: username, sentinelPassword: password,
           connectTimeout: 1000, sentinelCommandTimeout: 1000,
-          failoverDetector: false, // With it, a failover can close ioredis 5 for good.
+          failoverDetector: false, // It can close ioredis 5 for good. With 6.2 or later, true leaves a silent machine sooner.
         """ + target.IfTls("\n  tls: { ca }, sentinelTLS: { ca }, enableTLSForSentinelMode: true,");
 
     private static string HostsAndPorts(ClientTarget target) =>

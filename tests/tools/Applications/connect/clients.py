@@ -89,7 +89,9 @@ class Program:
         self.name, self.role, self.title = name, role, f"{name} ({role})"
         self.successes: list[tuple[int, float]] = []
         self.log = open(f"{name}-{role}.log", "a", buffering=1, encoding="utf-8")
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log, text=True, bufsize=1)
+        # Linux shares processors among sessions. In a common one, all clients together would get as much as one service.
+        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log, text=True, bufsize=1,
+                                        start_new_session=True)
         threading.Thread(target=self.follow, daemon=True).start()
 
     def follow(self) -> None:

@@ -2,7 +2,10 @@
 /* global client, connected, connection */
 const [name, role] = process.argv.slice(2);
 const [, kind, suffix] = /^(.*?)(-\d+|)$/.exec(name);
-const note = number => console.log('done', String(number));
+// node-redis 5 logs errors with this.
+const reply = console.log;
+console.log = console.error;
+const note = number => reply('done', String(number));
 
 const libraries = {
   ioredis: async () => ({
@@ -48,7 +51,7 @@ async function keepPopping(pop) {
 async function answer({ write, stored }) {
   for await (const line of require('node:readline').createInterface({ input: process.stdin })) {
     const call = line === 'list' ? stored() : write(line).then(() => []);
-    console.log(await call.then(numbers => ['ok', ...numbers].join(' '), fault => String(fault).split('\n')[0]));
+    reply(await call.then(numbers => ['ok', ...numbers].join(' '), fault => String(fault).split('\n')[0]));
   }
 }
 
