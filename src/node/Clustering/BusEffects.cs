@@ -157,7 +157,15 @@ internal sealed class BusEffects(
         part.Moves.Settle();
     }
 
-    public void PauseWrites(MonotonicMs until) => _pause.Begin(PauseScope.Writes, until);
+    public void PauseWrites(MonotonicMs until)
+    {
+        _pause.Begin(PauseScope.Writes, until);
+        serving.Handover.Expect(_pause);
+    }
+
+    public bool TryPrepareHandOver() => serving.PlannedStops!.TryPrepareHandOver();
+
+    public bool TryPrepareHandOver() => serving.PlannedStops!.TryPrepareHandOver();
 
     public void ResumeWrites() => _pause.End();
 

@@ -32,6 +32,7 @@ public sealed class ServingModule : IDisposable
         Transactions = new Transactions(State, this);
         LongScripts = new LongScripts(State, this);
         Pause = new ClientPause(State, this);
+        Handover = new ClientHandover(State, this);
         Atomic = new AtomicRun(State, this);
         Part = new RunningPart(State, this);
         OnCopies = new CallOnCopies(State, this, engineCommands);
@@ -90,6 +91,9 @@ public sealed class ServingModule : IDisposable
     /// <summary>CLIENT PAUSE, and pauses during a failover.</summary>
     public ClientPause Pause { get; }
 
+    /// <summary>Keeps the clients of a single shard until its next primary has been announced.</summary>
+    public ClientHandover Handover { get; }
+
     /// <summary>Why writes are refused.</summary>
     public Refusals Refusals { get; }
 
@@ -140,6 +144,9 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>Remembers what workers take from lists; null unless the node belongs to a single shard.</summary>
     public IRedelivery? Redelivery { get; set; }
+
+    /// <summary>Null outside cluster mode.</summary>
+    public IPlannedStops? PlannedStops { get; set; }
 
     /// <summary>Transactions across shards; null outside cluster mode.</summary>
     public IOpenTransactions? OpenTransactions { get; set; }

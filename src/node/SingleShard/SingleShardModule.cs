@@ -54,6 +54,9 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     /// <summary>Leads clients to the primary.</summary>
     internal PrimaryPort PrimaryPort { get; }
 
+    /// <summary>The clients that this node relays.</summary>
+    public IRelay Relay => PrimaryPort;
+
     /// <summary>Puts back the jobs that workers may have missed.</summary>
     public Redelivery Redelivery { get; }
 
@@ -61,7 +64,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     public bool IsServing { get; private set; }
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => PrimaryPort.NextWake < _failover.NextWake ? PrimaryPort.NextWake : _failover.NextWake;
+    public MonotonicMs NextWake => new(Math.Min(PrimaryPort.NextWake.Value, Math.Min(_failover.NextWake.Value, _former.NextWake.Value)));
 
     /// <inheritdoc/>
     public void Start()

@@ -71,7 +71,7 @@ internal sealed class LinkState
     internal bool ExpectsOutput => HasOutput || Link!.PassesEndTo is not null || Link.Owner is { IsAnswering: true };
 
     /// <summary>Whether the peer has ended its input. The connection is closed when the replies have been sent.</summary>
-    internal bool HasInputEnded { get; set; }
+    internal bool HasInputEnded { get => Link is { HasInputEnded: true }; set => Link!.HasInputEnded = value; }
 
     /// <summary>Whether the peer is to get the end of the stream after the present output, while its own bytes are still read.</summary>
     internal bool EndsOutput { get; set; }
@@ -79,14 +79,23 @@ internal sealed class LinkState
     /// <summary>Whether that has been done. The end of the input then looks like a failure to epoll.</summary>
     internal bool HasOutputEnded { get; set; }
 
+    /// <summary>Whether the node has closed it, and only the peer's end is awaited.</summary>
+    internal bool IsLingering => Phase == LinkPhase.Ending && HasOutputEnded;
+
     /// <summary>Whether the node has closed it, so that nothing about it is reported any more.</summary>
     internal bool Forgotten { get; set; }
 
     /// <summary>The deadline for opening the connection, or for sending its last output; in monotonic milliseconds.</summary>
     internal long DeadlineMs { get; set; }
 
+    /// <summary>How much of the output has arrived; null until the node asks.</summary>
+    internal OutputDelivery? Delivery { get; set; }
+
     /// <summary>The I/O thread that has the socket; null if the loop has it. The properties below are about that case.</summary>
     internal ThreadPort? Port { get; set; }
+
+    /// <summary>What the thread has passed on to it in a relay; null for other connections.</summary>
+    internal RelayedBytes? Relayed { get; set; }
 
     /// <summary>Whether the last order to the thread was to read.</summary>
     internal bool ThreadReads { get; set; }

@@ -190,13 +190,19 @@ public sealed class NodeLoop : IHost, IDisposable
     /// <inheritdoc/>
     public void Close(Link link, CloseMode mode)
     {
-        lock (_socketLock) _links!.Close(link, mode, _now.Monotonic.Value);
+        lock (_socketLock) _links!.Endings.Close(link, mode, _now.Monotonic.Value);
     }
 
     /// <inheritdoc/>
     public void SetReading(Link link, bool reading)
     {
         lock (_socketLock) _links!.SetReading(link, reading);
+    }
+
+    /// <inheritdoc/>
+    public long DeliveredBytes(Link link)
+    {
+        lock (_socketLock) return OutputDelivery.Of(link, _sockets);
     }
 
     /// <inheritdoc/>

@@ -88,6 +88,9 @@ public abstract class SocketLayer : IDisposable
     /// </summary>
     public abstract void SetAckTimeout(int socket, int timeoutMs);
 
+    /// <summary>Reads Linux's <c>tcp_info</c>, and returns its length; 0 where there is none.</summary>
+    public virtual int ReadTcpInfo(int socket, Span<byte> info) => 0;
+
     /// <summary>The local address of the socket, nothing when the system has none.</summary>
     public abstract SocketAddress Local(int socket);
 
@@ -96,6 +99,14 @@ public abstract class SocketLayer : IDisposable
 
     /// <summary>Closes the socket; its number may be given out again.</summary>
     public abstract void Close(int socket);
+
+    /// <summary>Discards up to 4 MB of input. Closing a socket that has any resets the connection, and loses unsent output.</summary>
+    public void DiscardInput(int socket)
+    {
+        Span<byte> buffer = stackalloc byte[16 * 1024];
+        for (int readCount = 0; readCount < 256; readCount++)
+            if (Receive(socket, buffer) <= 0) return;
+    }
 
     /// <summary>
     /// Waits until a socket is ready, <see cref="Wake"/> was called or <paramref name="timeoutMs"/> has passed (-1: for

@@ -27,6 +27,9 @@ internal enum OrderKind : byte
     /// <summary>Send the end of the stream after what the partner has passed on, and read on.</summary>
     EndOutput,
 
+    /// <summary>The same for a client, with the close_notify of TLS. Its unread input is discarded before the socket is closed.</summary>
+    Linger,
+
     /// <summary>Send what the socket takes at once, and close it.</summary>
     Close,
 
@@ -68,6 +71,9 @@ internal sealed record Handover(int Socket, LinkState State, TlsConnection? Tls)
 {
     /// <summary>The other connection of a relay, which comes along.</summary>
     internal Handover? Partner { get; init; }
+
+    /// <summary>In a relay: where the thread counts what it passes on to this connection.</summary>
+    internal RelayedBytes? Relayed { get; init; }
 
     /// <summary>Encrypted bytes that the socket has not taken.</summary>
     internal byte[] Unsent { get; init; } = [];

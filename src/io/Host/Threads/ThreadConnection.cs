@@ -27,6 +27,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     private readonly int _socket = handover.Socket;
     private readonly LinkState _state = handover.State;
     private readonly TlsConnection? _tls = handover.Tls;
+    private readonly RelayedBytes? _relayed = handover.Relayed;
     private readonly List<Order> _loans = [];
     private readonly OutputQueue _own = new(pool);
 
@@ -37,7 +38,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     private int _alertBytes;
     private int _relayEnd = GoesOn;
     private long _lastNotice, _noticeBefore;
-    private bool _mayHaveInput, _mustReadAll, _hasInputEnded, _isOver, _isReceiptAwaited;
+    private bool _mayHaveInput, _mustReadAll, _hasInputEnded, _isOver, _isReceiptAwaited, _isLingering;
 
     /// <summary>The connection that gets its input, in a relay.</summary>
     internal ThreadConnection? Partner { get; set; }
@@ -139,11 +140,22 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
         thread.ListToReceive(this);
     }
 
+    /// <summary>Ends the stream behind its output, all of which has had its receipt.</summary>
+    internal void Linger()
+    {
+        if (_isOver) return;
+        (_isLingering, EndsOutput) = (true, true);
+        _tls?.End();
+        if (_tls is not null) TlsLinks.CollectAll(_tls, _own);
+        Send();
+    }
+
     /// <summary>Sends what the socket takes now, and closes it.</summary>
     internal void Close(bool isWhole)
     {
         Send();
-        if (_tls is not null && isWhole && !_isOver && _own.IsEmpty && _loans.Count == 0)
+        if (_isLingering) sockets.DiscardInput(_socket);
+        else if (_tls is not null && isWhole && !_isOver && _own.IsEmpty && _loans.Count == 0)
         {
             _tls.End();
             TlsLinks.CollectAll(_tls, _own);
@@ -210,6 +222,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
 
     private void Pass(ReadOnlySpan<byte> bytes)
     {
+        _relayed?.Add(bytes.Length);
         if (_tls is null) _own.Write(bytes);
         while (_tls is not null && !bytes.IsEmpty && !_isOver) bytes = bytes[Encrypt(bytes)..];
         Send();
@@ -227,6 +240,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
         }
 
         _alertBytes = 0;
+        _relayed?.NoteAllSent();
         return true;
     }
 

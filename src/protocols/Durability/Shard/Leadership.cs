@@ -28,6 +28,7 @@ internal sealed class Leadership : ITermCommit
     private MonotonicMs? _outbidAt;
     private (Resignation Then, MonotonicMs Deadline)? _handOver;
     private (long Count, MonotonicMs At) _postponed;
+    private Resignation? _preparing;
     private Lag _ownLag;
     private Lag _commitLag;
 
@@ -81,7 +82,8 @@ internal sealed class Leadership : ITermCommit
 
     public bool IsHandingOver => _handOver is not null;
 
-    public bool IsUrgent => !HasBegun || IsHandingOver || InSync.IsUrgent || Moves.HasOpen || Tenure.Commit.Planned is not null;
+    public bool IsUrgent => !HasBegun || IsHandingOver || InSync.IsUrgent || Moves.HasOpen || Tenure.Commit.Planned is not null
+        || _preparing is not null;
 
     /// <summary>Whether a majority of the voters has recently confirmed this term.</summary>
     public bool IsCurrent => Beats.IsConfirmed(Tenure.Decided ?? Tenure.Proposed);
@@ -180,8 +182,15 @@ internal sealed class Leadership : ITermCommit
         : Preferred(static answer => answer.IsAble);
 
     /// <summary>The term ends when all is committed. The caller pauses the clients.</summary>
-    public void HandOver(Resignation then) => _handOver ??=
-        (then, _host.Now + (!then.IsUnfit || !NeedsOwnSync ? _host.TimeoutMs / 2 : _local.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
+    public void HandOver(Resignation then)
+    {
+        if (IsHandingOver) return;
+        bool isPlanned = !then.IsUnfit && !then.Successor.IsNone && then.Successor != _local.Myself;
+        _preparing = isPlanned && !_host.TryPrepareHandOver() ? then : null;
+        if (_preparing is not null) return;
+        _handOver =
+            (then, _host.Now + (!then.IsUnfit || !NeedsOwnSync ? _host.TimeoutMs / 2 : _local.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
+    }
 
     /// <summary>Hands over to <see cref="PassedOver"/>, once, if that catches up soon.</summary>
     public void HandOverIfPreferred()
@@ -262,6 +271,7 @@ internal sealed class Leadership : ITermCommit
     /// <summary>Proposes the change that is due, if any.</summary>
     public void Govern()
     {
+        if (_preparing is { } planned) HandOver(planned);
         // A change that has to wait is tried again in each step, for as long as it is wanted.
         if (_postponed.Count != Tenure.Postponements) _postponed = (Tenure.Postponements, _host.Now);
         else if (_host.Now - _postponed.At > PlanMs) Tenure.Commit.Planned = null;
@@ -282,7 +292,7 @@ internal sealed class Leadership : ITermCommit
     }
 
     /// <summary>Null while the term may go on.</summary>
-    public Resignation? WhyToEnd()
+    public Resignation? WhyToEnd(bool hasOpenReplies)
     {
         long timeoutMs = _host.TimeoutMs;
         if (!AwaitsVoters || Beats.AwaitsBusyVoters()) _settledAt = _host.Now;
@@ -299,7 +309,8 @@ internal sealed class Leadership : ITermCommit
         // Until the shard is on, a member outside the in-sync set may be elected, without this node noticing at its next commit.
         if (Tenure.Decided!.Mode < ShardMode.On && _host.Now - _proposedAt > timeoutMs
             && !Beats.HasMajority(Tenure.Decided, timeoutMs)) return new Resignation("too few voters answer");
-        return _handOver is var (then, deadline) ? FinishHandOver(then, deadline) : null;
+        if (_handOver is not var (then, deadline)) return null;
+        return hasOpenReplies && _host.Now < deadline ? null : FinishHandOver(then, deadline);
     }
 
     private NodeId Preferred(Func<ShardMessage, bool> suits) => Tenure.Proposed.InSync
@@ -307,7 +318,11 @@ internal sealed class Leadership : ITermCommit
             && _routing.Find(member.Node) is { IsGone: false }
             && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } answer && suits(answer))
         .OrderBy(member => _routing.Find(member.Node)?.Priority ?? int.MaxValue)
-        .ThenByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
+        .ThenByDescending(LastRestartMs).ThenByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
+
+    // In a rolling restart, a member that has had its turn will not have to hand over again.
+    private long LastRestartMs(Member member) => _local.IsStopping && !Beats.CatchingUp.Contains(member.Node)
+        && _local.SeenStoppingAt.TryGetValue(member.Node, out MonotonicMs at) ? at.Value : long.MinValue;
 
     // Without an election to follow, the end of the term would also end the reads that this node still serves.
     private bool CanElect(bool withMyVote)

@@ -82,6 +82,7 @@ internal sealed class ConnectCommand(CommandLine line)
         else if (kind is { AsksOneSentinel: true }) WarnAboutSilentStandby(node);
         if (kind is { IsJobQueue: true } && Machine.Settings.IsCache)
             line.Warn("This cluster was set up with --cache. It can evict jobs, and a failover can lose a job or end a worker.");
+        else if (kind is { IsJobQueue: true } && RedeliveredLists.AdviceForWorkers(node, line.Commands) is { } advice) Remark(advice);
         return 0;
     }
 
