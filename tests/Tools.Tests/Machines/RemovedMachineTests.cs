@@ -112,7 +112,7 @@ public sealed class RemovedMachineTests
         Assert.Contains("may still lack copies", machines.Type(1, "recover --yes"));
         Assert.Contains("next: hexad drain 10.1.0.2 --lost", machines.Join(4));
         Assert.Contains("next: hexad drain 10.1.0.3 --lost", machines.Join(5));
-        Assert.Contains("Nothing here can prevent that", machines.Type(1, "drain 10.1.0.2 --lost"));
+        Assert.Matches("(?s)Nothing here can prevent that.*10.1.0.2 are going stale", machines.Type(1, "drain 10.1.0.2 --lost"));
         machines.Type(1, "drain 10.1.0.3 --lost");
         machines.Type(1, "mend slots --accept-loss 0-16383");
     }

@@ -6,13 +6,14 @@ It fails if a program ends or stalls, if a job or an element is lost or repeated
 from __future__ import annotations
 
 import argparse
+import json
 import sys
 import time
 from collections import Counter
 
 from clients import MUTEXES, Worker, Writer
 from machines import Machine
-from trial import PATIENCE_SECONDS, await_progress, common_parser, end_writers, primary_of, run_isolated, start_clients
+from trial import PATIENCE_SECONDS, await_progress, common_parser, end_writers, run_isolated, start_clients
 
 NAMES = ["bullmq-5", "bullmq", "sidekiq", "celery", "rq", "redis-py", *MUTEXES]
 
@@ -35,12 +36,16 @@ def check_jobs(writers: dict[str, Writer], workers: list[Worker]) -> bool:
     return not faults
 
 
+def in_advised_order(machines: list[Machine]) -> list[Machine]:
+    cluster = next(it for it in json.loads(machines[0].hexad("status", "--wait", "120", "--json"))["result"] if it["kind"] == "cluster")
+    return sorted(machines, key=lambda machine: cluster["restart_order"].index(machine.address))
+
+
 def play(options: argparse.Namespace, machines: list[Machine]) -> None:
     machines[0].hexad("cli", "-e", "rpush", "mutex", "token")
     writers, readers = start_clients(machines[0], NAMES)
     for number in range(1, options.rounds + 1):
-        primary = primary_of(machines)
-        for machine in [*(other for other in machines if other != primary), primary]:
+        for machine in in_advised_order(machines):
             machine.hexad("service", "restart")
             machine.hexad("status", "--wait", "120")
         await_progress(writers, [*writers.values(), *readers], f"go on after rolling restart {number}")
