@@ -173,6 +173,11 @@ internal static class LibrarySettings
             KeepAlive = 2,
             SyncTimeout = 2000, // The library makes no blocking calls, and leaves a silent machine after four times this.
             AsyncTimeout = 2000,
+            // A subscriber has no call that could time out. This option of Linux, TCP_USER_TIMEOUT, frees it.
+            BeforeSocketConnect = (_, _, socket) =>
+            {
+                if (OperatingSystem.IsLinux()) socket.SetRawSocketOption(6, 18, BitConverter.GetBytes(5000));
+            },
         };{{target.IfTls($"\noptions.TrustIssuer({Literal(target.AuthorityFile)});")}}
         var connection = await ConnectionMultiplexer.ConnectAsync(options);
         // The library can skip a new choice if a machine fails while it is choosing one.

@@ -28,9 +28,11 @@ const libraries = {
     if (role === 'work') {
       return { work: () => new Worker(`notes${suffix}`, async job => note(job.data.number), { connection }).on('error', console.error) };
     }
+    // ioredis 5 applies the socketTimeout of a closed connection to the next one, and then repeats a running call by itself.
+    const options = number => (suffix ? { jobId: `note-${number}` } : {});
     const queues = ['kept', 'notes'].map(queue => new Queue(queue + suffix, { connection }).on('error', console.error));
     return {
-      write: number => Promise.all(queues.map(queue => queue.add('note', { number }))),
+      write: number => Promise.all(queues.map(queue => queue.add('note', { number }, options(number)))),
       stored: async () => (await queues[0].getWaiting()).map(job => job.data.number),
     };
   },
