@@ -27,7 +27,7 @@ KEY_OF_SLOT_0 = next(key for key in map(str, itertools.count()) if binascii.crc_
 LIMIT_SECONDS = {"stopped": 2, "killed": 3}
 AFTER_TIMEOUT_SECONDS = 10
 # After a closed connection, these wait before they retry, and a worker of Celery also looks for its peers.
-RETRY_SECONDS = {"celery": 3, "rq": 1, "sidekiq": 1, "node-redis": 1}
+RETRY_SECONDS = {"celery": 3, "rq": 1, "sidekiq": 1, "node-redis": 1, "stackexchange.redis": 1}
 # A worker of BullMQ uses its second connection only after it has given up the blocking call on the first.
 BULLMQ_BLOCK_SECONDS = 10
 

@@ -19,9 +19,7 @@ public static class ReplicationCommands
     {
         if (node.Options.ClusterEnabled)
         {
-            call.Reply.Error("ERR REPLICAOF not allowed in cluster mode." + (!node.Options.ClusterSingleShard ? ""
-                : " This node belongs to a single shard (cluster-single-shard), which chooses its primary itself. To promote a replica, "
-                    + $"send it CLUSTER FAILOVER. To add one, run {node.Options.Advice.AddReplica}"));
+            call.Reply.Error("ERR REPLICAOF not allowed in cluster mode."u8);
             return;
         }
 
@@ -291,9 +289,7 @@ public static class ReplicationCommands
         PlannedFailover failover = replication.Failover;
         if (node.Options.ClusterEnabled)
         {
-            call.Reply.Error("ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead."
-                + (!node.Options.ClusterSingleShard ? ""
-                    : " This node belongs to a single shard (cluster-single-shard): send that to the replica that is to take over"));
+            call.Reply.Error("ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead."u8);
         }
         else if (call.Count == 2 && Ascii.EqualsIgnoreCase(call[1], "ABORT"))
         {

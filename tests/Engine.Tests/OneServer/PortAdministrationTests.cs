@@ -290,11 +290,11 @@ public sealed class PortAdministrationTests
     }
 
     [Fact]
-    public void The_error_for_a_second_database_names_the_option_that_adds_it()
+    public void The_error_for_a_second_database_is_that_of_Redis()
     {
         _cluster = PortScene.Start();
         foreach (string call in (string[])["SELECT 1", "MOVE a 1", "MOVE b 1", "EVAL redis.call('SELECT',1) 1 a"])
-            Assert.EndsWith("-ERR DB index is out of range", _cluster.Talk(call), StringComparison.Ordinal);
+            Assert.Matches("^-ERR DB index is out of range($| script: )", _cluster.Talk(call));
         Assert.Equal("-ERR SELECT is not allowed in cluster mode\r\n", _cluster.Ask(_cluster[0], "SELECT 1"));
     }
 

@@ -107,11 +107,11 @@ public sealed class ScriptLimitTests
     }
 
     [Theory]
-    [InlineData("local t = {} t[1] = t t[2] = t return t", "contains itself")]
-    [InlineData("local t = {} local u = {t} t[1] = u t[2] = u return t", "contains itself")]
-    [InlineData("local t = {map = {}} t.map.a = t t.map.b = t return t", "contains itself")]
-    [InlineData("local t = {set = {}} t.set[t] = true t.set[{t}] = true return t", "contains itself")]
-    [InlineData("local t = {} for i = 1, 3000 do t = {t, t} end return t", "nested too deeply")]
+    [InlineData("local t = {} t[1] = t t[2] = t return t", "reached lua stack limit")]
+    [InlineData("local t = {} local u = {t} t[1] = u t[2] = u return t", "reached lua stack limit")]
+    [InlineData("local t = {map = {}} t.map.a = t t.map.b = t return t", "reached lua stack limit")]
+    [InlineData("local t = {set = {}} t.set[t] = true t.set[{t}] = true return t", "reached lua stack limit")]
+    [InlineData("local t = {} for i = 1, 3000 do t = {t, t} end return t", "reached lua stack limit")]
     [InlineData("local t = {} for i = 1, 60 do t = {t, t} end return t", "would be longer")]
     [InlineData("local t = {('x'):rep(1e6)} t[2] = t return t", "would be longer")]
     [InlineData("local s, t = {ok = ('x'):rep(1e6)}, {} for i = 1, 1e4 do t[i] = s end return t", "would be longer")]

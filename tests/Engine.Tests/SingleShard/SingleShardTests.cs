@@ -36,8 +36,8 @@ public sealed class SingleShardTests
         NetClient client = new ShardScene()[0].Connect();
         foreach (string call in (string[])["CLUSTER SLOTS", "CLUSTER SHARDS", "CLUSTER NODES", "CLUSTER INFO", "READONLY", "CLUSTERSCAN 0"])
             Assert.Matches(NoCluster, client.Run(call));
-        Assert.Matches("^-ERR REPLICAOF not allowed in cluster mode\\. .*single shard.*CLUSTER FAILOVER", client.Run("SLAVEOF NO ONE"));
-        Assert.Matches("^-ERR FAILOVER not allowed in cluster mode\\. .*single shard", client.Run("FAILOVER"));
+        Assert.Equal("-ERR REPLICAOF not allowed in cluster mode.\r\n", client.Run("SLAVEOF NO ONE"));
+        Assert.Equal("-ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.\r\n", client.Run("FAILOVER"));
         Assert.Matches("(?s)redis_mode:standalone.*cluster_enabled:0", client.Run("INFO"));
         Assert.Contains("standalone", client.Run("HELLO 2"), StringComparison.Ordinal);
         Assert.EndsWith("no\r\n", client.Run("CONFIG GET cluster-enabled"), StringComparison.Ordinal);
