@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Hexad.Cluster;
 using Hexad.Clustering;
@@ -11,12 +12,12 @@ namespace Hexad.Engine;
 /// Lets a node that is about to exit keep its clients until the sentinels send them elsewhere. In a sharded cluster, sentinels name the
 /// machine with the primary of slot 0. All nodes of that machine have clients, and those without slots would be gone first.
 /// </summary>
-internal sealed class AnnouncementWait(NodeState node, ServingModule serving, ClusterModule? cluster)
+internal sealed class AnnouncementWait(NodeState node, ServingModule serving, ClusterModule? cluster, long leftMs)
 {
     // The limit is for a node that stops without the rest of its machine.
     private const int LimitMs = 1000, HeadStartMs = 20;
 
-    private readonly MonotonicMs _limit = node.Now.Monotonic + LimitMs;
+    private readonly MonotonicMs _limit = node.Now.Monotonic + Math.Min(LimitMs, leftMs);
     private readonly ClusterNode? _named = NamedBy(cluster);
     private MonotonicMs? _announcedAt;
 

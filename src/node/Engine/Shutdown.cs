@@ -309,7 +309,7 @@ public sealed class Shutdown(
     private void End(bool isSaved)
     {
         (_phase, _isSaved) = (Phase.DismissingClients, isSaved);
-        _announcement ??= new AnnouncementWait(node, serving, cluster);
+        _announcement ??= new AnnouncementWait(node, serving, cluster, LeftMs);
         if ((_ways & ShutdownModes.Now) == 0 && (!_announcement.IsOver() || serving.PlannedStops?.TryLeave() == false)) return;
         if (calls is not { HasCallers: true } || (_ways & ShutdownModes.Now) != 0)
         {
