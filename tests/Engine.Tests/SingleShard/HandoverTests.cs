@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Options;
 using Hexad.Serving.Seam;
@@ -71,10 +72,39 @@ public sealed class HandoverTests
     public void No_other_member_overtakes_a_successor_that_is_a_little_slow()
     {
         ShardScene scene = Scene(isDurable: true);
-        scene[1].ReceivesAtMs = scene.Net.NowMs + 350;
-        Begin(scene, "cluster");
+        Restart(scene, 1);
+        // The third member would leave the election to a former primary that keeps running.
+        Stop(scene[0]);
+        EachMsUntil(scene, () => !scene[0].Node.SingleShard!.IsServing);
+        scene[1].ReceivesAtMs = scene.Net.NowMs + 400;
         scene.AwaitSuccessor();
         Assert.Same(scene[1], scene.Primary);
+    }
+
+    [Fact]
+    public void No_client_of_the_former_primary_reads_once_the_successor_serves()
+    {
+        ShardScene scene = Scene(isDurable: true);
+        NetClient[] readers = [scene[0].Connect(), .. scene.Net.Hosts.Select(static host => Relayed(host))];
+        Assert.All(readers, reader => Assert.Equal("$-1\r\n", scene.Ask(reader, "GET a")));
+        scene[0].DistanceMs = 20;
+        Begin(scene, "cluster");
+        EachMsUntil(scene, () => scene[1].Node.SingleShard!.IsServing);
+        Assert.DoesNotContain(readers, static reader => reader.IsClosed);
+        Assert.All(readers, static reader => Assert.Equal("", reader.Run("GET a")));
+        scene.Until(() => readers.All(static reader => reader.IsClosed));
+        Assert.All(readers, static reader => Assert.Equal("", reader.Read()));
+    }
+
+    [Fact]
+    public void A_primary_that_holds_its_clients_exits_although_no_successor_is_elected()
+    {
+        ShardScene scene = Scene(isDurable: true);
+        Calling(scene[0], "BLPOP jobs 0");
+        Stop(scene[0]);
+        EachMsUntil(scene, () => !scene[0].Node.SingleShard!.IsServing);
+        (scene[1].IsFrozen, scene[2].IsFrozen) = (true, true);
+        EachMsUntil(scene, () => scene[0].ExitCode == 0);
     }
 
     [Fact]
@@ -93,13 +123,34 @@ public sealed class HandoverTests
     public void A_primary_that_stops_hands_over_to_the_member_that_has_restarted_already(int restarted)
     {
         ShardScene scene = Scene(isDurable: true);
-        Stop(scene[restarted]);
-        scene.Until(() => !scene[restarted].IsUp);
-        scene[restarted].Boot();
-        scene.Net.Run(4000);
+        Restart(scene, restarted);
         Stop(scene[0]);
         scene.AwaitSuccessor();
         Assert.Same(scene[restarted], scene.Primary);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(200)]
+    public void Clients_do_not_wait_for_a_restarted_member_that_the_majority_has_left_behind(int lagMs)
+    {
+        var scene = new ShardScene(isDurable: true, static options =>
+            (options.ClusterDurableCommit, options.AppendOnly, options.AppendFsync) = (CommitQuorum.Majority, true, AppendFsync.Always));
+        Restart(scene, 1);
+        scene.Until(() => scene[0].Node.Serving.Commit.Gate.CommitsByMajority);
+        scene[1].ReceivesAtMs = scene.Net.NowMs + 5000;
+        Assert.Equal(Ok, scene.Ask(scene[0], "SET a 1"));
+        scene.Net.Run(lagMs);
+        Stop(scene[0]);
+        Assert.True(scene.Net.RunUntil(() => scene[2].Node.SingleShard!.IsServing, 400) >= 0);
+    }
+
+    private static void Restart(ShardScene scene, int index)
+    {
+        Stop(scene[index]);
+        scene.Until(() => !scene[index].IsUp);
+        scene[index].Boot();
+        scene.Net.Run(4000);
     }
 
     private static ShardScene Scene(bool isDurable)

@@ -30,6 +30,7 @@ internal sealed class InSyncPolicy(
     Tenure tenure, Heartbeats beats, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
 {
     private const int GoneMs = 20;
+    private const int BehindMs = 100;
     private const int FirstBackOffMs = 500;
     private const int MaxBackOffMs = 30_000;
 
@@ -44,6 +45,9 @@ internal sealed class InSyncPolicy(
 
     /// <summary>Whether a replica is about to enter or to leave the set.</summary>
     public bool IsUrgent { get; private set; }
+
+    /// <summary>Whether a replica has left a write unconfirmed for longer than paused clients should wait.</summary>
+    public bool IsBehind(NodeId replica) => _replicas.GetValueOrDefault(replica)?.Lag.PendingMs(_lagNow) >= BehindMs;
 
     /// <summary>The claim has had to keep a member that was away or unfit.</summary>
     public void WasAbsent(Member member) => Of(member.Node).AbsentLife = member.Life;

@@ -310,6 +310,9 @@ internal sealed class Leadership : ITermCommit
         if (Tenure.Decided!.Mode < ShardMode.On && _host.Now - _proposedAt > timeoutMs
             && !Beats.HasMajority(Tenure.Decided, timeoutMs)) return new Resignation("too few voters answer");
         if (_handOver is not var (then, deadline)) return null;
+        // Any member will do for a node that stops, and none has been told yet.
+        if (_local.IsStopping && !then.IsUnfit && InSync.IsBehind(then.Successor) && BestSuccessor() is { IsNone: false } best)
+            then = then with { Successor = best };
         return hasOpenReplies && _host.Now < deadline ? null : FinishHandOver(then, deadline);
     }
 
@@ -322,7 +325,7 @@ internal sealed class Leadership : ITermCommit
 
     // In a rolling restart, a member that has had its turn will not have to hand over again.
     private long LastRestartMs(Member member) => _local.IsStopping && !Beats.CatchingUp.Contains(member.Node)
-        && _local.SeenStoppingAt.TryGetValue(member.Node, out MonotonicMs at) ? at.Value : long.MinValue;
+        && !InSync.IsBehind(member.Node) && _local.SeenStoppingAt.TryGetValue(member.Node, out MonotonicMs at) ? at.Value : long.MinValue;
 
     // Without an election to follow, the end of the term would also end the reads that this node still serves.
     private bool CanElect(bool withMyVote)
