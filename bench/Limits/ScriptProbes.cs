@@ -52,7 +52,7 @@ internal static class ScriptProbes
         }) { CapMb = 1024 },
         new("nesting of a reply", "", static trial =>
         {
-            trial.Refused("contains itself", "EVAL", "local t = {} t[1], t[2] = t, t return t", "0");
+            trial.Refused("reached lua stack limit", "EVAL", "local t = {} t[1], t[2] = t, t return t", "0");
             using Connection link = trial.Connect();
             link.Write("EVAL", "local t = {} for i = 1, 1e5 do t = {t} end return t", "0");
             string reply = "";

@@ -54,10 +54,15 @@ public sealed class Admission(NodeState node, ServingModule serving, UserTable u
         return false;
     }
 
-    // Clients show this text to their users; they recognize it by its beginning.
+    // As Redis.
     private const string ProtectedModeText =
-        "DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. " +
-        "In this mode connections are only accepted from the loopback interface. " +
-        "To accept others: set a password, or run CONFIG SET protected-mode no from a local connection, " +
-        "or put 'protected-mode no' into the configuration file and restart, or start the server with '--protected-mode no'.";
+        "DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. In " +
+        "this mode connections are only accepted from the loopback interface. If you want to connect from external computers to Redis " +
+        "you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode " +
+        "no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE SURE Redis is " +
+        "not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you " +
+        "can just disable the protected mode by editing the Redis configuration file, and setting the protected mode option to 'no', " +
+        "and then restarting the server. 3) If you started the server manually just for testing, restart it with the " +
+        "'--protected-mode no' option. 4) Set up an authentication password for the default user. NOTE: You only need to do one of " +
+        "the above things in order for the server to start accepting connections from the outside.";
 }

@@ -137,7 +137,7 @@ public sealed class StoredUsers(NodeState node, UserTable users)
             }
 
             string text = TextFile.ReadAsLatin1(done.Result);
-            then(UserFile.Read(text, node.Options.AclFile, node.Commands, users.AllChannelsByDefault, out string errors), errors);
+            then(UserFile.Read(text, node.Options.AclFile, node.Commands, users.AllChannelsByDefault, Warn, out string errors), errors);
         },
     });
 
@@ -160,9 +160,11 @@ public sealed class StoredUsers(NodeState node, UserTable users)
         return true;
     }
 
+    private void Warn(string text) => node.Host.Log(LogLevel.Warning, text);
+
     private void Abort(string error)
     {
-        node.Host.Log(LogLevel.Warning, error);
+        Warn(error);
         node.Host.Exit(1);
     }
 }

@@ -1,7 +1,7 @@
 // The ACL file (aclfile): one line for each user, "user NAME rule…". A line that begins with '#' is a comment; ACL SAVE drops it.
 //
 // All lines are read before any takes effect, and one error is enough to refuse the file. As Redis: the texts of the errors. Rules that are
-// not about commands may be passwords, so that they are not repeated.
+// not about commands may be passwords, so that they are not repeated. Hints at the cause go to the log.
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -16,7 +16,7 @@ internal static class UserFile
 {
     /// <summary>The rights of all users in the text, by name; null if there are <paramref name="errors"/>.</summary>
     public static SortedDictionary<string, UserRights>? Read(
-        string text, string fileName, CommandSet commands, bool allChannelsByDefault, out string errors)
+        string text, string fileName, CommandSet commands, bool allChannelsByDefault, Action<string> logHint, out string errors)
     {
         var users = new SortedDictionary<string, UserRights>(StringComparer.Ordinal);
         var faults = new StringBuilder();
@@ -28,8 +28,7 @@ internal static class UserFile
             // A name may be empty: then two spaces follow "user".
             if (ReadLine(line.Split(' '), (fileName, i + 1), commands, allChannelsByDefault, users) is not { Length: > 0 } fault) continue;
             faults.Append(fault);
-            if (LineHints.For(LosslessUtf8.GetString(Encoding.Latin1.GetBytes(line))) is { } hint) faults.Append(hint).Append(". ");
-            else if (line.Contains('\t', StringComparison.Ordinal)) faults.Append("The line contains tabs: separate rules with spaces. ");
+            if (HintFor(line, fault) is { } hint) logHint($"{fileName}:{i + 1}: {hint}.");
         }
 
         errors = "";
@@ -65,6 +64,13 @@ internal static class UserFile
         return UserRules.Join(joined, out _);
     }
 
+    private static string? HintFor(string line, string fault)
+    {
+        if (LineHints.For(LosslessUtf8.GetString(Encoding.Latin1.GetBytes(line))) is { } hint) return hint;
+        if (line.Contains('\t', StringComparison.Ordinal)) return "The line contains tabs: separate rules with spaces";
+        return fault.Contains(UserRules.Syntax, StringComparison.Ordinal) ? UserRules.Explained(UserRules.Syntax) : null;
+    }
+
     private static string? ReadLine(
         string[] words, (string File, int Line) at, CommandSet commands, bool allChannelsByDefault,
         SortedDictionary<string, UserRights> users)
@@ -91,7 +97,7 @@ internal static class UserFile
             else if (error is not null && !hasSyntaxError)
             {
                 // One error may cause others.
-                faults.Append($"{place}: {UserRules.Explained(error)}. ");
+                faults.Append($"{place}: {error}. ");
                 hasSyntaxError = true;
             }
         }

@@ -25,7 +25,7 @@ internal static class UserRules
     /// <summary>The only error that a rule can have without being wrong: its command may exist on another server.</summary>
     public const string UnknownCommand = "Unknown command or category name in ACL";
 
-    private const string Syntax = "Syntax error";
+    public const string Syntax = "Syntax error";
     private const string Beginnings = "; passwords begin with '>', key patterns with '~', channels with '&', commands with '+' or '-'";
     private const string AfterAllKeys = "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any "
         + "effect. Try 'resetkeys' to start with an empty list of patterns";

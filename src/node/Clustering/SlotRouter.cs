@@ -71,7 +71,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
             MoveIsOpen => "ERR Script attempted to delete all keys while hash slots are being handed over",
             NotServed => "ERR Script attempted to access a slot not served",
             var error when error != AddressUnknown && error.StartsWith("CLUSTERDOWN", StringComparison.Ordinal) =>
-                "ERR Script attempted to execute a command while the cluster is down" + (error == Down ? "" : $". {WhyNotServing}"),
+                "ERR Script attempted to execute a command while the cluster is down",
             _ => "ERR Script attempted to access a non local key in a cluster node",
         };
     }
@@ -201,9 +201,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         return found.Writes ? DownReadsOnly : null;
     }
 
-    private string NoPrimary => "CLUSTERDOWN " + WhyNotServing;
-
-    private string WhyNotServing => part.Shards!.WhyNotServing;
+    private string NoPrimary => "CLUSTERDOWN " + part.Shards!.WhyNotServing;
 
     private bool IsMoving(in FoundKeys found)
     {

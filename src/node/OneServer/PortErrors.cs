@@ -6,7 +6,7 @@ namespace Hexad.OneServer;
 /// <summary>The errors in which the port differs from one server.</summary>
 internal static class PortErrors
 {
-    public const string CrossSlot = "CROSSSLOT Keys in request don't hash to the same slot" + Hint;
+    public const string CrossSlot = "CROSSSLOT Keys in request don't hash to the same slot";
     public const string SortPattern = "CROSSSLOT The patterns of SORT must name keys in the slot of its other keys" + Hint;
     public const string LinkedKeys = "CROSSSLOT A key that is linked to others cannot leave their slot" + Hint;
 

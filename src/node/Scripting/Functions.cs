@@ -68,7 +68,7 @@ public sealed class Functions(NodeState node, ServingModule serving, Scripts scr
     {
         name = "";
         headerLength = 0;
-        if (!ScriptHeader.IsPresent(source)) return "ERR Missing library metadata" + ScriptHeader.EncodingHint(source);
+        if (!ScriptHeader.IsPresent(source)) return "ERR Missing library metadata";
         if (!ScriptHeader.TryRead(source, out ScriptHeader header) || header.Engine is null) return "ERR Invalid library metadata";
         headerLength = header.Length;
         string? found = null;

@@ -32,14 +32,6 @@ internal readonly ref struct ScriptHeader
 
     public static bool IsPresent(ReadOnlySpan<byte> source) => source.StartsWith("#!"u8);
 
-    /// <summary>What to add to an error about a source, if an editor has put an invisible mark before it; otherwise nothing.</summary>
-    public static string EncodingHint(ReadOnlySpan<byte> source) => source switch
-    {
-        [0xEF, 0xBB, 0xBF, ..] => " (the source begins with a byte order mark: save it as UTF-8 without BOM)",
-        [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] => " (the source is UTF-16: save it as UTF-8 without BOM)",
-        _ => "",
-    };
-
     /// <summary>Reads the line; false if it has no end. The engine is null if the line cannot be split into parts.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out ScriptHeader header)
     {

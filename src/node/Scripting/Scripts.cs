@@ -164,7 +164,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         ScriptHeader.ReadFlags(source, out _, out int headerLength);
         return sandbox.State.TryLoad(source[headerLength..], ChunkName, out function, out LuaException? error, isFollowed)
             ? null
-            : "ERR Error compiling script (new function): " + error.Value + ScriptHeader.EncodingHint(source);
+            : "ERR Error compiling script (new function): " + error.Value;
     }
 
     /// <summary>FCALL and FCALL_RO.</summary>

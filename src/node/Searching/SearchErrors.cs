@@ -34,7 +34,7 @@ internal static class SearchErrors
     public const string CommandDenied = "NOPERM User may not run this command in database 0 of every shard";
     public const string TimeoutWarning = "Timeout limit was reached";
     public const string TimeoutCode = "SEARCH_TIMEOUT ";
-    public const string Timeout = TimeoutCode + "Timeout limit was reached. See the options search-timeout and search-on-timeout";
+    public const string Timeout = TimeoutCode + TimeoutWarning;
 
     /// <summary>In place of <see cref="NoIndex"/>. Redis OM for Node compares it for equality before it creates an index.</summary>
     public const string NoIndexToDrop = "Unknown Index name";

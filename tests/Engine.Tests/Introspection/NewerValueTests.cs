@@ -14,8 +14,8 @@ public sealed class NewerValueTests
     {
         Conversation talk = new(new NodeOptions { EnableModuleCommand = ProtectedAction.Yes });
         Assert.Contains("$4\r\nname\r\n$9\r\nvectorset\r\n", talk.Call("MODULE", "LIST"), StringComparison.Ordinal);
-        Assert.Contains("does not support modules", talk.Call("MODULE", "LOAD", "a.so"), StringComparison.Ordinal);
-        Assert.Contains("does not support modules", talk.Call("MODULE", "LOADEX", "a.so"), StringComparison.Ordinal);
+        foreach (string load in (string[])["LOAD", "LOADEX"])
+            Assert.Equal("-ERR Error loading the extension. Please check the server logs.\r\n", talk.Call("MODULE", load, "a.so"));
         Assert.Contains("no such module", talk.Call("MODULE", "UNLOAD", "a"), StringComparison.Ordinal);
         Assert.Contains("+LIST", talk.Call("MODULE", "HELP"), StringComparison.Ordinal);
         Assert.StartsWith("-ERR MODULE command not allowed", new Conversation().Call("MODULE", "LOAD", "a.so"), StringComparison.Ordinal);

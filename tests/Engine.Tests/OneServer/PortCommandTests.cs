@@ -87,6 +87,7 @@ public sealed class PortCommandTests
             "SORT b BY w*", "SORT b GET {b}* STORE f",
         ];
         Assert.All(refused, calls => Assert.Matches("-CROSSSLOT .*hash tag", cluster.Talk(calls)));
+        Assert.Equal("-CROSSSLOT Keys in request don't hash to the same slot", cluster.Talk("TS.CREATERULE b f AGGREGATION sum 1"));
         Assert.Matches("^-CROSSSLOT .*cannot use DBSIZE.*Call it by itself. The", cluster.Talk("EVAL return(redis.call('DBSIZE')) 1 b"));
         Assert.Matches("^-CROSSSLOT .*cannot use KEYS.*within the key group", cluster.Talk("EVAL return(redis.call('KEYS','*')) 1 b"));
         Assert.Contains("-CROSSSLOT DBSIZE", cluster.Talk("MULTI; SET b 1; DBSIZE; SET f 1; EXEC"), StringComparison.Ordinal);

@@ -55,7 +55,7 @@ public sealed class ScriptViewTests
         scene.LoseShardAfter("SET", Key, "lost");
         NetClient client = scene.Primary.Connect();
         SendSlowly(scene.Primary, client, $"EVAL \"{Slow} return redis.call('get', '{Key}')\" 0");
-        Assert.StartsWith("-ERR Script attempted to execute a command while the cluster is down", scene.Reply(client));
+        Assert.StartsWith("-ERR Script attempted to execute a command while the cluster is down script: ", scene.Reply(client));
     }
 
     [Fact]

@@ -97,8 +97,8 @@ public sealed class NodeSearchTests
     }
 
     [Theory]
-    [InlineData(Count, "^-SEARCH_TIMEOUT")]
-    [InlineData("FT.AGGREGATE i *", "^-SEARCH_TIMEOUT")]
+    [InlineData(Count, "^-SEARCH_TIMEOUT Timeout limit was reached[.] The index is still being built")]
+    [InlineData("FT.AGGREGATE i *", "^-SEARCH_TIMEOUT Timeout limit was reached[.] The index is still being built")]
     [InlineData(Count + " TIMEOUT 1", @"^\d\d?$")]
     [InlineData("FT.AGGREGATE i * TIMEOUT 1", @"^\d")]
     [InlineData("FT.PROFILE i SEARCH QUERY * TIMEOUT 1", "Warning Timeout limit was reached")]
@@ -108,6 +108,15 @@ public sealed class NodeSearchTests
         (_host.InterruptsAtEachChance, _host.TickNs) = (true, 100_000);
         Assert.Matches(reply, Run($"FT.CONFIG SET TIMEOUT 1; {Create}; {query}"));
         Assert.Contains("search_timeouts:1", Run("INFO search"));
+    }
+
+    [Fact]
+    public void A_timeout_on_a_complete_index_has_the_text_of_Redis()
+    {
+        Run(Create);
+        Fill(500);
+        (_host.InterruptsAtEachChance, _host.TickNs) = (true, 100_000);
+        Assert.Equal("-SEARCH_TIMEOUT Timeout limit was reached", Run("FT.CONFIG SET TIMEOUT 1; FT.AGGREGATE i * LOAD *"));
     }
 
     [Fact]

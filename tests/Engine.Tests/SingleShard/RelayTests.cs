@@ -69,7 +69,7 @@ public sealed class RelayTests
     public void A_relayed_client_has_its_own_address_and_is_not_local()
     {
         var scene = new ShardScene(change: static options => options.EnableDebugCommand = ProtectedAction.Local);
-        Assert.StartsWith("-DENIED", scene.Ask(Relayed(scene[1], Afar), "PING"), StringComparison.Ordinal);
+        Assert.Matches("^-DENIED .* accepting connections from the outside[.]\r\n$", scene.Ask(Relayed(scene[1], Afar), "PING"));
         scene.Ask(scene[0], "CONFIG SET requirepass secret");
         NetClient client = Relayed(scene[1], Afar);
         Assert.StartsWith("-NOAUTH", scene.Ask(client, "GET a"), StringComparison.Ordinal);

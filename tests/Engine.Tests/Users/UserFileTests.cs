@@ -39,6 +39,17 @@ public sealed class UserFileTests
         Assert.Contains(node.Lines, line => line.Contains("Comments need a line of their own", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("user a secret", "users.acl:1: Syntax error")]
+    [InlineData("user a on\t+get", "users.acl:1: The line contains tabs")]
+    public void A_failed_load_has_the_reply_of_Redis_and_a_hint_in_the_log(string text, string hint)
+    {
+        NetHost node = WithFile([]);
+        node.Disk[File] = Encoding.ASCII.GetBytes(text);
+        Assert.StartsWith("-ERR users.acl:1: Syntax error. WARNING: ACL errors", _family.Run(node, "ACL LOAD"), StringComparison.Ordinal);
+        Assert.Contains(node.Lines, line => line.Contains(hint, StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Rules_that_remove_what_only_other_servers_have_are_kept()
     {

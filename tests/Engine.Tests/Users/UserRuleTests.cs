@@ -106,10 +106,11 @@ public sealed class UserRuleTests
     [Fact]
     public void A_file_is_read_as_a_whole_and_its_faults_show_no_passwords()
     {
-        var users = UserFile.Read("user a on >secret ~x\r\n\nuser b  +get \n", "users.acl", CommandTable.Set, false, out _);
+        var users = UserFile.Read("user a on >secret ~x\r\n\nuser b  +get \n", "users.acl", CommandTable.Set, false, Assert.Fail, out _);
         Assert.Equal(["a", "b"], users!.Keys);
         Assert.Null(UserFile.Read(
-            "user a <secret +nosuch\nuser a\nnobody b\nuser c (+get\n", "users.acl", CommandTable.Set, false, out string errors));
+            "user a <secret +nosuch\nuser a\nnobody b\nuser c (+get\n", "users.acl", CommandTable.Set, false, Assert.Fail,
+            out string errors));
         Assert.Equal("users.acl:1: The password you are trying to remove from the user does not exist. users.acl:1: Error in applying "
             + "operation '+nosuch': Unknown command or category name in ACL. WARNING: Duplicate user 'a' found on line 2. users.acl:3 "
             + "should start with user keyword followed by the username. users.acl:4: Unmatched parenthesis in selector definition. "

@@ -1,6 +1,7 @@
 // MODULE: Hexad loads no modules. Clients ask for the list to find out which commands there are, and configurations disable the command.
 using Hexad.Commands;
 using Hexad.Serving;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Engine;
 
@@ -9,7 +10,6 @@ namespace Hexad.Engine;
 internal static class ModuleCommands
 {
     private const Flags Changes = Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading | Flags.Protected;
-    private const string CannotLoad = "ERR Error loading the extension. Hexad does not support modules.";
 
     [Command("MODULE|LIST", arity: 2, Flags.Admin | Flags.NoScript, Group.Server, since: "4.0.0",
         Tips = "nondeterministic_output_order",
@@ -18,12 +18,12 @@ internal static class ModuleCommands
 
     [Command("MODULE|LOAD", arity: -3, Changes, Group.Server, since: "4.0.0", syntax: "path [arg+]",
         Summary = "Returns an error, because Hexad cannot load modules.", Complexity = "O(1)")]
-    internal static void Load(ref CommandContext call, Session session) => call.Reply.Error(CannotLoad);
+    internal static void Load(ref CommandContext call, Session session, NodeState node) => RefuseLoad(ref call, node);
 
     [Command("MODULE|LOADEX", arity: -3, Changes, Group.Server, since: "7.0.0",
         syntax: "path [CONFIG configs:{name value}++] [ARGS args+]",
         Summary = "Returns an error, because Hexad cannot load modules.", Complexity = "O(1)")]
-    internal static void LoadWithOptions(ref CommandContext call, Session session) => call.Reply.Error(CannotLoad);
+    internal static void LoadWithOptions(ref CommandContext call, Session session, NodeState node) => RefuseLoad(ref call, node);
 
     [Command("MODULE|UNLOAD", arity: 3, Changes, Group.Server, since: "4.0.0", syntax: "name",
         Summary = "Returns an error, because no module is loaded.", Complexity = "O(1)")]
@@ -37,4 +37,10 @@ internal static class ModuleCommands
         "LIST",
         "    Return the modules of Redis whose data types are built in. Hexad loads no modules, so LOAD, LOADEX and UNLOAD fail.",
     ]);
+
+    private static void RefuseLoad(ref CommandContext call, NodeState node)
+    {
+        node.Host.Log(LogLevel.Warning, "MODULE LOAD has failed: Hexad does not support modules.");
+        call.Reply.Error("ERR Error loading the extension. Please check the server logs."u8);
+    }
 }
