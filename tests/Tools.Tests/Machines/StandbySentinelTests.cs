@@ -22,6 +22,8 @@ public sealed class StandbySentinelTests
         Form(machines, 1, $"create{shape}");
         Form(machines, 4, $"create --standby-of {machines.Type(1, "token")}");
         machines.Type(1, "cli -e acl setuser web on >a >b >c");
+        foreach (string change in (string[])["local", "local --rotate", "local --rotate --finish"])
+            Assert.Contains("its source does not get this change", machines.Type(4, $"add-user {change}"));
         string first = NamedBy(machines, 2);
         for (int number = 4; number <= 6; number++) Await(machines, number, first);
         using Connection listener = Sentinel(machines, 5);

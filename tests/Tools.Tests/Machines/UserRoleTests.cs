@@ -1,4 +1,5 @@
 using System.Linq;
+using System.Text;
 
 using Hexad.Client;
 
@@ -33,6 +34,11 @@ public sealed class UserRoleTests
         foreach (string secret in machines[1].Disk.List($"{Root}/secrets"))
             Assert.DoesNotContain(machines.FileOn(1, $"secrets/{secret}")!.Trim(), options);
         Assert.Contains("Unknown role", machines.Type(1, "add-user other --role admin", exitCode: 1));
+
+        string edited = $"{machines.FileOn(1, "common.conf")}hide-secrets-from-config-get no\n";
+        machines[1].Disk.Place($"{Root}/common.conf", Encoding.UTF8.GetBytes(edited));
+        machines.Type(1, "service restart");
+        Assert.Contains("could read the cluster's secrets", machines.Type(1, "add-user other --role monitoring", exitCode: 1));
     });
 
     [Fact]
@@ -43,11 +49,13 @@ public sealed class UserRoleTests
         machines.Type(3, "service restart");
         using Connection client = LogIn(3, 6379, "web", passwords[0]);
         Assert.All(passwords, password => Assert.Equal("OK", client.Call("AUTH", "web", password).Text));
-        machines.Type(3, "add-user web --rotate --finish");
+        Assert.Contains("has 4 passwords", machines.Type(3, "add-user web --rotate --finish"));
         Assert.Contains("only one password", machines.Type(2, "add-user web --rotate --finish"));
         Assert.Equal(passwords[^1], Assert.Single(passwords, password => !client.Call("AUTH", "web", password).IsError));
         Assert.Equal("OK", client.Call("SET", "a", "1").Text);
 
+        Assert.DoesNotContain("unfinished", machines.Type(1, "add-user web --rotate"));
+        Assert.Contains("unfinished", machines.Type(1, "add-user web --rotate"));
         machines.Type(1, "cli -e acl setuser open on nopass");
         string[] refused = ["web --finish", "web --rotate --new-password", "web --rotate --role read-only", "x --rotate", "open --rotate"];
         foreach (string arguments in refused) machines.Type(1, $"add-user {arguments}", exitCode: 1);
@@ -61,7 +69,8 @@ public sealed class UserRoleTests
         machines.Type(1, "status --wait");
     }
 
-    private static string Add(SimulatedMachines machines, string arguments) => machines.Type(1, $"add-user {arguments}").Split('\n')[0];
+    private static string Add(SimulatedMachines machines, string arguments) =>
+        machines.Type(1, $"add-user {arguments}").Split('\n').Single(static line => line.Length > 0 && line.All(char.IsAsciiHexDigit));
 
     private static void AssertRights(Connection client, string[] allowed, string[] denied)
     {

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
@@ -19,11 +20,15 @@ internal static class UserCommand
             new(Rotate, "", "Adds a password to an existing user. The old ones stay valid"),
             new(Finish, "", $"With {Rotate}: removes all passwords but the newest"),
             new(NewPassword, "", "Replaces all passwords of an existing user at once, and keeps its rights"),
+            Consent.Yes,
         ], Run)
     { Example = "web\nexporter --role monitoring\nweb --rotate" };
 
     private const string Role = "--role", Rotate = "--rotate", Finish = "--finish";
     private const string OldPasswordsEnd = "The old passwords open no new connection. Those that are open stay.\n";
+    private const string OnlyOnStandby = "This region is a standby, and its source does not get this change. "
+        + "If the users follow the source, run the command there.";
+
     private const int PasswordBytes = 20, MaxNameLength = 64;
 
     /// <summary>What to tell whoever is about to give an application the user that may do everything.</summary>
@@ -54,11 +59,20 @@ internal static class UserCommand
                 + $"{line.Commands.Program("cli")} acl deluser {name}");
         }
 
+        if (role.ReadsOptions) RequireHiddenSecrets(node);
         if (isNew) AddPassword(line, node, name, ["on", .. role.Rules], $"added the user {name}");
         else if (line.Has(NewPassword)) ReplacePasswords(line, node, name);
         else if (line.Has(Finish)) FinishRotation(line, node, name);
         else BeginRotation(line, node, name);
         return 0;
+    }
+
+    private static void RequireHiddenSecrets(NodeSession node)
+    {
+        const string Option = "hide-secrets-from-config-get";
+        if (node.Call("CONFIG", "GET", Option).Find(Option)?.Text == "yes") return;
+        throw new MachineException($"This role could read the cluster's secrets with CONFIG GET. First set '{Option} yes' in the "
+            + "common.conf of each machine, and restart its service.");
     }
 
     private static void ReplacePasswords(CommandLine line, NodeSession node, string name)
@@ -70,7 +84,8 @@ internal static class UserCommand
     private static void BeginRotation(CommandLine line, NodeSession node, string name)
     {
         // The first password would lock out the clients of a user with "nopass".
-        _ = RequireHashes(node, name);
+        if (RequireHashes(node, name).Length > 1)
+            line.Warn($"An earlier rotation of {name} is unfinished. {Finish} will keep only the password that is printed now.");
         AddPassword(line, node, name, [], $"added a password to the user {name}");
         line.Console.WriteError("The old passwords stay valid. When all clients have the new one, run: "
             + $"{line.Typed($"add-user {name} {Rotate} {Finish}")}\n");
@@ -85,6 +100,9 @@ internal static class UserCommand
             return;
         }
 
+        List<string> warnings = node.IsStandby() ? [OnlyOnStandby] : [];
+        if (old.Length > 1) warnings.Add($"The user {name} has {old.Length + 1} passwords. Only that of the last {Rotate} will log in.");
+        Consent.Require(line, warnings);
         node.Call(["ACL", "SETUSER", name, .. old.Select(static hash => $"!{hash}")]);
         AuditLog.Write(line.Machine, $"removed the old passwords of the user {name}");
         line.Console.WriteError(OldPasswordsEnd);
@@ -97,9 +115,11 @@ internal static class UserCommand
 
     private static void AddPassword(CommandLine line, NodeSession node, string name, string[] rules, string auditLine)
     {
+        bool isStandby = node.IsStandby();
         string password = Convert.ToHexStringLower(Ambient.RandomBytes(PasswordBytes));
         node.Call(["ACL", "SETUSER", name, .. rules, $"#{UserPasswords.HashOf(password)}"]);
         line.Print(password);
+        if (isStandby) line.Warn(OnlyOnStandby);
         AuditLog.Write(line.Machine, auditLine);
         line.Console.WriteError("Store this password now: the cluster keeps only its hash. "
             + $"For the application's settings, run '{line.Typed($"connect --user {name}")}'.\n");

@@ -30,6 +30,8 @@ internal sealed record UserRole(string Name, string[] Rules)
 
     public static string Names => string.Join(", ", All.Select(static role => role.Name));
 
+    public bool ReadsOptions => Rules.Contains("+config|get");
+
     /// <summary>Without a name, that of an application.</summary>
     public static UserRole Find(string? name) => name is null ? All[0]
         : Array.Find(All, role => role.Name == name) ?? throw MachineException.Usage($"Unknown role '{name}'. Choose one of: {Names}.");
