@@ -83,6 +83,7 @@ internal static class LibrarySettings
     public static string BullMq(ClientTarget target) => $$"""
         {{NodeLogin(target)}}
         // For new Queue(name, { connection }) and new Worker(name, processor, { connection }).
+        // With BullMQ 5, give each job a jobId: ioredis 5 can send a call twice, even after a planned restart.
         const connection = {
         {{IoredisOptions(target)}}
           socketTimeout: 15000, // A worker blocks for up to 10 s.

@@ -29,6 +29,7 @@ const libraries = {
       return { work: () => new Worker(`notes${suffix}`, async job => note(job.data.number), { connection }).on('error', console.error) };
     }
     // ioredis 5 applies the socketTimeout of a closed connection to the next one, and then repeats a running call by itself.
+    // An id would also hide a reply that the server has lost, so the current version must do without.
     const options = number => (suffix ? { jobId: `note-${number}` } : {});
     const queues = ['kept', 'notes'].map(queue => new Queue(queue + suffix, { connection }).on('error', console.error));
     return {

@@ -53,6 +53,9 @@ def use_mutex():
         if not client.blpop("mutex", 2):
             raise TimeoutError("no token")
         time.sleep(HOLD_SECONDS)
+        # The final count would miss a second token that a later restart loses.
+        if insist(lambda: client.llen("mutex")):
+            sys.exit("The mutex has a second token.")
         insist(lambda: release(["mutex", turns], [number]))
 
     return hold, lambda: client.smembers(turns)
