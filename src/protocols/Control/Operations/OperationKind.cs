@@ -1,0 +1,66 @@
+namespace Hexad.Control;
+
+/// <summary>All long work of a cluster. Records store these names, so they never change. Each has a row of conflicts.</summary>
+public enum OperationKind
+{
+    /// <summary>A kind of a later release.</summary>
+    Unknown,
+
+    Join,
+    Drain,
+    Resize,
+    Division,
+    Rebalance,
+
+    /// <summary>A command of the cluster tool, such as a backup, that keeps the slots in place.</summary>
+    SlotHold,
+
+    Import,
+    CutOver,
+    KeyMove,
+    Restore,
+    Switch,
+    Rotation,
+
+    /// <summary>The rotation after a theft.</summary>
+    Theft,
+
+    Rebuild,
+    Recovery,
+    Promotion,
+
+    /// <summary>The stop of a machine, about which <c>hexad service check</c> asks.</summary>
+    Stop,
+
+    /// <summary>A stop after which the machine runs an older release.</summary>
+    Downgrade,
+}
+
+public enum OperationState
+{
+    /// <summary>A state of a later release. This release leaves such an operation alone.</summary>
+    Unknown,
+
+    Running,
+    Cancelling,
+
+    /// <summary>It has stopped halfway, and waits for the operator.</summary>
+    Failed,
+
+    Done,
+
+    /// <summary>It has ended without an effect, or the operator has dismissed it.</summary>
+    Cancelled,
+}
+
+/// <summary>Where the work of an operation can run.</summary>
+public enum OperationPlace
+{
+    /// <summary>Only in the command that has submitted it, which has a file or credentials that the services lack.</summary>
+    Terminal,
+
+    /// <summary>Only in the service of its owner.</summary>
+    OneMachine,
+
+    AnyMachine,
+}
