@@ -43,7 +43,7 @@ public sealed partial class PortChoiceTests
 
     [Fact]
     public void Connect_prints_the_handler_that_is_tested() =>
-        Assert.Equal(HandlerIn("tests/Embedded.Tests/Clients.cs"), HandlerIn("src/tools/Machines/Clients/LibrarySettings.cs"));
+        Assert.Equal(HandlerIn("tests/Embedded.Tests/Clients.cs"), HandlerIn("src/tools/Machines/Verbs/Clients/LibrarySettings.cs"));
 
     private static string[] HandlerIn(string file) =>
         Assert.Single(Handler().Matches(File.ReadAllText(SourceTree.PathTo(file)))).Value.Split('\n', StringSplitOptions.TrimEntries);
