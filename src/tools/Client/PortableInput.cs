@@ -10,7 +10,7 @@ namespace Hexad.Client;
 /// </summary>
 internal sealed class PortableInput : StandardInputStream
 {
-    private const int LookEveryMs = 20;
+    private const int PollEveryMs = 20;
 
     private readonly Lazy<Stream> _input = new(Console.OpenStandardInput);
     private readonly byte[] _ahead = new byte[1];
@@ -18,7 +18,7 @@ internal sealed class PortableInput : StandardInputStream
 
     public override bool WaitBefore(Connection connection)
     {
-        for (int waitMs = 0; !connection.IsAborted && !connection.WaitReadable(waitMs); waitMs = LookEveryMs)
+        for (int waitMs = 0; !connection.IsAborted && !connection.WaitReadable(waitMs); waitMs = PollEveryMs)
         {
             if (HasBuffered) return true;
             if (Console.IsInputRedirected ? (_readAhead ??= _input.Value.ReadAsync(_ahead, 0, 1)).IsCompleted : Console.KeyAvailable)

@@ -35,13 +35,13 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
     public bool IsInterrupted { get; private set; }
 
     /// <summary>Returns the exit code.</summary>
-    public int Begin(Regrouping survey)
+    public int Begin(Regrouping observation)
     {
         if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|READERS")) is { } older)
             return log.Fail($"{log.Option("move-keys")} needs Hexad 0.6.0, so upgrade {older.Address} first. Nothing was changed.");
-        double seconds = 1 + (survey.KeyCount / MovedKeysPerSecond) + (survey.Bytes / MovedBytesPerSecond)
+        double seconds = 1 + (observation.KeyCount / MovedKeysPerSecond) + (observation.Bytes / MovedBytesPerSecond)
             + (map.Masters.Sum(static it => it.CountKeys()) / KeysPerSecond) + (map.Masters.Max(SlotLoads.DatasetBytes) / BytesPerSecond);
-        log.Line($"{survey.KeyCount} keys with {survey.Bytes} bytes get another slot. Their calls pause for about "
+        log.Line($"{observation.KeyCount} keys with {observation.Bytes} bytes get another slot. Their calls pause for about "
             + $"{Math.Ceiling(seconds)} s, and calls on other keys go on.");
         return Run("Move them now? (type 'yes' to accept): ");
     }

@@ -28,7 +28,7 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
     {
         if (!new ClusterCheck(map, log, request).CanTakeKeys(quiet: true))
             return Refuse("Keys can change their slots only in a cluster without these errors.");
-        if (!map.Masters.All(master => master.InEachDatabase(_ => Survey(master, request.MoveKeys)))) return false;
+        if (!map.Masters.All(master => master.InEachDatabase(_ => Observe(master, request.MoveKeys)))) return false;
         if (map.Observe(log) is not { } cluster) return false;
         var memory = new ShardRoom(cluster, request.AllowEviction);
         if (_splitRules.Count > 0)
@@ -54,7 +54,7 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
 
     private bool Moves(byte[] key) => present.SlotOf(key) != target.SlotOf(key);
 
-    private bool Survey(ClusterNode master, bool keepsOriginals)
+    private bool Observe(ClusterNode master, bool keepsOriginals)
     {
         if (SeriesRule.SplitBy(target, master) is not { } rules) return false;
         _splitRules.AddRange(rules);

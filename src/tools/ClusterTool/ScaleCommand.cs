@@ -35,15 +35,15 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         {
             scaleLock.Acquire();
             using var round = new ScaleRound(_endpoints, request, log, measuresSlots: decision is NeedsSlotBytes);
-            Membership survey = round.Membership;
+            Membership observation = round.Membership;
             // A run whose arguments do not fit must not displace an earlier one.
-            Decision? obstacle = round.Ambiguity ?? _reconciler.CheckRequirements(survey) ?? scaleLock.Precedence(round);
-            decision = _reconciler.Next(survey, Ambient.NowMs, obstacle);
+            Decision? obstacle = round.Ambiguity ?? _reconciler.CheckRequirements(observation) ?? scaleLock.Precedence(round);
+            decision = _reconciler.Next(observation, Ambient.NowMs, obstacle);
             if (_reconciler.Target is { } target) NoteOnce($"*** Goal: {target}");
             if (decision is Step && scaleLock.IsUnavailable)
                 NoteOnce("*** Without CLIENT SETNAME and CLIENT LIST, this run has no lock. Start no other run until it has ended.");
             if (decision is Step step && (scaleLock.Doubt ?? Take(step, round)) is { } failure)
-                decision = _reconciler.Next(survey, Ambient.NowMs, failure);
+                decision = _reconciler.Next(observation, Ambient.NowMs, failure);
             switch (decision)
             {
                 case Step when request.DryRun: return 0;

@@ -30,7 +30,7 @@ public sealed class ResizePlanTests
     [InlineData(900, null, null, "1 standby_state:importing", FindingCode.ClusterBusy)]
     [InlineData(1100, null, null, "1 used_memory:1073741824", null)]
     public void A_size_is_refused_for(int? megabytes, int? replicas, int? shards, string change, FindingCode? code) =>
-        Assert.Equal(code, RefusalOf(Survey(change), new(megabytes * Megabyte, replicas, shards))?.Code);
+        Assert.Equal(code, RefusalOf(Observe(change), new(megabytes * Megabyte, replicas, shards))?.Code);
 
     [Theory]
     [InlineData(4000, 1)]
@@ -38,9 +38,9 @@ public sealed class ResizePlanTests
     [InlineData(1024, 2)]
     public void The_size_that_a_refusal_names_is_accepted(int megabytes, int replicas)
     {
-        ScaleSurvey survey = Survey();
-        AdvisedCommand advised = RefusalOf(survey, new(megabytes * Megabyte, replicas, null))!.Remedy.Commands[^1];
-        Assert.Null(RefusalOf(survey, new(InitCommand.NodeBytesOf(advised.Arguments[1].Value), replicas, null)));
+        ScaleObservation observation = Observe();
+        AdvisedCommand advised = RefusalOf(observation, new(megabytes * Megabyte, replicas, null))!.Remedy.Commands[^1];
+        Assert.Null(RefusalOf(observation, new(InitCommand.NodeBytesOf(advised.Arguments[1].Value), replicas, null)));
     }
 
     [Theory]
@@ -49,10 +49,10 @@ public sealed class ResizePlanTests
     [InlineData("volatile-lru", false)]
     public void Only_a_cache_evicts_and_only_when_asked(string policy, bool evicts)
     {
-        ScaleSurvey survey = Survey($"123456 maxmemory_policy:{policy}");
+        ScaleObservation observation = Observe($"123456 maxmemory_policy:{policy}");
         var request = new ResizeRequest(100 * Megabyte, null, null) { IsForced = true };
-        Assert.Equal(evicts, RefusalOf(survey, request)!.Remedy.Text.Contains("--allow-eviction"));
-        Assert.Equal(evicts, RefusalOf(survey, request with { AllowsEviction = true }) is null);
+        Assert.Equal(evicts, RefusalOf(observation, request)!.Remedy.Text.Contains("--allow-eviction"));
+        Assert.Equal(evicts, RefusalOf(observation, request with { AllowsEviction = true }) is null);
     }
 
     [Theory]
@@ -60,42 +60,43 @@ public sealed class ResizePlanTests
     [InlineData(800, true)]
     [InlineData(500, false)]
     public void With_a_dead_node_a_size_that_holds_the_data_can_be_set_by_hand(int megabytes, bool isAdvised) =>
-        Assert.Equal(isAdvised, RefusalOf(Survey("4 gone"), new(megabytes * Megabyte, null, null))!.Remedy.Advises("CONFIG"));
+        Assert.Equal(isAdvised, RefusalOf(Observe("4 gone"), new(megabytes * Megabyte, null, null))!.Remedy.Advises("CONFIG"));
 
     [Fact]
     public void A_second_change_of_the_memory_keeps_the_shard_that_a_join_has_added_meanwhile()
     {
-        ClusterSize former = Survey().Size with { Shards = 2 };
+        ClusterSize former = Observe().Size with { Shards = 2 };
         var first = new Resize(former, former with { NodeMemoryBytes = 1500 * Megabyte });
-        ScaleSurvey survey = With(Survey(), goal => goal with { Resize = first });
-        Assert.False(new ResizePlan(survey, new(1600 * Megabyte, null, null)).Change!.ChangesLayout);
+        ScaleObservation observation = With(Observe(), goal => goal with { Resize = first });
+        Assert.False(new ResizePlan(observation, new(1600 * Megabyte, null, null)).Change!.ChangesLayout);
     }
 
     [Fact]
     public void If_the_old_size_has_no_room_either_the_advised_command_keeps_the_present_one()
     {
-        ScaleSurvey survey = Survey("123456 facts_manager_phase:waiting", "123456 facts_manager_code:no-room");
-        Resize stuck = new Resize(survey.Size with { Shards = 1 }, survey.Size).Undo(UndoCause.Canceled);
-        survey = With(survey, goal => goal with { Resize = stuck });
-        Assert.EndsWith("hexad scale --replicas 1 --shards 3", Assert.Single(new SizeFindings(survey).All()).Remedy.Text);
-        Assert.Null(RefusalOf(survey, new(null, 1, 3)));
-        Assert.Equal(survey.Size, new ResizePlan(survey, new(null, 1, 3)).Change!.Target);
+        ScaleObservation observation = Observe("123456 facts_manager_phase:waiting", "123456 facts_manager_code:no-room");
+        Resize stuck = new Resize(observation.Size with { Shards = 1 }, observation.Size).Undo(UndoCause.Canceled);
+        observation = With(observation, goal => goal with { Resize = stuck });
+        Assert.EndsWith("hexad scale --replicas 1 --shards 3", Assert.Single(new SizeFindings(observation).All()).Remedy.Text);
+        Assert.Null(RefusalOf(observation, new(null, 1, 3)));
+        Assert.Equal(observation.Size, new ResizePlan(observation, new(null, 1, 3)).Change!.Target);
     }
 
     [Fact]
     public void Fewer_replicas_than_writes_need_are_refused()
     {
-        ScaleSurvey survey = With(Survey(), static goal => goal with { Replicas = 2 });
-        Assert.Null(RefusalOf(survey with { WriteQuorum = 1 }, new(null, 1, null)));
-        Assert.Equal(FindingCode.WritesRefused, RefusalOf(survey with { WriteQuorum = 2 }, new(null, 1, null))?.Code);
+        ScaleObservation observation = With(Observe(), static goal => goal with { Replicas = 2 });
+        Assert.Null(RefusalOf(observation with { WriteQuorum = 1 }, new(null, 1, null)));
+        Assert.Equal(FindingCode.WritesRefused, RefusalOf(observation with { WriteQuorum = 2 }, new(null, 1, null))?.Code);
     }
 
     [Fact]
     public void A_silent_standby_keeps_its_source_from_growing_but_not_from_shrinking()
     {
-        ScaleSurvey survey = Survey() with { Regions = [new RegionSize("west", "w1", TakesWrites: false, Shards: 0, NodeMemoryBytes: 0)] };
-        Assert.Equal(FindingCode.RegionAbsent, RefusalOf(survey, new(1500 * Megabyte, null, null))?.Code);
-        Assert.Null(RefusalOf(survey, new(900 * Megabyte, null, null)));
+        ScaleObservation observation =
+            Observe() with { Regions = [new RegionSize("west", "w1", TakesWrites: false, Shards: 0, NodeMemoryBytes: 0)] };
+        Assert.Equal(FindingCode.RegionAbsent, RefusalOf(observation, new(1500 * Megabyte, null, null))?.Code);
+        Assert.Null(RefusalOf(observation, new(900 * Megabyte, null, null)));
     }
 
     [Theory]
@@ -104,8 +105,9 @@ public sealed class ResizePlanTests
     [InlineData(2000, Severity.Note)]
     public void A_smaller_standby_leaves_the_exit_code_of_status_as_it_is(int megabytes, Severity? severity)
     {
-        ScaleSurvey survey = Survey() with { Regions = [new RegionSize("west", "w1", TakesWrites: false, 1, megabytes * Megabyte)] };
-        Assert.Equal(severity, new SizeFindings(survey).OfRegions().SingleOrDefault()?.Severity);
+        ScaleObservation observation =
+            Observe() with { Regions = [new RegionSize("west", "w1", TakesWrites: false, 1, megabytes * Megabyte)] };
+        Assert.Equal(severity, new SizeFindings(observation).OfRegions().SingleOrDefault()?.Severity);
     }
 
     [Theory]
@@ -116,9 +118,9 @@ public sealed class ResizePlanTests
     [InlineData(12, 512, 0, "hexad scale --shards 6")]
     public void A_smaller_standby_is_advised_what_its_machines_allow(int shards, int megabytes, int replicas, string command)
     {
-        ScaleSurvey survey = With(Survey("123456 standby_state:following"), goal => goal with { Replicas = replicas });
-        survey = survey with { Regions = [new RegionSize("east", "e1", TakesWrites: true, shards, megabytes * Megabyte)] };
-        Assert.Contains(command, Assert.Single(new SizeFindings(survey).OfRegions()).Remedy.Commands[0].Text);
+        ScaleObservation observation = With(Observe("123456 standby_state:following"), goal => goal with { Replicas = replicas });
+        observation = observation with { Regions = [new RegionSize("east", "e1", TakesWrites: true, shards, megabytes * Megabyte)] };
+        Assert.Contains(command, Assert.Single(new SizeFindings(observation).OfRegions()).Remedy.Commands[0].Text);
     }
 
     [Theory]
@@ -127,17 +129,17 @@ public sealed class ResizePlanTests
     [InlineData(1536, 1, "hexad token")]
     public void Before_memory_is_full_status_has_the_cheapest_step(int megabytes, int replicas, string command)
     {
-        ScaleSurvey survey = Survey($"123456 maxmemory:{megabytes * Megabyte}", $"1 used_memory:{megabytes * Megabyte * 4 / 5}");
-        Finding found = Assert.Single(new SizeFindings(With(survey, goal => goal with { Replicas = replicas })).All());
+        ScaleObservation observation = Observe($"123456 maxmemory:{megabytes * Megabyte}", $"1 used_memory:{megabytes * Megabyte * 4 / 5}");
+        Finding found = Assert.Single(new SizeFindings(With(observation, goal => goal with { Replicas = replicas })).All());
         Assert.Equal((FindingCode.MemoryFilling, Severity.Note, command), (found.Code, found.Severity, found.Remedy.Commands[0].Text));
     }
 
     [Fact]
     public void Client_buffers_are_no_reason_to_grow_but_keep_the_memory_from_being_lowered()
     {
-        ScaleSurvey survey = Survey($"1 used_memory:{820 * Megabyte}", $"1 mem_clients_normal:{700 * Megabyte}");
-        Assert.DoesNotContain(new SizeFindings(survey).All(), static found => found.Code == FindingCode.MemoryFilling);
-        Assert.Contains("Client buffers take 700 MB", RefusalOf(survey, new(512 * Megabyte, null, null))!.Reason);
+        ScaleObservation observation = Observe($"1 used_memory:{820 * Megabyte}", $"1 mem_clients_normal:{700 * Megabyte}");
+        Assert.DoesNotContain(new SizeFindings(observation).All(), static found => found.Code == FindingCode.MemoryFilling);
+        Assert.Contains("Client buffers take 700 MB", RefusalOf(observation, new(512 * Megabyte, null, null))!.Reason);
     }
 
     [Theory]
@@ -145,19 +147,19 @@ public sealed class ResizePlanTests
     [InlineData("allkeys-lru", false)]
     public void Keys_without_an_expiry_fill_a_shard_unless_it_evicts_any_key(string policy, bool isFilling)
     {
-        ScaleSurvey survey = Survey($"123456 maxmemory_policy:{policy}", $"1 used_memory:{820 * Megabyte}");
-        Assert.Equal(isFilling, new SizeFindings(survey).All().Any(static found => found.Code == FindingCode.MemoryFilling));
+        ScaleObservation observation = Observe($"123456 maxmemory_policy:{policy}", $"1 used_memory:{820 * Megabyte}");
+        Assert.Equal(isFilling, new SizeFindings(observation).All().Any(static found => found.Code == FindingCode.MemoryFilling));
     }
 
     [Fact]
     public void A_repeated_command_waits_for_the_first_and_another_one_keeps_its_way_back()
     {
         var request = new ResizeRequest(1500 * Megabyte, 2, null);
-        Resize first = new ResizePlan(Survey(), request).Change!;
-        ScaleSurvey survey = With(Survey("4 gone"), goal => ClusterGoal.Parse((goal with { Resize = first }).Encode())!);
-        Assert.Equal(first, new ResizePlan(survey, request).Change);
-        Assert.Null(RefusalOf(survey, request));
-        Resize second = new ResizePlan(survey, new(1600 * Megabyte, null, null)).Change!;
+        Resize first = new ResizePlan(Observe(), request).Change!;
+        ScaleObservation observation = With(Observe("4 gone"), goal => ClusterGoal.Parse((goal with { Resize = first }).Encode())!);
+        Assert.Equal(first, new ResizePlan(observation, request).Change);
+        Assert.Null(RefusalOf(observation, request));
+        Resize second = new ResizePlan(observation, new(1600 * Megabyte, null, null)).Change!;
         Assert.Equal((first.From, 2, 2), (second.From, second.To.Shards, second.To.Replicas));
     }
 
@@ -166,19 +168,19 @@ public sealed class ResizePlanTests
     [InlineData("resize applying none 1,1,1,1 2,1,1,0 keep")]
     [InlineData("resize applying none 1,1,1,1")]
     public void A_line_that_is_not_understood_stops_the_manager(string line) =>
-        Assert.NotNull(ClusterGoal.Parse($"{Survey().State.Goal.Encode()}\n{line}")!.WhyNotUnderstood);
+        Assert.NotNull(ClusterGoal.Parse($"{Observe().State.Goal.Encode()}\n{line}")!.WhyNotUnderstood);
 
-    private static Finding? RefusalOf(ScaleSurvey survey, ResizeRequest request) =>
-        new ResizePlan(survey, request).Proposal().Refusals.DistinctBy(static found => found.Code).SingleOrDefault();
+    private static Finding? RefusalOf(ScaleObservation observation, ResizeRequest request) =>
+        new ResizePlan(observation, request).Proposal().Refusals.DistinctBy(static found => found.Code).SingleOrDefault();
 
-    private static ScaleSurvey With(ScaleSurvey survey, Func<ClusterGoal, ClusterGoal> change) =>
-        survey with { State = survey.State with { Goal = change(survey.State.Goal) } };
+    private static ScaleObservation With(ScaleObservation observation, Func<ClusterGoal, ClusterGoal> change) =>
+        observation with { State = observation.State with { Goal = change(observation.State.Goal) } };
 
-    private static ScaleSurvey Survey(params string[] changes)
+    private static ScaleObservation Observe(params string[] changes)
     {
         StatusReport report = StatusReportTests.Report([
             $"123456 hexad_version:{Versions.Hexad}", $"123456 maxmemory:{1024 * Megabyte}", $"123456 repl_backlog_size:{32 * Megabyte}",
             $"123456 used_memory:{600 * Megabyte}", .. changes.Where(static change => change.Length > 0)]);
-        return new ScaleSurvey(report.State, report.Services, [], CommandText.Plain);
+        return new ScaleObservation(report.State, report.Services, [], CommandText.Plain);
     }
 }

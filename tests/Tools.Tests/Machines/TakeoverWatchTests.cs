@@ -94,9 +94,9 @@ public sealed class TakeoverWatchTests
     private long? TakeoverWithin(long limitMs)
     {
         var reader = new RegisteredReader("backup", "id", "", "", _idleMs, 0, _uploadedMs, $"hexad-backup:{_present.ReaderName}");
-        var sight = new BackupSight(_present, _goal, [reader], _takesWrites);
+        var observation = new BackupObservation(_present, _goal, [reader], _takesWrites);
         for (long startMs = _nowMs; _nowMs - startMs < limitMs; _nowMs += StepMs)
-            if (_watch.IsProofDue(sight, () => _service, _nowMs) && _watch.NoteProof(_passesProof, _nowMs)) return _nowMs - startMs;
+            if (_watch.IsProofDue(observation, () => _service, _nowMs) && _watch.NoteProof(_passesProof, _nowMs)) return _nowMs - startMs;
         return null;
     }
 }

@@ -20,7 +20,7 @@ public sealed class DrainCheckTests
     public void Only_a_cache_shrinks_below_its_data_and_only_with_the_flag(string info, bool allowsEviction, string outcome)
     {
         _cluster.Nodes.ForEach(node => node.Info = info);
-        var state = new ManagedState(_cluster.Goal, ManagerStatus.Of(new Done(""), 0), _cluster.Survey().Cluster);
+        var state = new ManagedState(_cluster.Goal, ManagerStatus.Of(new Done(""), 0), _cluster.Observe().Cluster);
         Assert.Contains(outcome, state.WhyStays(_cluster.Goal.Machines[0], isLost: false, CommandText.Plain, allowsEviction) ?? "accepted");
     }
 

@@ -48,7 +48,7 @@ public sealed class GoalReleaseTests
         Assert.Null(WhyRefused(_cluster.Goal with { UnknownLines = ["later 2"] }));
         string stored = _cluster.Goal.Encode();
         _cluster.Add("d");
-        Assert.Contains("d:1 has 0.6.0", GoalGate.WhyRefused(stored, _cluster.Goal, _ => _cluster.Survey().Listed));
+        Assert.Contains("d:1 has 0.6.0", GoalGate.WhyRefused(stored, _cluster.Goal, _ => _cluster.Observe().Listed));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class GoalReleaseTests
 
     private ClusterGoal GoalWith(string line) => ClusterGoal.Parse($"{_cluster.Goal.Encode()}\n{line}")!;
 
-    private string? WhyRefused(ClusterGoal goal) => GoalGate.WhyRefused(_cluster.Goal.Encode(), goal, _ => _cluster.Survey().Listed);
+    private string? WhyRefused(ClusterGoal goal) => GoalGate.WhyRefused(_cluster.Goal.Encode(), goal, _ => _cluster.Observe().Listed);
 
     private void Upgrade(string machines)
     {

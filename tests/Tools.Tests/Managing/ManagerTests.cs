@@ -336,7 +336,7 @@ public sealed class ManagerTests
         _cluster = new ModelCluster("abcd", "ab bc cd da");
         _cluster.Nodes.ForEach(node => node.Info = $"maxmemory:1000\nused_memory:{usedBytes}");
         foreach (char machine in silent) _cluster.Power($"{machine}", isUp: false);
-        var state = new ManagedState(_cluster.Goal, ManagerStatus.Of(new Done(""), 0), _cluster.Survey().Cluster);
+        var state = new ManagedState(_cluster.Goal, ManagerStatus.Of(new Done(""), 0), _cluster.Observe().Cluster);
         Assert.Equal(3800, state.CapacityBytes);
         Assert.Contains(refusal ?? "accepted", state.WhyStays(_cluster.Goal.Machines[0], isLost, CommandText.Plain) ?? "accepted");
     }

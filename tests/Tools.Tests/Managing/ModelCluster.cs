@@ -118,7 +118,7 @@ internal sealed class ModelCluster
     public Decision Round()
     {
         NowMs += RoundMs;
-        Decision decision = _manager.Next(Goal, Survey(), new Fence("entry", "value"), NowMs);
+        Decision decision = _manager.Next(Goal, Observe(), new Fence("entry", "value"), NowMs);
         if (decision is GoalChange change) Goal = change.Goal;
         if (decision is not Step step) return decision;
         Order? failed = step.Orders.FirstOrDefault(Fails);
@@ -128,7 +128,7 @@ internal sealed class ModelCluster
         return step;
     }
 
-    public Membership Survey()
+    public Membership Observe()
     {
         Dictionary<ModelNode, NodeView> views = Nodes.ToDictionary(static node => node, ViewOf);
         return new Membership([.. Goal.Addresses], [.. Nodes.Where(static node => node.IsUp).Select(node => new ObservedNode(node.Address,

@@ -10,15 +10,16 @@ namespace Hexad.Control;
 /// and the service of that machine does the rest.
 /// </summary>
 internal sealed class DivisionRound(
-    Division division, ManagedSurvey survey, NodeHealth health, FencedSteps steps, Func<Step, Decision> unlessBackingOff)
+    Division division, ManagedObservation observation, NodeHealth health, FencedSteps steps, Func<Step, Decision> unlessBackingOff)
 {
     private const string WritesHaveMoved = "this region no longer takes the writes";
     private const string GroupsHaveChanged = "the key groups were changed after its plan";
 
-    private readonly ObservedCluster _cluster = survey.Cluster;
+    private readonly ObservedCluster _cluster = observation.Cluster;
 
     // Spares first, and the primary last, so that its clients are moved only once.
-    private readonly ObservedNode[] _toRestart = [.. survey.Cluster.Nodes.Where(node => node.IsSingleShard == division.WantsShardedNodes)
+    private readonly ObservedNode[] _toRestart =
+        [.. observation.Cluster.Nodes.Where(node => node.IsSingleShard == division.WantsShardedNodes)
         .OrderBy(static node => node.Serves).ThenBy(static node => node.Self.IsSlave)];
 
     private ObservedNode Primary => _cluster.Nodes.First(static node => node.Serves);
@@ -97,11 +98,11 @@ internal sealed class DivisionRound(
         if (_toRestart.Length > 0) return RestartNext();
         if (!IsAnyConverting)
         {
-            ClusterGoal goal = survey.Goal with { Division = division.Advance(), Replicas = division.Replicas };
+            ClusterGoal goal = observation.Goal with { Division = division.Advance(), Replicas = division.Replicas };
             return new GoalChange(goal, "All machines have restarted");
         }
 
-        return survey.Silent is [var silent, ..]
+        return observation.Silent is [var silent, ..]
             ? new Wait(WaitReason.SilentNode, $"the division needs {silent.Name}. Start its machine, or drain that as lost")
             : new Wait(WaitReason.NotInSync, "the nodes have yet to hear that all have restarted");
     }
@@ -109,7 +110,7 @@ internal sealed class DivisionRound(
     // A machine that was away is taken back when it returns.
     private Decision? Undo(Wait? hold)
     {
-        if (IsAnyConverting && (_toRestart.Length > 0 || survey.Silent.Length == 0)) return hold ?? EndConversion();
+        if (IsAnyConverting && (_toRestart.Length > 0 || observation.Silent.Length == 0)) return hold ?? EndConversion();
         if (!division.HasEnded) return Advance("The cluster stays a single shard");
         return division.Turn.Length == 0 ? null : Change(division with { Turn = "" }, "All machines have restarted");
     }
@@ -138,5 +139,5 @@ internal sealed class DivisionRound(
 
     private GoalChange Advance(string text) => Change(division.Advance(), text);
 
-    private GoalChange Change(Division next, string text) => new(survey.Goal with { Division = next }, text);
+    private GoalChange Change(Division next, string text) => new(observation.Goal with { Division = next }, text);
 }

@@ -68,13 +68,13 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
 
     private ManagerRound Observe(ClusterGoal goal, Membership membership, Fence fence, long nowMs, Roster? roster)
     {
-        var survey = new ManagedSurvey(goal, membership, roster ?? new Roster([]));
-        _health.Observe(survey, nowMs);
-        int shardCount = survey.Cluster.Nodes.Count(static node => node.Serves);
+        var observation = new ManagedObservation(goal, membership, roster ?? new Roster([]));
+        _health.Observe(observation, nowMs);
+        int shardCount = observation.Cluster.Nodes.Count(static node => node.Serves);
         if (shardCount != _shards.Count) _shards = (shardCount, nowMs);
         foreach ((Intent intent, Attempt attempt) in _attempts)
             if (nowMs - attempt.EndedMs > 2 * LongestBackoffMs) _attempts.Remove(intent);
-        return new ManagerRound(survey, _health, fence, step => UnlessBackingOff(step, nowMs), commands);
+        return new ManagerRound(observation, _health, fence, step => UnlessBackingOff(step, nowMs), commands);
     }
 
     private Decision UnlessBackingOff(Step step, long nowMs)

@@ -14,20 +14,20 @@ using System.Linq;
 namespace Hexad.Control;
 
 internal sealed class ManagerRound(
-    ManagedSurvey survey, NodeHealth health, Fence fence, Func<Step, Decision> unlessBackingOff, CommandText commands)
+    ManagedObservation observation, NodeHealth health, Fence fence, Func<Step, Decision> unlessBackingOff, CommandText commands)
 {
     private const int SlotsAtOnce = 512;
 
-    private readonly ClusterGoal _goal = survey.Goal;
-    private readonly ObservedCluster _cluster = survey.Cluster;
-    private readonly FencedSteps _steps = new(survey.Cluster, fence, survey.Goal.Replicas + 1, commands);
+    private readonly ClusterGoal _goal = observation.Goal;
+    private readonly ObservedCluster _cluster = observation.Cluster;
+    private readonly FencedSteps _steps = new(observation.Cluster, fence, observation.Goal.Replicas + 1, commands);
 
     // A primary that cannot store is still the source for a new copy.
     private readonly ObservedNode[] _placed =
-        [.. survey.Cluster.Nodes.Where(node => survey.IsPlaced(node) && (node.Serves || health[node.Id] != Condition.Lost))];
+        [.. observation.Cluster.Nodes.Where(node => observation.IsPlaced(node) && (node.Serves || health[node.Id] != Condition.Lost))];
 
     private readonly ResizeSteps? _resize =
-        survey.Goal.Resize is { IsUnderWay: true } resize ? new(resize, survey, health, fence, unlessBackingOff) : null;
+        observation.Goal.Resize is { IsUnderWay: true } resize ? new(resize, observation, health, fence, unlessBackingOff) : null;
 
     private int ShardSize => _goal.Replicas + 1;
 
@@ -35,7 +35,7 @@ internal sealed class ManagerRound(
 
     public Decision Decide()
     {
-        DivisionRound? division = _goal.Division is { } begun ? new(begun, survey, health, _steps, unlessBackingOff) : null;
+        DivisionRound? division = _goal.Division is { } begun ? new(begun, observation, health, _steps, unlessBackingOff) : null;
         if (division?.Turnabout() is { } turnabout) return turnabout;
         IEnumerable<Decision> resizing = _resize is not null && Outage() is null ? _resize.Urgent() : [];
         Decision[] repairs = [.. Repairs()], urgent = [.. repairs, .. Members(), .. resizing];
@@ -50,7 +50,7 @@ internal sealed class ManagerRound(
     private IEnumerable<Decision> Repairs()
     {
         // A copy on a draining machine still protects its shard. The members of a shard that has no slots yet are spares here.
-        var plan = new ScalePlan([.. _placed.Where(node => survey.Stays(node) || PrimaryOf(node).Serves).Select(Copy.Of)],
+        var plan = new ScalePlan([.. _placed.Where(node => observation.Stays(node) || PrimaryOf(node).Serves).Select(Copy.Of)],
             ShardCount, ShardSize);
         foreach (Copy copy in plan.Incomplete)
         {
@@ -80,7 +80,7 @@ internal sealed class ManagerRound(
     private IEnumerable<Decision> Members()
     {
         List<ObservedNode> empty = [];
-        foreach (ObservedNode node in survey.Outsiders)
+        foreach (ObservedNode node in observation.Outsiders)
         {
             if (Joining.WhyNoSpare(node, _cluster) is { } reason) yield return new Wait(WaitReason.Joining, reason);
             else empty.Add(node);
@@ -91,15 +91,15 @@ internal sealed class ManagerRound(
         foreach (ObservedNode node in _placed.Where(node => IsLeftOver(node) && !_cluster.Replicas[node.Id].Any()))
             yield return unlessBackingOff(_steps.Of(new Move(MoveKind.Detach, Copy.Of(node))));
         // While slots are not served, a node that is gone may be what recover needs to know of.
-        foreach (NodeView view in survey.Silent.Where(view => survey.IsGone(view) && Outage() is null))
+        foreach (NodeView view in observation.Silent.Where(view => observation.IsGone(view) && Outage() is null))
             yield return unlessBackingOff(_steps.Forget(view));
-        foreach (ManagedMachine machine in _goal.Machines.Where(machine => !machine.Stays && !survey.NodesOf(machine).Any()))
+        foreach (ManagedMachine machine in _goal.Machines.Where(machine => !machine.Stays && !observation.NodesOf(machine).Any()))
         {
-            if (!survey.Silent.Any(view => _goal.MachineOf(view) == machine))
+            if (!observation.Silent.Any(view => _goal.MachineOf(view) == machine))
                 yield return new GoalChange(_goal.Without(machine.Addresses), $"Machine {machine.Name} has left the cluster");
         }
 
-        foreach (NodeView view in survey.Unlisted.Where(static view => view.Host.Length > 0))
+        foreach (NodeView view in observation.Unlisted.Where(static view => view.Host.Length > 0))
         {
             ClusterGoal goal = _goal.WithNode(_cluster.Find(view.Id)?.Location.Machine ?? view.Host, view.Name);
             if (goal.Fault is null) yield return new GoalChange(goal, $"Manage the member {view.Name} too");
@@ -154,9 +154,9 @@ internal sealed class ManagerRound(
         if (joins && !_cluster.IsSingleShard) shards = Math.Max(shards, _goal.ShardsFor(staying.Where(IsWhole)));
         // The empty nodes of a draining machine go last, since its clients are connected to all of them.
         // Among equal places, the plan takes the first.
-        Copy[] copies = [.. _placed.Where(node => !IsLeftOver(node) && (survey.Stays(node) || node.Serves || node.Self.IsSlave))
+        Copy[] copies = [.. _placed.Where(node => !IsLeftOver(node) && (observation.Stays(node) || node.Serves || node.Self.IsSlave))
             .OrderByDescending(node => _goal.IsSuccessor(_goal.MachineOf(node)))
-            .Select(node => Copy.Of(node) with { Stays = survey.Stays(node) })];
+            .Select(node => Copy.Of(node) with { Stays = observation.Stays(node) })];
         bool regrows = _goal.FormerShards > 0 && _goal.FormerShards <= copies.Count(static copy => copy.Stays) / ShardSize;
         if (regrows) shards = Math.Max(shards, (int)_goal.FormerShards);
         bool divides = _goal.Division?.Stage == DivisionStage.Spreading;
@@ -218,7 +218,8 @@ internal sealed class ManagerRound(
     /// <summary>Removes a node of a machine that has no copy left. A replica among them is a lost one, which no plan has.</summary>
     private Decision? Departure()
     {
-        if (_cluster.Nodes.FirstOrDefault(node => !survey.Stays(node) && survey.IsPlaced(node) && !_cluster.Replicas[node.Id].Any())
+        if (_cluster.Nodes.FirstOrDefault(node =>
+            !observation.Stays(node) && observation.IsPlaced(node) && !_cluster.Replicas[node.Id].Any())
             is not { } leaving) return null;
         // A drain can take hours, and other machines may have died since it was accepted. It can be taken back until this step.
         if (_goal.MachineOf(leaving) is { State: MachineState.Draining } machine
@@ -258,7 +259,7 @@ internal sealed class ManagerRound(
         if (Doubt(MembersOf(move.Node.Shard).Where(member => member.Id == node.Id ? gains : leavesData)) is { } doubt) return doubt;
         if (_cluster.Find(move.PrimaryId) is { } primary)
         {
-            if (!survey.Stays(node)) return new Wait(WaitReason.NoSpare, $"only {node.Address} could take a copy, and it is to leave");
+            if (!observation.Stays(node)) return new Wait(WaitReason.NoSpare, $"only {node.Address} could take a copy, and it is to leave");
             if (ReleaseOf(node) < ReleaseOf(primary))
                 return new Wait(WaitReason.Update, $"the spare {node.Address} has an older version than {primary.Address}. Upgrade it");
             if (ShardRoom.LackForCopy(node, primary) is { } lack) return new Wait(WaitReason.NoRoom, lack);

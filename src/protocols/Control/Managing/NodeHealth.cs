@@ -51,14 +51,14 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
     public static bool IsCatchingUp(ObservedNode node, ObservedCluster cluster) =>
         cluster.Find(node.Self.MasterId) is { Durability.State: "primary" } && node.Durability?.State != "in-sync";
 
-    public void Observe(ManagedSurvey survey, long nowMs)
+    public void Observe(ManagedObservation observation, long nowMs)
     {
-        ObservedCluster cluster = survey.Cluster;
-        long delayMs = survey.Goal.DelayMs;
-        _nodes = cluster.Nodes.Select(static node => node.Id).Concat(survey.Silent.Select(static view => view.Id))
+        ObservedCluster cluster = observation.Cluster;
+        long delayMs = observation.Goal.DelayMs;
+        _nodes = cluster.Nodes.Select(static node => node.Id).Concat(observation.Silent.Select(static view => view.Id))
             .ToDictionary(static id => id, id => _nodes.GetValueOrDefault(id) ?? new History());
         long takeoverTime = RecentTakeoverTime(cluster, delayMs);
-        foreach (NodeView view in survey.Silent)
+        foreach (NodeView view in observation.Silent)
         {
             // A node that only refuses the manager is a copy like any other.
             ObservedNode? peer = cluster.Nodes.FirstOrDefault(node => node.Durability?.InSync.Contains(view.Id) == true
@@ -66,7 +66,7 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
             if (peer is not null) _nodes[view.Id].Shard = ShardOf(peer);
             else if (_nodes[view.Id].SeenAfterTakeover < takeoverTime) _nodes[view.Id].Shard = view.Id;
             bool isAlive = peer is not null || cluster.IsReportedBusy(view.Id);
-            _nodes[view.Id].Fail(nowMs, survey.IsGone(view) ? 0 : isAlive ? long.MaxValue : delayMs);
+            _nodes[view.Id].Fail(nowMs, observation.IsGone(view) ? 0 : isAlive ? long.MaxValue : delayMs);
         }
 
         foreach (ObservedNode node in cluster.Nodes)
@@ -77,7 +77,7 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
             bool isCutOff = 2 * cluster.Nodes.Count(other => other.ViewOf(node.Id) is { } view && (view.IsGone || view.Has("fail?")))
                 > cluster.Nodes.Count;
             history.Follow(node, IsCatchingUp(node, cluster), nowMs, delayMs);
-            long probationMs = survey.Goal.MachineOf(node) is { State: MachineState.Joining } ? 0 : ShortProbationMs;
+            long probationMs = observation.Goal.MachineOf(node) is { State: MachineState.Joining } ? 0 : ShortProbationMs;
             if (node.Storage.CannotStore || isCutOff || nowMs - history.ProgressMs > StallMs) history.Fail(nowMs, delayMs);
             else history.Recover(nowMs, delayMs, probationMs, IsBehind(node, cluster));
         }

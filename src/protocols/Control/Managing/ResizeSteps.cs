@@ -11,11 +11,11 @@ using System.Linq;
 namespace Hexad.Control;
 
 internal sealed class ResizeSteps(
-    Resize resize, ManagedSurvey survey, NodeHealth health, Fence fence, Func<Step, Decision> unlessBackingOff)
+    Resize resize, ManagedObservation observation, NodeHealth health, Fence fence, Func<Step, Decision> unlessBackingOff)
 {
-    private readonly ClusterGoal _goal = survey.Goal;
-    private readonly ObservedCluster _cluster = survey.Cluster;
-    private readonly ClusterSize _present = ClusterSize.Of(survey.Goal, survey.Cluster);
+    private readonly ClusterGoal _goal = observation.Goal;
+    private readonly ObservedCluster _cluster = observation.Cluster;
+    private readonly ClusterSize _present = ClusterSize.Of(observation.Goal, observation.Cluster);
 
     /// <summary>Null if joins and drains decide that, as at other times.</summary>
     public int? ShardCount => resize.ChangesLayout ? resize.Target.Shards : null;
@@ -84,9 +84,9 @@ internal sealed class ResizeSteps(
     }
 
     private bool IsLost(string address) =>
-        _cluster.Nodes.Concat(survey.Outsiders).FirstOrDefault(node => node.Address == address) is { } responding
+        _cluster.Nodes.Concat(observation.Outsiders).FirstOrDefault(node => node.Address == address) is { } responding
             ? health[responding.Id] == Condition.Lost
-            : survey.Silent.Any(view => view.IsAt(address) && health[view.Id] == Condition.Lost);
+            : observation.Silent.Any(view => view.IsAt(address) && health[view.Id] == Condition.Lost);
 
     private GoalChange Undo(UndoCause cause, string reason) =>
         new(_goal with { Resize = resize.Undo(cause) }, $"Undo the change of size, since {reason}");

@@ -120,11 +120,12 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
     /// Null unless a node is seen at another address than its machine has in the goal. The manager must not act then: it would take the
     /// nodes whose address that was for gone.
     /// </summary>
-    public Wait? OpenMove(ClusterGoal goal, Membership survey)
+    public Wait? OpenMove(ClusterGoal goal, Membership observation)
     {
-        IEnumerable<(string, string)> responding = survey.Listed.Union(survey.Members).Select(static node => (node.Id, node.Address));
+        IEnumerable<(string, string)> responding =
+            observation.Listed.Union(observation.Members).Select(static node => (node.Id, node.Address));
         IEnumerable<(string, string)> replaced =
-            survey.Replaced.Where(static view => !view.Has("noaddr")).Select(static view => (view.Id, view.Address));
+            observation.Replaced.Where(static view => !view.Has("noaddr")).Select(static view => (view.Id, view.Address));
         foreach ((string id, string address) in responding.Concat(replaced))
         {
             if (Members.FirstOrDefault(machine => machine.NodeIds.Contains(id)) is { } owner

@@ -46,11 +46,11 @@ internal sealed class CutOver(
         CutOverOutcome outcome = _ending.Settle();
         if (outcome == CutOverOutcome.Finished) return true;
         if (outcome == CutOverOutcome.Undone) log.Note("*** An interrupted cut-over is undone, and begins anew.");
-        target.Survey();
+        target.Observe();
         if (!target.IsOpening) return false;
         // Neither a cancelled import, a copy without a stream, nor a tool of version 0.6.0 leaves a record.
         var copy = SourceCopy.Of(Array.FindAll(target.Shards, static shard => shard.IsImporting));
-        SourceView? view = copy.HasAllSlots ? source.Look(copy) : null;
+        SourceView? view = copy.HasAllSlots ? source.Observe(copy) : null;
         bool isSource = view is not null && copy.LossIn(view) is null;
         var record = new CutOverRecord(CutOverPhase.Opening, source.Typed, isSource ? CutOverAttempt.MembersOf(view!) : []);
         if (view is not null && record.Members.Count == 0) log.Warn("*** The clients of the source have not been disconnected.");

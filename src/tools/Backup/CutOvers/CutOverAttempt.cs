@@ -15,10 +15,10 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
 {
     // The rest of the three seconds is for opening one side.
     private const int PauseLimitMs = 2_400, ComparesUntilMs = 1_900, PauseTimeoutMs = 700;
-    private const int KeepsUpMs = 300, MaxCatchUps = 10, DrainedMs = 6_000, PollMs = 10, LookMs = 500;
+    private const int KeepsUpMs = 300, MaxCatchUps = 10, DrainedMs = 6_000, PollMs = 10, ObserveMs = 500;
 
     // Meanwhile the follower finds out whether a primary has restarted with its data.
-    private const int LossLooks = 12;
+    private const int LossPolls = 12;
 
     private readonly List<string> _risks = [];
     private readonly RivalCheck _rivals = new(source, request, log);
@@ -84,7 +84,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     public long CloseSource(SourceFence fence)
     {
         // Another cut-over may have ended before this one took the record.
-        target.Survey();
+        target.Observe();
         if (HasSeenClusterOpen) throw CutOverLease.EndedByAnother();
         MemberFence[] primaries = [.. _view.Primaries.Select(primary => fence.At(primary.Address)!)];
         RequireConnected(primaries);
@@ -103,7 +103,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         AwaitOffsets(ReadClosed(primaries));
         _comparison?.Repair(() => ReadClosed(primaries), AwaitOffsets, LimitsPause ? ClosedAtMs + ComparesUntilMs : long.MaxValue);
         // A replica may have taken over, and taken writes, before it was closed.
-        if (Array.Find(MembersOf(Look(TimeoutMs)), member => fence.At(member) is not { IsConnected: true }) is { } unclosed)
+        if (Array.Find(MembersOf(Observe(TimeoutMs)), member => fence.At(member) is not { IsConnected: true }) is { } unclosed)
             throw Changed($"{unclosed} has joined it, or is back");
         ReadClosed(primaries);
         CheckPause(problem: null);
@@ -130,7 +130,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     {
         for (int count = 0; count < MaxCatchUps; count++)
         {
-            _view = Look(SourceFence.TimeoutMs);
+            _view = Observe(SourceFence.TimeoutMs);
             long beganMs = Ambient.NowMs;
             AwaitOffsets(_view);
             if (Ambient.NowMs - beganMs < KeepsUpMs) return;
@@ -143,13 +143,13 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     private void AwaitSettledSource()
     {
         int losses = 0;
-        for ((string? Text, long SinceMs) problem = (null, Ambient.NowMs); ; Ambient.Sleep(LookMs))
+        for ((string? Text, long SinceMs) problem = (null, Ambient.NowMs); ; Ambient.Sleep(ObserveMs))
         {
             long beganMs = Ambient.NowMs;
             if (problem.Text is null) request.Import.Progress.Step = "waiting until the cluster follows the source";
             Await(() => target.Copy.HasAllSlots);
-            if (Ambient.NowMs - beganMs > LookMs) problem.SinceMs = Ambient.NowMs;
-            _view = _rivals.Review(source.Look(target.Copy), target.Copy);
+            if (Ambient.NowMs - beganMs > ObserveMs) problem.SinceMs = Ambient.NowMs;
+            _view = _rivals.Review(source.Observe(target.Copy), target.Copy);
             string? loss = target.Copy.LossIn(_view);
             if (target.Copy.Matches(_view)) break;
             if ((loss ?? _view.Problem) is { } text && text != problem.Text)
@@ -163,7 +163,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             bool isGone = !_view.Primaries.Any() && (request.AcceptLoss || _view.Servers.Count == 0);
             // A follower in a terminal may be asking its operator, and one of version 0.6.0 first waits for a snapshot.
             losses = loss is null || request is { Import.ChoosesWay: false, AcceptLoss: false } ? 0 : losses + 1;
-            if (losses < LossLooks && !isGone && !isLate) continue;
+            if (losses < LossPolls && !isGone && !isLate) continue;
             if (problem.Text is not { } reason) throw NoProgress();
             Accept($"The source {(isGone ? "does not answer" : "cannot be followed")} ({reason.TrimEnd('.')}). "
                 + "If it is lost, the cluster may lack its last writes, or parts of them.");
@@ -181,9 +181,9 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     }
 
     // Asks all members.
-    private SourceView Look(int timeoutMs)
+    private SourceView Observe(int timeoutMs)
     {
-        SourceView view = source.Look(target.Copy, timeoutMs);
+        SourceView view = source.Observe(target.Copy, timeoutMs);
         foreach (SourceInfo rival in _rivals.NewlyWritten(view))
             Accept($"Clients now write to {rival.Address}, which is a primary too. The cluster lacks those writes.");
         view = _rivals.WithoutIgnored(view);
@@ -221,7 +221,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     private long Drain(SourceView view)
     {
         AwaitFollowedShards(view);
-        for ((long Offsets, long AtMs) last = (-1, Ambient.NowMs); Ambient.NowMs - last.AtMs < DrainedMs; Ambient.Sleep(LookMs))
+        for ((long Offsets, long AtMs) last = (-1, Ambient.NowMs); Ambient.NowMs - last.AtMs < DrainedMs; Ambient.Sleep(ObserveMs))
         {
             Await(() => target.Copy.HasAllSlots);
             // What a closed primary sends after its last write does not count.
@@ -238,7 +238,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         (long Progress, long AtMs) last = (-1, Ambient.NowMs);
         for (long beganMs = Ambient.NowMs; ; Ambient.Sleep(Ambient.NowMs - beganMs < PauseLimitMs ? PollMs : 10 * PollMs))
         {
-            target.Survey();
+            target.Observe();
             _answeredAtMs = Ambient.NowMs;
             if (HasSeenClusterOpen && target.Shards.Any(static shard => !shard.IsImporting && shard.KeyCount > 0))
                 throw CutOverLease.EndedByAnother();

@@ -102,7 +102,7 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
                 Ambient.Sleep(PollMs);
         }
 
-        target.Survey();
+        target.Observe();
         // Only an interrupted cancel leaves the first shard open, and others that import without a position.
         if (!target.Shards[0].IsImporting && target.Shards.All(static it => !it.IsImporting || it.Mark.Position is not null)) return false;
         target.Restart();
@@ -117,7 +117,7 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
     {
         while (true)
         {
-            target.Survey();
+            target.Observe();
             if (target.Shards[0].IsImporting && target.Shards[0].Mark.Run != run) return false;
             if (Succeeds(target.Open)) return true;
         }
@@ -126,7 +126,7 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
     // An order to open may still be under way. It names the run, so the first shard decides between that order and this claim.
     private void RevokeOpening(CutOverRecord record)
     {
-        do target.Survey();
+        do target.Observe();
         while (target.Shards[0].IsImporting && target.Shards[0].Mark.Run == record.Run && !Succeeds(() => target.Claim(record.Source)));
     }
 

@@ -9,7 +9,7 @@ namespace Hexad.Backup;
 /// <summary>Finishes or undoes a cut-over whose runner has been killed, is paused, or has given up.</summary>
 public sealed class CutOverWatch : IDisposable
 {
-    private const int LookMs = 1_000, BusyLookMs = 250, RetryMs = 5_000;
+    private const int ObserveMs = 1_000, BusyPollMs = 250, RetryMs = 5_000;
 
     private readonly ImportTarget _target;
     private readonly CutOverStore _store;
@@ -68,7 +68,7 @@ public sealed class CutOverWatch : IDisposable
             if (problem is not null && problem != reported) _log.Note($"*** {problem}");
             reported = problem;
             if (isLast) return;
-            Ambient.SleepUnlessCanceled(problem is null ? LookMs : RetryMs, end);
+            Ambient.SleepUnlessCanceled(problem is null ? ObserveMs : RetryMs, end);
         }
     }
 
@@ -94,7 +94,7 @@ public sealed class CutOverWatch : IDisposable
     // Null once no cut-over is unfinished.
     private CutOverRecord? AwaitAbandoned()
     {
-        for ((string Text, long AtMs) changed = ("", 0); ; Ambient.Sleep(BusyLookMs))
+        for ((string Text, long AtMs) changed = ("", 0); ; Ambient.Sleep(BusyPollMs))
         {
             long askedAtMs = Ambient.NowMs;
             (CutOverRecord? record, string? beat) = _store.Read();

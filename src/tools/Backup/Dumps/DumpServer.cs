@@ -18,7 +18,7 @@ internal sealed class DumpServer : IDisposable
     /// <summary>The limit of cluster-databases.</summary>
     public const int MaxDatabases = 32768;
 
-    private const int LookEveryMs = 50;
+    private const int PollEveryMs = 50;
     private const int LogEndBytes = 2000;
 
     private readonly IScratchFolder _scratch;
@@ -86,7 +86,7 @@ internal sealed class DumpServer : IDisposable
             }
 
             if (isLoaded) break;
-            if (!scratch.WaitForExit(LookEveryMs)) continue;
+            if (!scratch.WaitForExit(PollEveryMs)) continue;
             string text = Files.Exists(server.LogFile) ? Files.ReadAllText(server.LogFile) : "";
             log.Bad($"[ERR] {file} cannot be loaded:\n{text[Math.Max(0, text.Length - LogEndBytes)..]}");
             server.Dispose();

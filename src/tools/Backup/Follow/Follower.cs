@@ -13,7 +13,8 @@ namespace Hexad.Backup;
 
 internal sealed class Follower
 {
-    private const int LookMs = 1_000, LookTimeoutMs = 2_000, GatherMs = 10, PollMs = 20, MaxFailedCopies = 3, ForgetsFailuresMs = 600_000;
+    private const int ObserveMs = 1_000, ObserveTimeoutMs = 2_000, GatherMs = 10, PollMs = 20;
+    private const int MaxFailedCopies = 3, ForgetsFailuresMs = 600_000;
 
     // Each costs the source a fork, and this machine a temporary file.
     private const int MaxSnapshots = 3;
@@ -30,9 +31,9 @@ internal sealed class Follower
     private SourceView _view = new(SourceKind.Server, []);
 
     // A member that hangs must not hold the streams up, so another thread asks.
-    private Task<SourceView>? _look;
+    private Task<SourceView>? _observation;
     private string? _loss;
-    private long _lookAtMs, _loadedAtMs;
+    private long _observeAtMs, _loadedAtMs;
     private int _failedCopies;
 
     // The operator's consent to replace what the source has lost. It does not cover losses after the start.
@@ -85,7 +86,7 @@ internal sealed class Follower
     private bool IsWanted()
     {
         bool wasImporting = _target.Shards[0].IsImporting;
-        _target.Survey();
+        _target.Observe();
         if (_target.OwnRun is not { } own) return !wasImporting || _target.Shards[0].IsImporting;
         // A shard that has lost its data has no run.
         long run = _target.Shards[0].Mark.Run;
@@ -117,7 +118,7 @@ internal sealed class Follower
         _streams.AddRange(copy.Shards.Select(static shard => new ShardStream(shard)));
         _merger.ForgetValues();
         Store();
-        Adopt(_source.Look(copy));
+        Adopt(_source.Observe(copy));
     }
 
     private void Step()
@@ -128,10 +129,10 @@ internal sealed class Follower
         if (_target.OwnRun is not null && _streams.Find(static stream => stream.CanLoad) is { } ready) Load(ready);
         if (!_status.IsFollowing && _streams.TrueForAll(static stream => stream.IsStreaming)) _status.Show(_streams, _view, _loss);
         ApplyStreams();
-        if (_look is { IsCompleted: true }) Adopt(Ambient.ResultOf(_look));
-        if (_look is not null || Ambient.NowMs < _lookAtMs) return;
+        if (_observation is { IsCompleted: true }) Adopt(Ambient.ResultOf(_observation));
+        if (_observation is not null || Ambient.NowMs < _observeAtMs) return;
         SourceCopy copy = Copy;
-        _look = Ambient.Start(() => _source.Look(copy, LookTimeoutMs));
+        _observation = Ambient.Start(() => _source.Observe(copy, ObserveTimeoutMs));
     }
 
     private void AwaitBytes()
@@ -142,7 +143,7 @@ internal sealed class Follower
             ReplicaLink? downloading = Array.Find(links, static link => link.AwaitsSnapshot);
             // Writes that arrive meanwhile share a commit.
             if (downloading is null) Ambient.Sleep(GatherMs);
-            int waitMs = links.Length > 1 || _look is not null ? PollMs : (int)Math.Max(0, _lookAtMs - Ambient.NowMs);
+            int waitMs = links.Length > 1 || _observation is not null ? PollMs : (int)Math.Max(0, _observeAtMs - Ambient.NowMs);
             if (links.Length == 0) Ambient.Sleep(waitMs);
             else (downloading ?? links[0]).Receive(waitMs);
         }
@@ -191,7 +192,7 @@ internal sealed class Follower
 
     private void Adopt(SourceView view)
     {
-        (_look, _lookAtMs) = (null, Ambient.NowMs + LookMs);
+        (_observation, _observeAtMs) = (null, Ambient.NowMs + ObserveMs);
         if (_streams.Exists(static stream => stream.IsDraining)) return;
         if (view.Shards.Count > 1 && view.Primaries.Any(static primary => primary.HasKeyGroups))
             throw new ImportException($"A cluster with key groups cannot be followed. {_advice.OtherWay}");
@@ -251,7 +252,7 @@ internal sealed class Follower
         _loadedAtMs = Ambient.NowMs;
         Store();
         // A look from before the snapshot may not know its history.
-        Adopt(_source.Look(Copy, LookTimeoutMs));
+        Adopt(_source.Observe(Copy, ObserveTimeoutMs));
     }
 
     // The new run comes after the mark and before the deletion, so a cut-over that has seen a whole copy cannot open the cluster.

@@ -21,7 +21,7 @@ public sealed record ImportShards(bool IsImporting, bool IsOpening, long KeyCoun
         using var target = new ImportTarget(entrance, new ClusterRequest { Command = "import", Credentials = login });
         try
         {
-            target.Survey();
+            target.Observe();
             return new ImportShards(Array.Exists(target.Shards, static shard => shard.IsImporting), target.IsOpening,
                 target.Shards.Sum(static shard => shard.KeyCount),
                 Array.TrueForAll(target.Shards, static it => it.Mark.Position?.Offset >= 0));

@@ -52,7 +52,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     public Action<string?>? Waiting { get; set; }
 
     /// <summary>Finds the shards and their states.</summary>
-    public void Survey()
+    public void Observe()
     {
         // The reports below show what has become of that batch.
         if (_inFlight is var (_, command)) Call(command);
@@ -77,7 +77,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     {
         ChangeRun(ImportStep.Claim, new StandbySource(source.Host, source.Port, Identity: 0, Era: default, MaxAgeMs: 0, MaxBytes: 0));
         // Slots and key groups could change until now.
-        Survey();
+        Observe();
         if (Array.Exists(Shards, shard => shard.Mark.Run != OwnRun)) throw new ImportException("Slots have moved.", ImportFault.Stale);
     }
 
@@ -144,7 +144,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         }
         catch (ImportException e) when (e.Fault == ImportFault.Stale)
         {
-            Survey();
+            Observe();
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         using var store = new CutOverStore(entrance, request);
         try
         {
-            target.Survey();
+            target.Observe();
             if (OfflineImport.IsOpening(target)) return OpenTheRest(target);
             if (request.Import.Cancels) return Cancel(target, store);
             if (!request.Follow) return Finish(entrance, target, store);
@@ -31,7 +31,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
             if (store.Read().Record is { Phase: CutOverPhase.Opening })
             {
                 if (CutOverWatch.Recover(cluster, request, log) != 0) return 1;
-                target.Survey();
+                target.Observe();
                 if (!target.Shards[0].IsImporting) return ReportEnd();
             }
 
@@ -73,7 +73,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
 
     private int Follow(ImportTarget target, SourceServer source, int databases)
     {
-        SourceView view = source.Look(target.Copy);
+        SourceView view = source.Observe(target.Copy);
         if (!view.Primaries.Any()) return log.Fail(ImportAdvice.ForSilentSource(view, log));
         source.CheckTyped(view, log);
         if (view.Primaries.SelectMany(static it => InfoText.Databases(it.Text)).DefaultIfEmpty().Max() is var last && last >= databases)
@@ -106,7 +106,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
     // The service keeps a login only while the cluster imports.
     private bool AwaitImport(ImportTarget target) => Polling.Until(() =>
     {
-        target.Survey();
+        target.Observe();
         return target.Shards[0].IsImporting;
     }, (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue));
 

@@ -59,8 +59,8 @@ internal enum SourceFiles
 /// <param name="Address">Where it was.</param>
 /// <param name="NodeId">Empty without a cluster.</param>
 /// <param name="RunId">The process that had the data; empty if it has never answered.</param>
-/// <param name="MissedLooks">How often in a row the primary has been seen without it, about once a second.</param>
-internal sealed record StoredMember(Endpoint Address, string NodeId = "", string RunId = "", int MissedLooks = 0)
+/// <param name="MissedPolls">How often in a row the primary has been seen without it, about once a second.</param>
+internal sealed record StoredMember(Endpoint Address, string NodeId = "", string RunId = "", int MissedPolls = 0)
 {
     /// <summary>Whether that is this member, perhaps as another process.</summary>
     public bool IsPlaceOf(SourceInfo server) => server.Address == Address || server.Myself?.Id == NodeId;
@@ -69,7 +69,7 @@ internal sealed record StoredMember(Endpoint Address, string NodeId = "", string
 /// <summary>The copy of one shard of the source, with that shard's history and members.</summary>
 internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
 {
-    private const int CurrentLooks = 60, ForgottenLooks = 3600;
+    private const int CurrentPolls = 60, ForgottenPolls = 3600;
 
     /// <summary>Null if nothing has been copied. Unless it is followed, this only names the history that may replace it.</summary>
     public SourcePosition? Position { get; init; }
@@ -113,7 +113,7 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
         if (Position is not null) fields.Text(Position.ReplicationId).Number(Position.Offset).Number(Position.Database);
         fields.Number(Members.Count);
         foreach (StoredMember it in Members)
-            fields.Utf8Text(it.Address.Host).Number(it.Address.Port).Text(it.NodeId).Text(it.RunId).Number(it.MissedLooks);
+            fields.Utf8Text(it.Address.Host).Number(it.Address.Port).Text(it.NodeId).Text(it.RunId).Number(it.MissedPolls);
         fields.Number(Definitions.Count);
         foreach (string name in Definitions.Order(StringComparer.Ordinal)) fields.Text(name);
         fields.Number(AppendOnlyBytes).Number((int)Files);
@@ -132,7 +132,7 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
         if (server.FormerId == copied.ReplicationId)
         {
             // Only the process tells a promoted replica from a server that has started from an old dump.
-            bool wasCurrent = Members.Any(member => member.RunId == server.RunId && member.MissedLooks < CurrentLooks);
+            bool wasCurrent = Members.Any(member => member.RunId == server.RunId && member.MissedPolls < CurrentPolls);
             return server.FormerOffset >= copied.Offset ? CopiedHistory.Kept
                 : wasCurrent ? CopiedHistory.CutByFailover : CopiedHistory.Lost;
         }
@@ -156,14 +156,14 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
     {
         IEnumerable<StoredMember> current = shard.Replicas.Where(static it => InfoText.Field(it.Text, "master_link_status") == "up")
             .Prepend(shard.Primary!).Select(static it => new StoredMember(it.Address, it.Myself?.Id ?? "", it.RunId));
-        IEnumerable<StoredMember> missed = Members.Select(static it => it with { MissedLooks = it.MissedLooks + 1 });
+        IEnumerable<StoredMember> missed = Members.Select(static it => it with { MissedPolls = it.MissedPolls + 1 });
         IEnumerable<StoredMember> others = shard.Replicas.Concat(shard.Rivals).Select(static it => it.Address)
             .Concat(shard.Absent.Select(static it => it.Address)).Select(static address => new StoredMember(address));
         StoredMember[] all = [.. current, .. missed, .. others];
         bool isSaved = shard.Primary!.UnsavedChanges == 0 && shard.Primary.Offset >= (Position?.Offset ?? 0);
         return this with
         {
-            Members = [.. all.DistinctBy(static it => it.Address).Where(static it => it.MissedLooks < ForgottenLooks)],
+            Members = [.. all.DistinctBy(static it => it.Address).Where(static it => it.MissedPolls < ForgottenPolls)],
             AppendOnlyBytes = shard.Primary.AppendOnlyBytes,
             Files = isSaved ? SourceFiles.Saved : SourceFiles.Unsaved,
         };

@@ -46,7 +46,7 @@ internal sealed class SourceServer(Endpoint typed, Credentials login)
     }
 
     /// <summary>Asks all members at once: those of the copy, and those to which they and the typed address lead.</summary>
-    public SourceView Look(SourceCopy copy, int timeoutMs = TimeoutMs) => new SourceSurvey(this, copy, timeoutMs).Run();
+    public SourceView Observe(SourceCopy copy, int timeoutMs = TimeoutMs) => new SourceObserver(this, copy, timeoutMs).Run();
 
     /// <exception cref="ConnectionException">The server does not answer, or refuses the login.</exception>
     public Connection Connect(Endpoint address, int timeoutMs = TimeoutMs)

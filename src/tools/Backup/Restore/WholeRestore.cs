@@ -14,7 +14,7 @@ namespace Hexad.Backup;
 public sealed record ChosenBackup(string Place, string? Position);
 
 /// <summary>A point, with the newest users and options of the whole backup, if it has any, and the time when they were saved.</summary>
-public sealed record BackupSurvey(ChosenBackup Point, byte[]? Settings, long SettingsUnixMs)
+public sealed record InspectedBackup(ChosenBackup Point, byte[]? Settings, long SettingsUnixMs)
 {
     /// <summary>The time of the data; null for a backup of one time.</summary>
     public long? DataUnixMs { get; init; }
@@ -24,15 +24,15 @@ public sealed record BackupSurvey(ChosenBackup Point, byte[]? Settings, long Set
 public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
 {
     /// <summary>Reads no dump, unless the choice of the time needs one. Null after an error, which is printed.</summary>
-    public BackupSurvey? Survey(string place)
+    public InspectedBackup? Observe(string place)
     {
-        BackupSurvey? survey = null;
+        InspectedBackup? observation = null;
         Use(place, (path, files) =>
         {
-            survey = Survey(path, files);
+            observation = Observe(path, files);
             return 0;
         });
-        return survey;
+        return observation;
     }
 
     /// <summary>False after an error, which is printed.</summary>
@@ -71,13 +71,13 @@ public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
         }
     }
 
-    private BackupSurvey Survey(string path, BackupFiles files)
+    private InspectedBackup Observe(string path, BackupFiles files)
     {
         var history = new HistoryFolder(path, files);
         if (!history.Exists && request is { Until: null, BeforeFlush: false })
         {
             List<BackupDump> dumps = new BackupFolder(path, files).Read(out string fault) ?? throw new InvalidDataException(fault);
-            return new BackupSurvey(new ChosenBackup(path, null), dumps.FirstOrDefault()?.Settings, 0);
+            return new InspectedBackup(new ChosenBackup(path, null), dumps.FirstOrDefault()?.Settings, 0);
         }
 
         var time = new RestoreTime(request, log, history, cluster: null);
@@ -86,7 +86,7 @@ public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
         string LaterRestore(string options) => log.Commands.Restore("", $"{Invocation.Word(path)} {options}");
         if (time.FlushesBeforeLatest is { } flushes) new FlushAdvice(request, log).NameLast(flushes, LaterRestore);
         SettingsRecord? newest = NewestSettings(history, index);
-        return new BackupSurvey(new ChosenBackup(path, $"{point.Position}"), newest?.Settings, newest?.UnixMs ?? 0)
+        return new InspectedBackup(new ChosenBackup(path, $"{point.Position}"), newest?.Settings, newest?.UnixMs ?? 0)
         {
             DataUnixMs = point.Stamp,
         };

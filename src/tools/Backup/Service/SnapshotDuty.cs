@@ -12,7 +12,7 @@ namespace Hexad.Backup;
 internal sealed class SnapshotDuty(
     ClusterRequest request, SharedWriter history, ChangeSource source, SnapshotSchedule schedule, ServiceLog log) : Duty(log)
 {
-    private const int LookEveryMs = 100, CompareEveryMs = 10_000;
+    private const int PollEveryMs = 100, CompareEveryMs = 10_000;
 
     private readonly SettingsRecorder _recorder = new(history, log);
     private long _compareAt, _lastBytes;
@@ -32,13 +32,13 @@ internal sealed class SnapshotDuty(
 
     protected override int Step()
     {
-        if (history.Span is not { } span) return LookEveryMs;
+        if (history.Span is not { } span) return PollEveryMs;
         try
         {
             if (span.Snapshots is [.., var last] && Ambient.NowMs >= _compareAt) Compare(span, last);
             _recorder.Advance();
             if (IsDue(span)) Take(span);
-            return LookEveryMs;
+            return PollEveryMs;
         }
         catch (Exception e) when (e is ConnectionException or StreamRefusal)
         {

@@ -89,7 +89,7 @@ internal sealed class ImportPreparation(Endpoint cluster, ImportTarget target, I
     {
         try
         {
-            SourceView view = new SourceServer(address, request.FromCredentials).Look(target.Copy);
+            SourceView view = new SourceServer(address, request.FromCredentials).Observe(target.Copy);
             if (view.Problem is { } problem) throw new ImportException(problem);
             using var server = new ScannedServer(view.Primaries.First().Address, request.FromCredentials);
             using ClusterMap map = LoadMap();

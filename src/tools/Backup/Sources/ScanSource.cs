@@ -15,7 +15,7 @@ internal sealed class ScanSource : IDisposable
 {
     public const string UnknownWrites = "whether all writers have stopped, since the counters in the INFO of the source do not show it.";
 
-    private const int BatchBytes = 8 << 20, UnknownValueBytes = 256 << 10, LookMs = 1_000;
+    private const int BatchBytes = 8 << 20, UnknownValueBytes = 256 << 10, ObserveMs = 1_000;
 
     private readonly List<ScannedServer> _primaries = [];
     private readonly List<WriteWatch> _watches = [];
@@ -23,7 +23,7 @@ internal sealed class ScanSource : IDisposable
     private readonly ClusterLog _log;
     private (SourceServer Entrance, SourceView View)? _found;
     private string? _change;
-    private long _lookAtMs = Ambient.NowMs + LookMs;
+    private long _observeAtMs = Ambient.NowMs + ObserveMs;
 
     private ScanSource(Credentials login, ClusterLog log) => (_login, _log) = (login, log);
 
@@ -39,7 +39,7 @@ internal sealed class ScanSource : IDisposable
     public static ScanSource Open(Endpoint address, Credentials login, ClusterLog log, bool allowsMoves = false)
     {
         var entrance = new SourceServer(address, login);
-        SourceView view = entrance.Look(SourceCopy.None);
+        SourceView view = entrance.Observe(SourceCopy.None);
         if (view.Servers.Count == 0) throw new ImportException(ImportAdvice.ForSilentSource(view, log));
 
         // A firewall may leave only the primary-port of Hexad, which has all keys.
@@ -64,7 +64,7 @@ internal sealed class ScanSource : IDisposable
     public void RequireSameShards()
     {
         if (_found is not var (entrance, before)) return;
-        SourceView now = entrance.Look(SourceCopy.None);
+        SourceView now = entrance.Observe(SourceCopy.None);
         bool isSame = now.Shards.Count == before.Shards.Count && now.Shards.Zip(before.Shards)
             .All(static pair => pair.First.HasExactly(pair.Second.Slots) && pair.First.Primary?.RunId == pair.Second.Primary!.RunId);
         if (isSame && now.Problem is null) return;
@@ -91,12 +91,12 @@ internal sealed class ScanSource : IDisposable
             if (watch.FindChange() is { } change) _change ??= $"{server.Node.Address} {change}";
         }
 
-        _lookAtMs = Ambient.NowMs + LookMs;
+        _observeAtMs = Ambient.NowMs + ObserveMs;
         return _change;
     }
 
     /// <summary>The same, asking at most once a second. That also keeps the other shards from closing their idle connections.</summary>
-    public string? Watch() => Ambient.NowMs < _lookAtMs ? _change : FindWrites();
+    public string? Watch() => Ambient.NowMs < _observeAtMs ? _change : FindWrites();
 
     /// <summary>Passes on all keys and their values, in batches. A key can come twice, or have expired.</summary>
     public void Read(Action<SourceKey[], DumpedValue[]> take)

@@ -56,17 +56,21 @@ internal sealed class Formation(ClusterGoal goal, Credentials credentials, Clust
 
     private string? MeetSpares(NodeWatch watch)
     {
-        Membership survey = watch.Survey(goal.Addresses);
-        if (goal.Addresses.Except(survey.Listed.Select(static node => node.Address)).FirstOrDefault() is { } silent)
+        Membership observation = watch.Observe(goal.Addresses);
+        if (goal.Addresses.Except(observation.Listed.Select(static node => node.Address)).FirstOrDefault() is { } silent)
             return $"{silent} does not respond.";
-        if (survey.Reference is not { } member) return "none of them is in a cluster.";
-        if (survey.Outsiders.ToArray() is not [_, ..] spares)
+        if (observation.Reference is not { } member) return "none of them is in a cluster.";
+        if (observation.Outsiders.ToArray() is not [_, ..] spares)
         {
-            return survey.Disagreement() ?? survey.Members.Where(static node => node.IsDown || node.Info["facts_shared_settings"] != "1")
+            return observation.Disagreement()
+                ?? observation.Members.Where(static node => node.IsDown || node.Info["facts_shared_settings"] != "1")
                 .Select(static node => $"{node.Address} serves no clients yet.").FirstOrDefault();
         }
 
-        if (spares.Select(node => Joining.WhyNoSpare(node, survey.Cluster)).OfType<string>().FirstOrDefault() is { } reason) return reason;
+        if (spares.Select(node => Joining.WhyNoSpare(node, observation.Cluster)).OfType<string>().FirstOrDefault() is { } reason)
+        {
+            return reason;
+        }
         bool haveMet = Joining.OfSpares(spares, member).Orders.All(new StepRunner(_request, log, watch.Nodes, perform: null).Run);
         return $"{spares[0].Address} {(haveMet ? "is still joining" : "cannot join")}.";
     }

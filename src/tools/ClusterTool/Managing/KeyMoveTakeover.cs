@@ -14,7 +14,7 @@ namespace Hexad.ClusterTool;
 /// <summary>Its attempts run on a thread of their own, so that repairs go on.</summary>
 internal sealed class KeyMoveTakeover(Func<Credentials> credentials, CommandText commands, Action<string> print)
 {
-    private const int LookEveryMs = 1000, PatienceMs = 120_000;
+    private const int PollEveryMs = 1000, PatienceMs = 120_000;
 
     // A lost machine holds an attempt up for its timeout, and a large value needs a long one.
     private const int FirstTimeoutMs = 5000, LongestTimeoutMs = 60_000;
@@ -32,7 +32,7 @@ internal sealed class KeyMoveTakeover(Func<Credentials> credentials, CommandText
         if (new ManagedCluster(managed, credentials, quiet).Peek(out _, readsCopy: true) is { Status.Phase: ManagerPhase.Paused })
             return null;
         log.Step(">>> Waiting for the manager, which finishes the move or calls it off");
-        for (long idleMs = 0; idleMs < PatienceMs; Ambient.Sleep(LookEveryMs))
+        for (long idleMs = 0; idleMs < PatienceMs; Ambient.Sleep(PollEveryMs))
         {
             long startMs = Ambient.NowMs;
             using ClusterMap? map = members.Prepend(managed).Select(member => ClusterMap.LoadLiving(member, quiet, credentials))
@@ -40,7 +40,7 @@ internal sealed class KeyMoveTakeover(Func<Credentials> credentials, CommandText
             GroupState?[] states = [.. map?.Nodes.Select(GroupState.Of) ?? []];
             if (map is not null && states.All(static state => state is { Move: null }))
                 return ClusterMap.LoadLiving(map.Nodes[0].Endpoint, log, credentials);
-            if (!states.Any(HasLiveMover)) idleMs += LookEveryMs + Ambient.NowMs - startMs;
+            if (!states.Any(HasLiveMover)) idleMs += PollEveryMs + Ambient.NowMs - startMs;
         }
 
         return null;
@@ -50,7 +50,7 @@ internal sealed class KeyMoveTakeover(Func<Credentials> credentials, CommandText
     /// <param name="leader">The primary of slot 0.</param>
     /// <param name="isOtherNodeClosed">Whether the manager's last round has seen closed keys, as on a node that has returned.</param>
     /// <returns>Whether an attempt has ended since the last call.</returns>
-    public bool Glance(ClusterNode leader, bool isOtherNodeClosed)
+    public bool Observe(ClusterNode leader, bool isOtherNodeClosed)
     {
         if (_attempt is { } attempt)
         {

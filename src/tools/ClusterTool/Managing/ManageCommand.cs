@@ -116,16 +116,18 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
         string[] all = [.. listed.Union(members)], added = [.. all.Except(present?.Addresses ?? [])];
         if (added.Length == 0) return present;
         using var watch = new NodeWatch(() => request.Credentials);
-        Membership survey = watch.Survey(all);
+        Membership observation = watch.Observe(all);
         // Of two addresses of a node, the goal keeps the one that it has. A forwarded port comes last, since managers may not reach it.
-        ObservedNode[] nodes = [.. survey.Listed.OrderBy(node => added.Contains(node.Address))
+        ObservedNode[] nodes = [.. observation.Listed.OrderBy(node => added.Contains(node.Address))
             .ThenBy(static node => Formation.EndpointOf(node.Address).Port != node.Self.Port).DistinctBy(static node => node.Id)
             .Where(node => added.Contains(node.Address))];
-        int[] counts = [.. survey.Members.Where(static node => node.Serves).Select(node => survey.Cluster.Replicas[node.Id].Count())];
-        string? refusal = added.Except(survey.Listed.Select(static node => node.Address)).Select(address =>
+        int[] counts =
+            [.. observation.Members.Where(static node => node.Serves).Select(node => observation.Cluster.Replicas[node.Id].Count())];
+        string? refusal = added.Except(observation.Listed.Select(static node => node.Address)).Select(address =>
                 $"{address} does not respond. Start it, or see what else helps: {log.Commands.Tool($"doctor {first.Address}")}")
-            .Concat(nodes.Select(node => survey.Members.Contains(node) ? WhyUnmanageable(node) : Joining.WhyNoSpare(node, survey.Cluster)))
-            .Append(survey.Cluster.Responds(first.Id) ? null : $"The listed nodes are in another cluster than {first.Address}.")
+            .Concat(nodes.Select(node =>
+                observation.Members.Contains(node) ? WhyUnmanageable(node) : Joining.WhyNoSpare(node, observation.Cluster)))
+            .Append(observation.Cluster.Responds(first.Id) ? null : $"The listed nodes are in another cluster than {first.Address}.")
             .Append(present is not null || request.ReplicasText is not null || counts.Distinct().Count() == 1 ? null
                 : $"The shards have different numbers of replicas. Name the number that each is to have with {log.Option("replicas")}.")
             .FirstOrDefault(static text => text is not null);

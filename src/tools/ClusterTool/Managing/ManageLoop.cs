@@ -16,7 +16,7 @@ namespace Hexad.ClusterTool;
 /// <summary>Runs the <see cref="ManagedReconciler"/> beside some nodes. It may start before they do, or have a goal.</summary>
 public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credentials> credentials, ClusterLog log)
 {
-    private const int ShortestPauseMs = 50, GlanceMs = 1000, LongestPauseMs = 15_000;
+    private const int ShortestPauseMs = 50, ObserveMs = 1000, LongestPauseMs = 15_000;
 
     private readonly ClusterNode?[] _local = new ClusterNode?[localNodes.Count];
     private ManagerTerm? _term;
@@ -36,9 +36,9 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
         {
             while (!token.IsCancellationRequested)
             {
-                Glance(token);
-                long pauseMs = _term is null ? GlanceMs : _roundMs - Ambient.NowMs;
-                Ambient.SleepUnlessCanceled((int)Math.Clamp(pauseMs, ShortestPauseMs, GlanceMs), token);
+                Observe(token);
+                long pauseMs = _term is null ? ObserveMs : _roundMs - Ambient.NowMs;
+                Ambient.SleepUnlessCanceled((int)Math.Clamp(pauseMs, ShortestPauseMs, ObserveMs), token);
             }
         }
         finally
@@ -51,7 +51,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
         }
     }
 
-    private void Glance(CancellationToken token)
+    private void Observe(CancellationToken token)
     {
         var quiet = ClusterLog.Quiet();
         ClusterNode? leader = FindLeader(quiet);
@@ -101,7 +101,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
             return;
         }
 
-        if (KeyMoves.Glance(leader, _term is { HasSeenKeyMove: true })) _roundMs = Ambient.NowMs;
+        if (KeyMoves.Observe(leader, _term is { HasSeenKeyMove: true })) _roundMs = Ambient.NowMs;
         string seen = text + string.Concat(leader.Others.Select(static view =>
             $"\n{view.Id} {string.Join(',', view.Flags)} {view.MasterId} {view.Connected} {view.Slots.Count}"));
         if (seen != _seen) (_seen, _changedMs) = (seen, Ambient.NowMs);
@@ -109,7 +109,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
         _term ??= new ManagerTerm(credentials, log.Commands, Print);
         Decision? decision = _term.Round(facts, clock, leader.Id, token);
         if (decision is Step or GoalChange) _changedMs = Ambient.NowMs;
-        long longestMs = decision is Wait { Reason: WaitReason.NotInSync or WaitReason.Snapshot } ? GlanceMs : LongestPauseMs;
+        long longestMs = decision is Wait { Reason: WaitReason.NotInSync or WaitReason.Snapshot } ? ObserveMs : LongestPauseMs;
         _roundMs = Ambient.NowMs + (decision is Done ? Math.Min(goal.DelayMs, ManagerStatus.RenewalMs)
             : Math.Min((Ambient.NowMs - _changedMs) / 4, longestMs));
     }

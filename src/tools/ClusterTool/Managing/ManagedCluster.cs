@@ -218,7 +218,7 @@ public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, Clu
         (ClusterGoal, ManagerStatus)? entries = Peek(out string? error);
         fault = error ?? NotManaged;
         if (entries is not var (goal, status)) return null;
-        ObservedCluster cluster = watch.Survey(goal.Addresses).Cluster;
+        ObservedCluster cluster = watch.Observe(goal.Addresses).Cluster;
         if (cluster.Nodes.Count > 0) return new ManagedState(goal, status, cluster);
         fault = $"No member responds at these addresses: {string.Join(", ", goal.Addresses)}.";
         return null;

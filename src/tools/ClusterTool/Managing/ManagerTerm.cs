@@ -58,16 +58,16 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
 
     private Decision Decide(ClusterGoal goal, Roster roster, string leaderId, Fence fence)
     {
-        Membership survey = _watch.Survey(goal.Addresses);
-        HasSeenKeyMove = survey.Cluster.Nodes.Any(static node => new GroupState(node.Info).Move is not null);
-        if (!survey.Cluster.Responds(leaderId))
+        Membership observation = _watch.Observe(goal.Addresses);
+        HasSeenKeyMove = observation.Cluster.Nodes.Any(static node => new GroupState(node.Info).Move is not null);
+        if (!observation.Cluster.Responds(leaderId))
             return new Wait(WaitReason.MissingAnswer, "the manager does not reach its own node at the address that the goal has");
-        if (roster.OpenMove(goal, survey) is { } move) return move;
-        Decision decision = _manager!.Next(goal, survey, fence, Ambient.NowMs, roster);
+        if (roster.OpenMove(goal, observation) is { } move) return move;
+        Decision decision = _manager!.Next(goal, observation, fence, Ambient.NowMs, roster);
         if (decision is not NeedsSlotBytes) return decision;
         if (Ambient.NowMs - _measuredMs > MeasurementMs) _slotBytes.Clear();
-        survey = new Membership([.. goal.Addresses], [.. survey.Listed.Union(survey.Members).Select(Measure)]);
-        decision = _manager.Next(goal, survey, fence, Ambient.NowMs, roster);
+        observation = new Membership([.. goal.Addresses], [.. observation.Listed.Union(observation.Members).Select(Measure)]);
+        decision = _manager.Next(goal, observation, fence, Ambient.NowMs, roster);
         return decision is NeedsSlotBytes ? new Wait(WaitReason.MissingAnswer, "the memory of some slots is unknown") : decision;
     }
 
@@ -95,7 +95,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         }
 
         var roster = Roster.Parse(entries.GetValueOrDefault(Roster.Entry));
-        return _manager!.IsRepairDue(goal, _watch.Survey(goal.Addresses), fence, Ambient.NowMs, roster);
+        return _manager!.IsRepairDue(goal, _watch.Observe(goal.Addresses), fence, Ambient.NowMs, roster);
     }
 
     private (Order, string)? Take(Step step, Func<bool> isRepairDue, CancellationToken token)

@@ -21,14 +21,14 @@ internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
     public IReadOnlyList<ClusterNode> Nodes => [.. _open.Values];
 
     /// <summary>Observes the listed nodes, and the other members of their cluster.</summary>
-    public Membership Survey(IEnumerable<string> addresses)
+    public Membership Observe(IEnumerable<string> addresses)
     {
         string[] listed = [.. addresses];
-        List<ObservedNode> nodes = Observe(listed);
-        var survey = new Membership(listed, nodes);
-        string[] others = [.. survey.Unlisted.Select(static view => view.Address).Distinct()];
+        List<ObservedNode> nodes = ObserveNodes(listed);
+        var observation = new Membership(listed, nodes);
+        string[] others = [.. observation.Unlisted.Select(static view => view.Address).Distinct()];
         foreach (string address in _open.Keys.Concat(_dialing.Keys).Except(listed).Except(others).ToArray()) Close(address);
-        return others.Length == 0 ? survey : new Membership(listed, [.. nodes, .. Observe(others)]);
+        return others.Length == 0 ? observation : new Membership(listed, [.. nodes, .. ObserveNodes(others)]);
     }
 
     public void Dispose()
@@ -36,7 +36,7 @@ internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
         foreach (string address in _open.Keys.Concat(_dialing.Keys).ToArray()) Close(address);
     }
 
-    private List<ObservedNode> Observe(string[] addresses)
+    private List<ObservedNode> ObserveNodes(string[] addresses)
     {
         List<(string Address, Task<(ClusterNode, ObservedNode)?> Answer)> asked = [];
         foreach (string address in addresses)

@@ -15,7 +15,7 @@ namespace Hexad.ClusterTool;
 /// </summary>
 internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterLog log)
 {
-    private const int StepMs = 60_000, LookEveryMs = 200, ShortPatienceMs = 2000, LongPatienceMs = 15_000, SignalMs = 500;
+    private const int StepMs = 60_000, PollEveryMs = 200, ShortPatienceMs = 2000, LongPatienceMs = 15_000, SignalMs = 500;
     private const string NotHeld = "*** The slots could not be held in place. Let no machine join or leave meanwhile.";
 
     // A lease stores nothing but its id and its deadline, so the highest ids mark the exclusive ones.
@@ -83,7 +83,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
 
     // The manager looks at a new goal when its step is over.
     private static bool AwaitManager(ManagedCluster cluster) =>
-        Polling.Until(() => cluster.Peek(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, LookEveryMs);
+        Polling.Until(() => cluster.Peek(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, PollEveryMs);
 
     private ManagedCluster Cluster(int patienceMs) => new(member, request.Credentials, ClusterLog.Quiet()) { PatienceMs = patienceMs };
 
@@ -118,7 +118,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         log.Step(">>> Waiting until a rebalance has ended or is interrupted. If it was killed, that takes up to three minutes...");
         ManagedCluster cluster = Cluster(LongPatienceMs);
         long readAtMs = Ambient.NowMs;
-        for (bool isRunning = true; isRunning; Ambient.Sleep(LookEveryMs))
+        for (bool isRunning = true; isRunning; Ambient.Sleep(PollEveryMs))
         {
             // This changes nothing. It reads the committed holds with the cluster's time.
             bool isRead = cluster.Peek(out _, readsCopy: true) is not null && cluster.AmendHolds((goal, unixMs) =>

@@ -46,7 +46,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (request.PatienceSeconds < 0) return log.Fail($"{log.Option("patience")} needs a number of seconds.");
         if (_spare is not null && !Endpoint.TryParse(_spare, out _))
             return log.Fail($"{log.Option("to")} needs host:port of an empty node.");
-        if (!Look()) return Unreachable();
+        if (!Observe()) return Unreachable();
         if ((WhyAmbiguous(_chosen) ?? WhyAmbiguous(_spare)) is { } refusal) return log.Fail(refusal);
         if (_chosen is { } chosen && !_poll.Nodes.Exists(node => node.Address == chosen))
             return log.Fail($"{chosen} is none of the nodes that respond: {string.Join(", ", _poll.Nodes.Select(static n => n.Address))}.");
@@ -57,7 +57,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             if (_sent.Count == 0 && _plan.Orders.Count == 0 && MayChange)
             {
                 log.Step(">>> Waiting some seconds for what the nodes do by themselves...");
-                Polling.Until(() => !Look() || _plan.Orders.Count > 0 || (!MayChange && _plan.Down.Count == 0),
+                Polling.Until(() => !Observe() || _plan.Orders.Count > 0 || (!MayChange && _plan.Down.Count == 0),
                     Math.Min(SettleMs, PatienceMs));
             }
 
@@ -71,7 +71,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         return log.Fail("The cluster keeps changing. Run the command again when it is at rest.");
     }
 
-    private bool Look()
+    private bool Observe()
     {
         _poll = ClusterPoll.Take(_first, request.Credentials);
         (_chosen, _spare) = (AsPolled(_chosen), AsPolled(_spare));
@@ -156,7 +156,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
         _pause.Begin(_poll.Nodes);
         // While the operator was thinking, a node may have come back with more data, or the empty one may have joined.
-        if (!Look() || !_plan.IsCoveredBy(confirmed) || Obstacle() is not null)
+        if (!Observe() || !_plan.IsCoveredBy(confirmed) || Obstacle() is not null)
         {
             log.Step(">>> The cluster has changed meanwhile, so nothing was sent.");
             return null;
@@ -174,7 +174,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (_plan.Incidents.Any(static incident => incident is { Kind: IncidentKind.Replacement, Orders.Count: > 0 })) _spare = null;
         _afterwards.AddRange(_plan.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Afterwards));
         log.Step(">>> Waiting for the nodes...");
-        Polling.Until(() => !Look() || _plan.ShowsEffectOf(taken, _sent), PatienceMs);
+        Polling.Until(() => !Observe() || _plan.ShowsEffectOf(taken, _sent), PatienceMs);
         RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));
         return null;
     }

@@ -10,7 +10,7 @@ namespace Hexad.ClusterTool;
 internal sealed class LastReaders(Side side, ClusterRequest request, ClusterLog log)
 {
     // A blocked reader asks again after ten seconds at the latest.
-    private const int SilentMs = 15_000, DeadMs = 60_000, LookEveryMs = 200;
+    private const int SilentMs = 15_000, DeadMs = 60_000, PollEveryMs = 200;
 
     // A backup reports every second, and that takes two more to reach all nodes.
     private const int LateMs = 5_000;
@@ -25,14 +25,14 @@ internal sealed class LastReaders(Side side, ClusterRequest request, ClusterLog 
         // One that was lost just now would fail the switch after the seal. A failover or a clock can make a living one look late, too.
         bool StandsStill(RegisteredReader backup) => late.Any(it => it.Id == backup.Id && it.Position == backup.Position);
         if (late.All(static backup => backup.IdleMs <= DeadMs))
-            Polling.Until(() => LackingBackups(StandsStill) is null or [], SilentMs, LookEveryMs);
+            Polling.Until(() => LackingBackups(StandsStill) is null or [], SilentMs, PollEveryMs);
         return AcceptsGapOf(StandsStill);
     }
 
     /// <summary>Waits while a reader that is alive lacks changes. False after an error, which is printed.</summary>
     public bool Await()
     {
-        for (long start = Ambient.Timestamp; side.Changes() is { } changes; Ambient.Sleep(LookEveryMs))
+        for (long start = Ambient.Timestamp; side.Changes() is { } changes; Ambient.Sleep(PollEveryMs))
         {
             InfoFields[] behind = [.. Behind(new InfoFields(changes))];
             bool isAlive = behind.Any(static reader => reader.Number("idle_ms") < SilentMs);

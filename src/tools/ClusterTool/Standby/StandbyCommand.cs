@@ -13,7 +13,7 @@ namespace Hexad.ClusterTool;
 /// </summary>
 public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
 {
-    private const int LookEveryMs = 100;
+    private const int PollEveryMs = 100;
 
     // Whether a side of version 0.5.0 has been made writable, so that it can be emptied.
     private bool _hasOpened;
@@ -202,7 +202,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     {
         var progress = new Progress(log, "slots", Layout.SlotCount);
         (long slots, long bytes, long leastLagMs, long since) = (0, 0, long.MaxValue, Ambient.Timestamp);
-        for (; side.Status() is { } status; Ambient.Sleep(LookEveryMs))
+        for (; side.Status() is { } status; Ambient.Sleep(PollEveryMs))
         {
             // A copy that begins anew, after a failover, counts slots and bytes again.
             if (status.CopiedSlots != slots || status.CopiedBytes != bytes || status.LagMs < leastLagMs) since = Ambient.Timestamp;

@@ -22,7 +22,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (request.Via is { } text && !Endpoint.TryParse(text, out via))
             return Stop($"{log.Option("via")} needs HOST:PORT, not '{text}'.");
         using Side from = new(source, request, log), to = new(standby, request, log);
-        if (Look(from) is not { } old || Look(to) is not { } next) return ExplainUnseen(from, to);
+        if (Observe(from) is not { } old || Observe(to) is not { } next) return ExplainUnseen(from, to);
         var plan = SwitchPlan.Of(old, next, log.Commands);
         if (plan.Stage == SwitchStage.Refused)
             return Stop($"{plan.Refusal}\n{log.Commands.Role(old.Address, old.Status)}\n{log.Commands.Role(next.Address, next.Status)}");
@@ -42,7 +42,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         return exitCode == 0 ? Conclude(from, to) : Explain(from, to);
     }
 
-    private static SwitchSide? Look(Side side) => side.Open() is { } status && side.Changes() is { } changes
+    private static SwitchSide? Observe(Side side) => side.Open() is { } status && side.Changes() is { } changes
         ? new SwitchSide($"{side}", status, InfoText.Field(changes, "changes_stream")) : null;
 
     private int ExplainUnseen(Side from, Side to)

@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 /// <summary>The address in a machine's settings. After a boot, DHCP or a VPN may bring it late, or bring another.</summary>
 internal static class OwnAddress
 {
-    private const int LookEveryMs = 500;
+    private const int PollEveryMs = 500;
 
     /// <summary>Whether this machine has an address. It tries to listen, since the package's unit may not list the interfaces.</summary>
     public static bool IsPresent(string address)
@@ -50,7 +50,7 @@ internal static class OwnAddress
         log($"{absence.Problem} {absence.Reason} {absence.Remedy}");
         // Otherwise the boot and "systemctl start" would wait too, and with them whatever brings the address.
         launcher.Notify($"READY=1\nSTATUS=Waiting for the address {machine.Settings.Address}");
-        while (!launcher.WaitForStop(LookEveryMs))
+        while (!launcher.WaitForStop(PollEveryMs))
             if (IsPresent(machine.Settings.Address)) return true;
         return false;
     }

@@ -11,19 +11,19 @@ internal sealed class RegionLink(MachineDirectory machine) : IDisposable
 {
     private NodeSession? _session;
 
-    /// <summary>The node of the last <see cref="Look"/> that has succeeded.</summary>
+    /// <summary>The node of the last <see cref="Observe"/> that has succeeded.</summary>
     public NodeSession Session => _session ?? throw new InvalidOperationException("No node of the region has answered.");
 
-    /// <summary>Why the last <see cref="Look"/> has failed; null if it has not.</summary>
+    /// <summary>Why the last <see cref="Observe"/> has failed; null if it has not.</summary>
     public string? Silence { get; private set; }
 
-    public long LookedAtMs { get; private set; }
+    public long ObservedAtMs { get; private set; }
 
     /// <summary>
     /// Null if no machine answers. Reading committed facts passes over a node that is cut off, and brings the users of the one that answers
     /// up to date.
     /// </summary>
-    public RegionView? Look(KnownRegion region)
+    public RegionView? Observe(KnownRegion region)
     {
         RegionView? view = null;
         foreach (Endpoint node in region.FirstNodes().OrderBy(node => node != _session?.Node))
@@ -34,7 +34,7 @@ internal sealed class RegionLink(MachineDirectory machine) : IDisposable
         }
 
         if (view is null) Dispose();
-        LookedAtMs = Ambient.NowMs;
+        ObservedAtMs = Ambient.NowMs;
         return view;
     }
 

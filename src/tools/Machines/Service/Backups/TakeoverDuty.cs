@@ -43,8 +43,8 @@ internal sealed class TakeoverDuty(MachineDirectory machine) : IDisposable
         if (_node.KnownGoal() is not { } goal) return false;
         string facts = _node.Call("INFO", "facts").Text;
         bool takesWrites = InfoText.Field(facts, "facts_role") is "none" or "promoted";
-        var sight = new BackupSight(present, goal, [.. RegisteredReader.AllOf(new InfoFields(facts))], takesWrites);
-        return _watch.IsProofDue(sight, () => ServiceHealth.Of(machine, present.Machine), Ambient.NowMs) && HasListedAddress();
+        var observation = new BackupObservation(present, goal, [.. RegisteredReader.AllOf(new InfoFields(facts))], takesWrites);
+        return _watch.IsProofDue(observation, () => ServiceHealth.Of(machine, present.Machine), Ambient.NowMs) && HasListedAddress();
     }
 
     // Until the cluster has this machine's new address, an assignment may mean another machine by it.

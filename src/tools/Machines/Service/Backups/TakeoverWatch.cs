@@ -13,7 +13,7 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>What a node knows about the cluster's own backup. Its time advances only in a region that takes writes.</summary>
-internal sealed record BackupSight(
+internal sealed record BackupObservation(
     BackupAssignment Assignment, ClusterGoal Goal, IReadOnlyList<RegisteredReader> Readers, bool TakesWrites);
 
 /// <summary>Decides when a machine takes the backup over. It counts by its own clock, and anew for each assignment.</summary>
@@ -54,10 +54,10 @@ internal sealed class TakeoverWatch(string machine)
     }
 
     /// <summary>Whether to try the logs and the bucket now. <paramref name="askService"/> asks the writer's machine.</summary>
-    public bool IsProofDue(BackupSight sight, Func<ServiceHealth> askService, long nowMs)
+    public bool IsProofDue(BackupObservation observation, Func<ServiceHealth> askService, long nowMs)
     {
-        NoteProgress(sight, nowMs);
-        Writer judged = Judge(sight, askService, nowMs);
+        NoteProgress(observation, nowMs);
+        Writer judged = Judge(observation, askService, nowMs);
         if (judged != _writer && (judged, _writer) != (Writer.Stuck, Writer.InGrace)) (_writer, _proofAtMs) = (judged, nowMs);
         return _writer != Writer.Working && nowMs >= _proofAtMs;
     }
@@ -77,23 +77,23 @@ internal sealed class TakeoverWatch(string machine)
         return hasPassed;
     }
 
-    private void NoteProgress(BackupSight sight, long nowMs)
+    private void NoteProgress(BackupObservation observation, long nowMs)
     {
-        (long number, long? untilMs) = (sight.Assignment.Number, sight.Assignment.RestorableUntilMs(sight.Readers));
-        if (_progress is null || untilMs is not null || !sight.TakesWrites) _lastWorkingNumber = number;
+        (long number, long? untilMs) = (observation.Assignment.Number, observation.Assignment.RestorableUntilMs(observation.Readers));
+        if (_progress is null || untilMs is not null || !observation.TakesWrites) _lastWorkingNumber = number;
         if (_progress?.Number != number) _silentSinceMs = null;
-        if (_progress != (number, untilMs) || !sight.TakesWrites) _progressAtMs = nowMs;
+        if (_progress != (number, untilMs) || !observation.TakesWrites) _progressAtMs = nowMs;
         _progress = (number, untilMs);
     }
 
-    private Writer Judge(BackupSight sight, Func<ServiceHealth> askService, long nowMs)
+    private Writer Judge(BackupObservation observation, Func<ServiceHealth> askService, long nowMs)
     {
-        (BackupAssignment present, ClusterGoal goal) = (sight.Assignment, sight.Goal);
+        (BackupAssignment present, ClusterGoal goal) = (observation.Assignment, observation.Goal);
         if (!present.IsBucket || present.Machine == machine || goal.Find(machine) is not { Stays: true }) return Writer.Working;
         if (goal.Find(present.Machine) is not { Stays: true }) return Writer.Gone;
 
         // While a shard is down, a backup may be silent on any machine.
-        bool reports = present.ReaderIn(sight.Readers)?.IdleMs < BackupAssignment.SilenceMs;
+        bool reports = present.ReaderIn(observation.Readers)?.IdleMs < BackupAssignment.SilenceMs;
         _silentSinceMs = reports || askService().Answers ? null : _silentSinceMs ?? nowMs;
         if (nowMs - _silentSinceMs >= Math.Min(goal.DelayMs, LongestWaitMs)) return Writer.Gone;
 

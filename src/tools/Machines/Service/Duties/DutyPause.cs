@@ -15,7 +15,7 @@ namespace Hexad.Machines;
 
 internal sealed class DutyPause(MachineDirectory machine)
 {
-    private const int LookEveryMs = 100, DutyPauseMs = 1000, AnswerMs = 60_000;
+    private const int PollEveryMs = 100, DutyPauseMs = 1000, AnswerMs = 60_000;
 
     public bool IsRequested => IsHeld(RequestFile);
 
@@ -33,19 +33,19 @@ internal sealed class DutyPause(MachineDirectory machine)
     {
         using (Hold(RequestFile))
         {
-            if (!Polling.Until(() => IsHeld(AnswerFile), AnswerMs, LookEveryMs))
+            if (!Polling.Until(() => IsHeld(AnswerFile), AnswerMs, PollEveryMs))
                 throw new MachineException("The service does not pause. Nothing was changed. Stop it, and run this command again.");
             change();
         }
 
-        while (IsHeld(AnswerFile)) Ambient.Sleep(LookEveryMs);
+        while (IsHeld(AnswerFile)) Ambient.Sleep(PollEveryMs);
     }
 
     /// <summary>The service's side, while no duties run.</summary>
     public void Grant(Action restartNodes, CancellationToken stopping)
     {
         using Stream answer = Hold(AnswerFile);
-        while (IsRequested && !stopping.IsCancellationRequested) Ambient.SleepUnlessCanceled(LookEveryMs, stopping);
+        while (IsRequested && !stopping.IsCancellationRequested) Ambient.SleepUnlessCanceled(PollEveryMs, stopping);
         if (!stopping.IsCancellationRequested) restartNodes();
     }
 

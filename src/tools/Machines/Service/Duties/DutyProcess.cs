@@ -21,7 +21,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     /// <summary>Begins the line of the log about a bug that has ended a connection.</summary>
     public const string BugNotice = "Internal error in a request";
 
-    private const int FailurePauseMs = 1000, EndMs = 5000, LookEveryMs = 50;
+    private const int FailurePauseMs = 1000, EndMs = 5000, PollEveryMs = 50;
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Membership _membership = new(machine);
@@ -158,7 +158,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
         bool Lasts(Func<MembershipPhase, bool> holds)
         {
             if (!holds(_membership.State.Phase)) return false;
-            Ambient.SleepUnlessCanceled(LookEveryMs, context.Stopping);
+            Ambient.SleepUnlessCanceled(PollEveryMs, context.Stopping);
             return !context.Stopping.IsCancellationRequested;
         }
 

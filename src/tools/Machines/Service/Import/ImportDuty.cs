@@ -62,7 +62,7 @@ internal sealed class ImportDuty(MachineDirectory machine) : IDisposable
 
     private void Advance(DutyContext context)
     {
-        if (Look() is not { Goal: { NeedsWorker: true } goal } sight)
+        if (Observe() is not { Goal: { NeedsWorker: true } goal } observation)
         {
             _last.Worker = "";
             return;
@@ -71,22 +71,22 @@ internal sealed class ImportDuty(MachineDirectory machine) : IDisposable
         if (!goal.CanRunOn(Address)) return;
         if (goal.Machine != Address)
         {
-            if (!ShouldTakeOver(goal, sight) || !sight.TryStore(_node, goal.On(Address))) return;
+            if (!ShouldTakeOver(goal, observation) || !observation.TryStore(_node, goal.On(Address))) return;
             context.Log($"This machine takes the import over from {goal.Machine}.");
             goal = goal.On(Address);
         }
 
-        if (_crash is { } crash && crash.Worker == goal.Worker && Ambient.NowMs - crash.AtMs < AfterCrashMs && !sight.HasOpenCutOver)
+        if (_crash is { } crash && crash.Worker == goal.Worker && Ambient.NowMs - crash.AtMs < AfterCrashMs && !observation.HasOpenCutOver)
             throw new MachineException($"Its process has ended with exit code {crash.ExitCode}, and is started again.");
         int exitCode = MachineSystem.Current.RunChild(MachineService.ArgumentsFor(machine, ImportWorker.Verb), context.Stopping);
         _crash = exitCode == 0 ? null : (goal.Worker, exitCode, Ambient.NowMs);
     }
 
-    private ImportSight? Look()
+    private ImportObservation? Observe()
     {
         try
         {
-            return ImportGoal.Parse(_node.Known(ImportGoal.Entry)) is { NeedsWorker: true } ? ImportSight.Read(_node) : null;
+            return ImportGoal.Parse(_node.Known(ImportGoal.Entry)) is { NeedsWorker: true } ? ImportObservation.Read(_node) : null;
         }
         catch (Exception e) when (e is MachineException or FactsException)
         {
@@ -95,16 +95,16 @@ internal sealed class ImportDuty(MachineDirectory machine) : IDisposable
         }
     }
 
-    private bool ShouldTakeOver(ImportGoal goal, ImportSight sight)
+    private bool ShouldTakeOver(ImportGoal goal, ImportObservation observation)
     {
         long now = Ambient.NowMs;
-        WorkerReport? report = sight.Report;
+        WorkerReport? report = observation.Report;
         if (_last.Worker != goal.Worker) _last = (goal.Worker, report?.UnixMs, now, now);
         if (_last.UnixMs != report?.UnixMs)
             _last = (goal.Worker, report?.UnixMs, now, report?.IsCutOff == true ? _last.ConnectedAtMs : now);
         if (!goal.CanRunOn(goal.Machine)) return true;
 
-        int limitMs = sight.HasOpenCutOver ? UrgentSilenceMs : WorkerReport.SilenceMs;
+        int limitMs = observation.HasOpenCutOver ? UrgentSilenceMs : WorkerReport.SilenceMs;
         // The address may be that of a member of the source that is gone. Machines that reach it only come first.
         return now - _last.ConnectedAtMs > limitMs && (now - _last.HeardAtMs > limitMs + 2 * PauseMs || ReachesSource(machine, goal));
     }

@@ -21,11 +21,11 @@ internal static class ImportRequests
     {
         if (access.Url is null) throw new MachineException("The source of a cut-over needs a URL.");
         using NodeSession node = NodeSession.ToCluster(machine);
-        ImportSight sight = ImportSight.Read(node);
+        ImportObservation observation = ImportObservation.Read(node);
         // A repeated command may have a wrong login, which must not replace the one that has closed the source.
-        if (sight.Goal is { IsActive: true } goal && (goal.Stage != ImportStage.Watching || sight.HasOpenCutOver)) return [];
+        if (observation.Goal is { IsActive: true } goal && (goal.Stage != ImportStage.Watching || observation.HasOpenCutOver)) return [];
         RequireKnownToAll(machine);
-        ImportVerb.Order(node, sight, NewGoal(machine, node, access, ImportMethod.Stream, ImportStage.Watching));
+        ImportVerb.Order(node, observation, NewGoal(machine, node, access, ImportMethod.Stream, ImportStage.Watching));
         return [];
     }
 

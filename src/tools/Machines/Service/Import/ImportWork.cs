@@ -47,12 +47,12 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
         ClusterRequest request = Request with { AcceptLoss = goal.AcceptsLoss };
         ImportOptions options = request.Import with { CutsOver = true, Compares = !goal.SkipsComparison, Progress = progress };
         if (Transfer(request with { Import = options }, log)) return ImportStage.Done;
-        return Sight().IsOpening || Shards is not { IsImporting: true, IsOpening: false } ? null : ImportStage.Running;
+        return Observe().IsOpening || Shards is not { IsImporting: true, IsOpening: false } ? null : ImportStage.Running;
     }
 
     private ImportStage? Cancel(ClusterLog log)
     {
-        if (!goal.CanBeReadOn(goal.Machine) && Sight().HasOpenCutOver)
+        if (!goal.CanBeReadOn(goal.Machine) && Observe().HasOpenCutOver)
             log.Warn($"*** A cut-over may have closed the source on {goal.Home}. Check its min-replicas-to-write there.");
         if (StageIfOver(log) is { } over) return over;
         ClusterRequest request = SourceSecrets.RequestFor(machine, goal) ?? SourceSecrets.RequestWithoutSource(machine);
@@ -64,14 +64,14 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
     // Returns Watching if the import is not over yet.
     private ImportStage? Watch(ClusterLog log)
     {
-        if (Sight().HasOpenCutOver) CutOverWatch.Recover(node, Request, log);
+        if (Observe().HasOpenCutOver) CutOverWatch.Recover(node, Request, log);
         return StageIfOver(log) ?? (log.Errors == 0 ? ImportStage.Watching : null);
     }
 
     // An earlier worker or the cluster tool may have ended the import.
     private ImportStage? StageIfOver(ClusterLog log)
     {
-        if (Shards is not { IsImporting: false } shards || Sight().HasOpenCutOver) return null;
+        if (Shards is not { IsImporting: false } shards || Observe().HasOpenCutOver) return null;
         log.Line($"The cluster accepts writes, and has {shards.KeyCount} keys.");
         return (goal, shards.KeyCount) switch
         {
@@ -84,9 +84,9 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
 
     private bool Transfer(ClusterRequest request, ClusterLog log) => new TransferCommands(request, log).Import(node) == 0;
 
-    private ImportSight Sight()
+    private ImportObservation Observe()
     {
         using NodeSession session = NodeSession.ToCluster(machine);
-        return ImportSight.Read(session);
+        return ImportObservation.Read(session);
     }
 }

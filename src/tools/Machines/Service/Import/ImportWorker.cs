@@ -17,7 +17,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
     /// <summary>Its argument after <c>hexad service</c>.</summary>
     public const string Verb = "import";
 
-    private const int LookMs = 300, EndAgainMs = 2000;
+    private const int ObserveMs = 300, EndAgainMs = 2000;
 
     // Each try can make the source write a snapshot.
     private const int FirstRetryMs = 4000, LongestRetryMs = 600_000;
@@ -49,11 +49,11 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
         using var journal = new DutyLog("import", output);
         string? failure = null;
         // The jobs keep the login with which they have begun, so a rotation needs a new worker.
-        for (; !inputEnd.IsCompleted && machine.Login.Password == _password; Ambient.Wait(inputEnd, LookMs))
+        for (; !inputEnd.IsCompleted && machine.Login.Password == _password; Ambient.Wait(inputEnd, ObserveMs))
         {
             try
             {
-                if (!Advance(ImportSight.Read(_node))) break;
+                if (!Advance(ImportObservation.Read(_node))) break;
                 failure = null;
             }
             catch (Exception e) when (MachineException.IsExpected(e))
@@ -77,26 +77,26 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
     }
 
     // False if this worker has nothing more to do.
-    private bool Advance(ImportSight sight)
+    private bool Advance(ImportObservation observation)
     {
-        if (sight.Goal is not { NeedsWorker: true } goal || goal.Machine != machine.Settings.Address) return false;
+        if (observation.Goal is not { NeedsWorker: true } goal || goal.Machine != machine.Settings.Address) return false;
         if ((_name ??= goal.Worker) != goal.Worker || !goal.CanRunOn(goal.Machine)) return false;
         ImportGoal next = goal.Stage switch
         {
-            ImportStage.Starting or ImportStage.Running => AdvanceCopy(goal, sight),
-            _ => AdvanceEnd(goal, sight),
+            ImportStage.Starting or ImportStage.Running => AdvanceCopy(goal, observation),
+            _ => AdvanceEnd(goal, observation),
         };
-        if (next == goal) Report(goal, sight);
-        else if (sight.TryStore(_node, next)) (_end, _endFailure) = (null, null);
+        if (next == goal) Report(goal, observation);
+        else if (observation.TryStore(_node, next)) (_end, _endFailure) = (null, null);
         return true;
     }
 
-    private ImportGoal AdvanceCopy(ImportGoal goal, ImportSight sight)
+    private ImportGoal AdvanceCopy(ImportGoal goal, ImportObservation observation)
     {
         // The reply to the change of the stage may have been lost.
         (_end, _endFailure) = (null, null);
         if (goal.Stage == ImportStage.Running) _isRunning.TrySetResult();
-        else if (_copy is not null && ImportSight.IsImporting(_node)) return goal.In(ImportStage.Running);
+        else if (_copy is not null && ImportObservation.IsImporting(_node)) return goal.In(ImportStage.Running);
 
         if (_copy is { HasEnded: true } ended)
         {
@@ -108,7 +108,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
         }
 
         ImportGoal next = WithoutUsedOptions(goal);
-        if (next == goal) KeepCopying(goal, sight);
+        if (next == goal) KeepCopying(goal, observation);
         return next;
     }
 
@@ -121,13 +121,13 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
         _ => goal,
     };
 
-    private void KeepCopying(ImportGoal goal, ImportSight sight)
+    private void KeepCopying(ImportGoal goal, ImportObservation observation)
     {
         if (_copy is { HasEnded: false } || !goal.CanBeReadOn(goal.Machine)) return;
         if (_copy is { Reached: null } failed)
         {
             // This job also ends an abandoned cut-over.
-            if (Ambient.NowMs - failed.EndedAtMs < (sight.HasOpenCutOver ? FirstRetryMs : _retryMs)) return;
+            if (Ambient.NowMs - failed.EndedAtMs < (observation.HasOpenCutOver ? FirstRetryMs : _retryMs)) return;
             bool hasLasted = failed.EndedAtMs - _beforeProgress.TakenAtMs > LongestRetryMs;
             // Without any progress it has not got as far as a snapshot.
             _retryMs = hasLasted || _progress.Last is null ? FirstRetryMs : Math.Min(2 * _retryMs, LongestRetryMs);
@@ -139,10 +139,10 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
         _copy = new ImportJob(output, log => work.Copy(_progress, whenClosed: () => Ambient.Wait(_isRunning.Task), log));
     }
 
-    private ImportGoal AdvanceEnd(ImportGoal goal, ImportSight sight)
+    private ImportGoal AdvanceEnd(ImportGoal goal, ImportObservation observation)
     {
-        if (goal.Stage == ImportStage.CuttingOver && !sight.IsOpening && _copy is not { HasEnded: true, Reached: not null })
-            KeepCopying(goal, sight);
+        if (goal.Stage == ImportStage.CuttingOver && !observation.IsOpening && _copy is not { HasEnded: true, Reached: not null })
+            KeepCopying(goal, observation);
         if (_end is { HasEnded: true } ended)
         {
             if (ended.Reached is { } stage && stage != goal.Stage) return goal.In(stage, OutcomeOf(ended, goal));
@@ -159,7 +159,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
 
     private string OutcomeOf(ImportJob job, ImportGoal goal) => SourceSecrets.WithPlaceholders(job.Output, machine, goal);
 
-    private void Report(ImportGoal goal, ImportSight sight)
+    private void Report(ImportGoal goal, ImportObservation observation)
     {
         ImportReading reading = _endFailure is not null ? Waiting(_endFailure) : CopyReading();
         if (reading.Phase == _reported.Phase && Ambient.NowMs - _reported.AtMs < WorkerReport.EveryMs) return;
@@ -171,7 +171,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
             HasFailed = _copy is { HasEnded: true, Reached: null },
             IsCutOff = reading.Phase == ImportPhase.Waiting && !ImportDuty.ReachesSource(machine, goal),
         };
-        if (sight.TryStore(_node, report)) _reported = (reading.Phase, Ambient.NowMs);
+        if (observation.TryStore(_node, report)) _reported = (reading.Phase, Ambient.NowMs);
     }
 
     private ImportReading CopyReading()

@@ -106,7 +106,7 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
         if (_firstSeenAtMs.Count == 0 || _node.KnownGoal() is null) return;
         if (Unused(ImportGoal.Parse(_node.Known(ImportGoal.Entry))) is []) return;
 
-        string[] unused = Unused(ImportSight.Read(_node).Goal);
+        string[] unused = Unused(ImportObservation.Read(_node).Goal);
         store.Update(ledger => ledger.WithValues(secret => unused.Contains(secret.Name) ? secret with { Used = "" } : secret));
         // A machine that has just been set up has the files, and may lack their entries.
         using (store.Writing.Enter()) Array.ForEach(unused, name => machine.WriteSecret(name, ""));

@@ -53,9 +53,9 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
         {
             // Each machine of a lost region costs a timeout, which must not keep delaying the users.
             RegionLink link = _links[region.Id];
-            if (isSourceFound && link.Silence is not null && Ambient.NowMs < link.LookedAtMs + SilentPauseMs) continue;
+            if (isSourceFound && link.Silence is not null && Ambient.NowMs < link.ObservedAtMs + SilentPauseMs) continue;
             bool wasSilent = link.Silence is not null;
-            if (link.Look(region) is not { } view)
+            if (link.Observe(region) is not { } view)
             {
                 if (!wasSilent) log.Line($"The region {region.Name} does not answer. {link.Silence}");
                 continue;

@@ -7,12 +7,12 @@ namespace Hexad.Machines;
 /// <summary>What has gone wrong in the attempts of a <see cref="Membership"/>. Only its advancing thread uses it.</summary>
 internal sealed class SetupFailures
 {
-    private const int LastingCount = 2, ManagerLookMs = 5000;
+    private const int LastingCount = 2, ManagerPollMs = 5000;
 
     private MembershipState? _step;
     private Series? _series;
     private string? _managerError;
-    private long _nextManagerLookMs;
+    private long _nextManagerPollMs;
 
     /// <summary>Returns the state to show during a step. One that keeps failing shows its error until an attempt makes progress.</summary>
     public MembershipState Begin(MembershipState step)
@@ -34,7 +34,7 @@ internal sealed class SetupFailures
     /// <summary>What keeps the cluster's manager from adding the nodes, or null. It asks only every few seconds.</summary>
     public string? OfManager(Func<string?> ask)
     {
-        if (Ambient.NowMs >= _nextManagerLookMs) (_managerError, _nextManagerLookMs) = (ask(), Ambient.NowMs + ManagerLookMs);
+        if (Ambient.NowMs >= _nextManagerPollMs) (_managerError, _nextManagerPollMs) = (ask(), Ambient.NowMs + ManagerPollMs);
         return _managerError;
     }
 

@@ -23,7 +23,7 @@ namespace Hexad.Machines;
 
 internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLauncher launcher, Action<string> log, Action changed)
 {
-    private const int LookEveryMs = 250, AskEveryMs = 1000, FirstPauseMs = 500, LongestPauseMs = 30_000, ProbationMs = 60_000;
+    private const int PollEveryMs = 250, AskEveryMs = 1000, FirstPauseMs = 500, LongestPauseMs = 30_000, ProbationMs = 60_000;
 
     private readonly CopyRepair _copy = new(machine, index);
     private readonly ToolLock _starting = new();
@@ -134,7 +134,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
     private Mending? AwaitLoad(ILaunchedNode node)
     {
         using var nodes = new LocalNodes(machine);
-        while (node.WaitForExit(LookEveryMs) is null && !node.HasBeenReady)
+        while (node.WaitForExit(PollEveryMs) is null && !node.HasBeenReady)
         {
             if (nodes.DamageOf(Address) is not var (reason, isReplaceable)) continue;
             Enter(TroubleKind.DamagedData, reason);
@@ -228,7 +228,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
     {
         for (long startMs = Ambient.NowMs; Ambient.NowMs - startMs < durationMs;)
         {
-            if (launcher.WaitForStop(LookEveryMs)) return false;
+            if (launcher.WaitForStop(PollEveryMs)) return false;
             if (_trouble is { HasUnfitData: true } && _copy.Ordered is not null) return false;
             if (!_isTroubleStored || NodeTrouble.IsStored(machine, index)) continue;
             _failureCount = 0;

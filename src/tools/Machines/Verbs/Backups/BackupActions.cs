@@ -11,7 +11,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad backup --now</c>, <c>--check</c> and <c>--prune-until</c>, which leave the assignment as it is.</summary>
 internal static class BackupActions
 {
-    private const int LookEveryMs = 500, SlowMs = 10_000, FailureMs = 30_000, NameBytes = 8;
+    private const int PollEveryMs = 500, SlowMs = 10_000, FailureMs = 30_000, NameBytes = 8;
 
     public static int TakeSnapshot(CommandLine line)
     {
@@ -111,7 +111,7 @@ internal static class BackupActions
         long slowAtMs = Ambient.NowMs + SlowMs;
         string? failure = null;
         string name = Convert.ToHexStringLower(Ambient.RandomBytes(NameBytes));
-        for (long healthyAtMs = Ambient.NowMs; ; Ambient.Sleep(LookEveryMs))
+        for (long healthyAtMs = Ambient.NowMs; ; Ambient.Sleep(PollEveryMs))
         {
             try
             {

@@ -13,8 +13,8 @@ namespace Hexad.Machines;
 /// <summary><c>hexad backup</c> changes the <see cref="BackupAssignment"/>. Its other actions are flags: any word is a directory.</summary>
 internal static class BackupCommands
 {
-    private const int LookEveryMs = 250, FailureMs = 30_000, LastUploadMs = 5000;
-    private const int SpreadMs = 5000, SpreadLookMs = 500, AnswerMs = 2000;
+    private const int PollEveryMs = 250, FailureMs = 30_000, LastUploadMs = 5000;
+    private const int SpreadMs = 5000, SpreadPollMs = 500, AnswerMs = 2000;
 
     private static readonly Flag MaxAge = new("--max-age", "DURATION", "How far back it reaches, such as 30d (default: as before, or 7d)");
     private static readonly Flag PruneNow = new("--prune-now", "", "Lets a shorter age delete history at once, and not after a day");
@@ -108,7 +108,7 @@ internal static class BackupCommands
                 Peers.Call(line.Machine, service, BackupRequests.Followed) is [var digits] && InfoFields.NumberIn(digits) > ended.Number;
             try
             {
-                if (!Polling.Until(HasStopped, FailureMs, LookEveryMs)) line.Warn(warning);
+                if (!Polling.Until(HasStopped, FailureMs, PollEveryMs)) line.Warn(warning);
                 else if (ended.IsBucket) AwaitUpload(line, service, ended);
             }
             catch (MachineException e)
@@ -128,7 +128,7 @@ internal static class BackupCommands
             rest = Peers.Call(line.Machine, service, BackupRequests.Backlog, "0").Chunk(2)
                 .LastOrDefault(spool => InfoFields.NumberIn(Path.GetFileName(spool[0])) <= ended.Number);
             return rest is not [_, ""];
-        }, LastUploadMs, LookEveryMs);
+        }, LastUploadMs, PollEveryMs);
         if (rest is not [var folder, var failure]) return;
         line.Warn($"{service.Host} has not uploaded the end of a former backup yet. It keeps that in {folder}, and goes on trying, "
             + $"so keep the bucket and its login. {failure}".TrimEnd());
@@ -214,7 +214,7 @@ internal static class BackupCommands
         line.Print("Waiting until the backup can be restored. It goes on if you interrupt this command.");
         line.ShowProgress("Taking a snapshot");
         long startMs = Ambient.UnixMs - (assignment.IsBucket ? ChangeFindings.UploadToleranceMs : 0);
-        for (long healthyAtMs = Ambient.NowMs; !(assignment.RestorableUntilMs(node.Readers()) >= startMs); Ambient.Sleep(LookEveryMs))
+        for (long healthyAtMs = Ambient.NowMs; !(assignment.RestorableUntilMs(node.Readers()) >= startMs); Ambient.Sleep(PollEveryMs))
         {
             BackupAssignment? known = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
             // Another machine may take a bucket over meanwhile.
@@ -240,7 +240,7 @@ internal static class BackupCommands
             var answers = QuickCalls.Ask(machine, behind, AnswerMs, ["INFO", "facts"]);
             behind = [.. answers.Keys.Where(node => !HasHeard(answers[node][0]))];
             return behind.Length == 0;
-        }, SpreadMs, SpreadLookMs);
+        }, SpreadMs, SpreadPollMs);
 
         bool HasHeard(Reply info) => assignment.RestorableUntilMs(RegisteredReader.AllOf(new InfoFields(info.Text))) >= startMs;
     }

@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad restore</c> runs the cluster tool with the machine's logins and key.</summary>
 internal static class RestoreVerb
 {
-    private const int LookEveryMs = 250, CatchUpMs = 8000;
+    private const int PollEveryMs = 250, CatchUpMs = 8000;
 
     // An idle stream names its progress every ten seconds.
     private const int IdleCatchUpMs = 13_000;
@@ -69,9 +69,9 @@ internal static class RestoreVerb
         // The mistake may be seconds old. After the timeout, the restore itself reports a time or a flush that the backup lacks.
         long nowMs = Ambient.UnixMs;
         if (line.Value("--until") is { } time && TimeText.UnixMsOf(time) is { } untilMs && untilMs <= nowMs)
-            Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= untilMs, IdleCatchUpMs, LookEveryMs);
+            Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= untilMs, IdleCatchUpMs, PollEveryMs);
         else if (line.Has("--until") || line.Has("--before-flush"))
-            Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= nowMs, CatchUpMs, LookEveryMs);
+            Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= nowMs, CatchUpMs, PollEveryMs);
         return own.Target;
     }
 

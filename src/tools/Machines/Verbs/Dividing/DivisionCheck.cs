@@ -8,7 +8,7 @@ using Hexad.Core;
 namespace Hexad.Machines;
 
 /// <summary>Whether the machines of all regions can restart for a division now.</summary>
-internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, ScaleSurvey survey, bool isForced)
+internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, ScaleObservation observation, bool isForced)
 {
     private const string WhyStandby = "A standby is converted first, since a single shard cannot follow several.";
 
@@ -16,30 +16,30 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
 
     public bool HasOtherRegions => _regions.Count > 0;
 
-    private CommandText Commands => survey.Commands;
+    private CommandText Commands => observation.Commands;
 
     public IEnumerable<Finding> Refusals()
     {
-        if (ImportSight.Read(node).Goal is { IsActive: true } || ImportSight.IsImporting(node))
-            return [survey.Busy("An import has yet to be cut over or canceled.")];
-        if (StandbyStatus.Of(survey.State.Cluster) is { IsWritable: false })
+        if (ImportObservation.Read(node).Goal is { IsActive: true } || ImportObservation.IsImporting(node))
+            return [observation.Busy("An import has yet to be cut over or canceled.")];
+        if (StandbyStatus.Of(observation.State.Cluster) is { IsWritable: false })
         {
             return [Finding.Risk(FindingCode.WritesRefused, "", "This cluster takes no writes, so it cannot begin a division.",
                 "A standby is converted with its source.", "Run this command in the region that takes writes.")];
         }
 
-        Finding? own = WhyNotReady(survey.State) is not { } reason ? null : Finding.Risk(FindingCode.ClusterBusy, "",
+        Finding? own = WhyNotReady(observation.State) is not { } reason ? null : Finding.Risk(FindingCode.ClusterBusy, "",
             $"Each machine has to restart, but {reason}.", "", "To see what helps: " + Commands.ForMachine("status"));
         return _regions.Select(RefusalOf).Prepend(own).OfType<Finding>().Concat(isForced ? [] : UnmanagedStandbys());
     }
 
     public IEnumerable<string> Warnings(int shardCount)
     {
-        long capacity = ClusterSize.CapacityOf(shardCount, survey.Size.NodeMemoryBytes);
-        foreach (RegionSize standby in survey.Standbys.Where(region => region.IsKnown && region.CapacityBytes < capacity))
+        long capacity = ClusterSize.CapacityOf(shardCount, observation.Size.NodeMemoryBytes);
+        foreach (RegionSize standby in observation.Standbys.Where(region => region.IsKnown && region.CapacityBytes < capacity))
         {
-            yield return $"The standby {standby.Name} keeps its size, for {ScaleSurvey.CapacityText(standby.CapacityBytes)}. This cluster "
-                + $"will hold {ScaleSurvey.CapacityText(capacity)}, so it can outgrow the standby, which then stops following. "
+            yield return $"The standby {standby.Name} keeps its size, for {ScaleObservation.CapacityText(standby.CapacityBytes)}. This cluster "
+                + $"will hold {ScaleObservation.CapacityText(capacity)}, so it can outgrow the standby, which then stops following. "
                 + $"Afterwards, see 'hexad scale' on {standby.Machine}.";
         }
     }
@@ -58,14 +58,14 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
     private Finding? RefusalOf(KnownRegion region)
     {
         using var link = new RegionLink(machine);
-        if (link.Look(region) is null)
+        if (link.Observe(region) is null)
         {
             return Finding.Risk(FindingCode.RegionAbsent, region.Name, $"The region {region.Name} does not answer at {region.Addresses}.",
                 WhyStandby, "Bring it back. If that whole region is gone for good: "
                 + Commands.ForMachine("regions", "--forget", region.Name).If(Precondition.GoneForGood, region.Name));
         }
 
-        ManagedState state = ScaleSurvey.StateAt(link.Session, machine, Commands);
+        ManagedState state = ScaleObservation.StateAt(link.Session, machine, Commands);
         bool follows = StandbyStatus.Of(state.Cluster) is { State: StandbyState.Following, NeedsOperator: false };
         if ((follows ? WhyNotReady(state) : "it does not follow this cluster") is not { } reason) return null;
         return Finding.Risk(FindingCode.StandbyNotReady, region.Name, $"The region {region.Name} cannot take part: {reason}.", WhyStandby,

@@ -9,7 +9,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad drain</c> changes the goal, and waits for the manager and for the machine's <see cref="RetirementDuty"/>.</summary>
 internal static class DrainCommand
 {
-    private const int PatienceMs = 300_000, RetirementMs = 30_000, LookEveryMs = 200;
+    private const int PatienceMs = 300_000, RetirementMs = 30_000, PollEveryMs = 200;
 
     private const string CutOffWarning = "If it returns, it stops as soon as a machine of the cluster reaches it.\n"
         + "Until then, lost machines that reach each other can form the old cluster again, and acknowledge writes that this one never "
@@ -56,7 +56,7 @@ internal static class DrainCommand
         string? rescue = mayHaveBacklog ? UploadBacklog.Await(line, name) : null;
         bool uploads = BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsBucket: true } own && own.Machine == name;
         if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(line, cluster, name)) return 1;
-        if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, LookEveryMs))
+        if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, PollEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
         line.Print(isLost
             ? $"{name} is out of the cluster. {CutOffWarning}\n"

@@ -8,7 +8,7 @@ namespace Hexad.Machines;
 /// <summary>Keeps a drain from leaving history behind that only its machine has.</summary>
 internal static class UploadBacklog
 {
-    private const int LookEveryMs = 1000, FailureMs = 15_000, PatienceMs = 600_000;
+    private const int PollEveryMs = 1000, FailureMs = 15_000, PatienceMs = 600_000;
 
     /// <summary>
     /// Waits while the machine catches up with its uploads. If those fail or take too long, it needs <see cref="Consent"/>, and returns
@@ -23,7 +23,7 @@ internal static class UploadBacklog
         for (long healthyAtMs = Ambient.NowMs; backlog.Length > 0 && Ambient.NowMs - healthyAtMs <= FailureMs && Ambient.NowMs < endMs;)
         {
             if (backlog.Any(static spool => spool.Failure.Length == 0)) healthyAtMs = Ambient.NowMs;
-            Ambient.Sleep(LookEveryMs);
+            Ambient.Sleep(PollEveryMs);
             backlog = Ask(line.Machine, address, startMs);
         }
 
@@ -38,7 +38,7 @@ internal static class UploadBacklog
     public static bool IsUploaded(MachineDirectory machine, string address)
     {
         long startMs = Ambient.NowMs;
-        return Polling.Until(() => Ask(machine, address, startMs).Length == 0, 4 * FailureMs, LookEveryMs);
+        return Polling.Until(() => Ask(machine, address, startMs).Length == 0, 4 * FailureMs, PollEveryMs);
     }
 
     private static (string, string)[] Ask(MachineDirectory machine, string address, long startMs)

@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// </summary>
 internal static class AddressCommand
 {
-    private const int PatienceMs = 15_000, LookEveryMs = 200;
+    private const int PatienceMs = 15_000, PollEveryMs = 200;
 
     public static readonly MachineCommand Command = new("address", "IP", """
         Gives this machine a new address, and restarts its service. It keeps its data and its place in the cluster.
@@ -44,7 +44,7 @@ internal static class AddressCommand
         line.ShowProgress(ServiceControl.Starting);
         control.Start();
         var identity = new MachineIdentity(machine);
-        bool isRegistered = Polling.Until(() => identity.IsRegistered, PatienceMs, LookEveryMs);
+        bool isRegistered = Polling.Until(() => identity.IsRegistered, PatienceMs, PollEveryMs);
         control.RequireRunning();
         line.Print(isRegistered ? $"The cluster has taken it over. See '{line.Typed("status --wait")}'."
             : "It has not reached a majority of its cluster yet, and keeps trying. If all machines have new addresses, run "

@@ -20,15 +20,15 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         (ClusterRequest request, SourceAccess access) = ReadSource();
         SourceSecrets.RequireFit(access);
         RequireReadyCluster();
-        ImportSight sight = ImportSight.Read(node);
-        ImportGoal? present = sight.Goal is { IsActive: true } active ? active : null;
+        ImportObservation observation = ImportObservation.Read(node);
+        ImportGoal? present = observation.Goal is { IsActive: true } active ? active : null;
         var shards = ImportShards.Of(node.Node, Machine.Login);
-        bool isImporting = sight.HasOpenCutOver || shards.IsImporting;
-        if (present is { Stage: ImportStage.Cancelling } && !sight.HasOpenCutOver)
+        bool isImporting = observation.HasOpenCutOver || shards.IsImporting;
+        if (present is { Stage: ImportStage.Cancelling } && !observation.HasOpenCutOver)
             throw new MachineException($"An import is being cancelled. To wait for that: {line.Typed("import")}");
 
         // An import that has been interrupted at its end copies nothing more, and only needs the login.
-        bool isEnding = sight.HasOpenCutOver || shards.IsOpening;
+        bool isEnding = observation.HasOpenCutOver || shards.IsOpening;
         if (isEnding) log.Line("The end of an import is unfinished. The service needs this source to go on with that.");
         ImportMethod former = present?.Method ?? (access.Url is null ? ImportMethod.File : ImportMethod.Stream);
         if ((isEnding ? former : Report(request)) is not { } method) return 1;
@@ -44,7 +44,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
             CopiesSettings = request.WithSettings,
             AcceptsLoss = request.AcceptLoss && method == ImportMethod.Scan,
         };
-        ImportVerb.Order(node, sight, goal);
+        ImportVerb.Order(node, observation, goal);
         log.Step($">>> The service imports from {goal.Source}. It goes on if this command is ended.");
         if (goal.Home is not null) log.Note("*** Only this machine can read that source, so no other can take the import over.");
         return new ImportWait(line, node, log).Run(goal);

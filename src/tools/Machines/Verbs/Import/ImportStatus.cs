@@ -8,26 +8,27 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>What <c>hexad status</c> and <c>hexad import</c> report about an import. It does no I/O.</summary>
-internal sealed class ImportStatus(ImportSight sight, CommandText commands, long unixMs)
+internal sealed class ImportStatus(ImportObservation observation, CommandText commands, long unixMs)
 {
     private const int LagToleranceMs = 60_000;
 
     /// <summary>Null unless the service has an import.</summary>
-    public string? Summary => sight.Goal is { IsActive: true } goal ? $"from {goal.Source} on {goal.Machine}: {ActivityOf(goal)}" : null;
+    public string? Summary =>
+        observation.Goal is { IsActive: true } goal ? $"from {goal.Source} on {goal.Machine}: {ActivityOf(goal)}" : null;
 
     public IEnumerable<string> Overview => Summary is null ? [] : [$"Import:   {Summary}"];
 
     /// <summary>The overview for programs.</summary>
-    public IEnumerable<(string, object?)[]> Results => sight.Goal is { IsActive: true } goal ? [ResultOf(goal, Reading)] : [];
+    public IEnumerable<(string, object?)[]> Results => observation.Goal is { IsActive: true } goal ? [ResultOf(goal, Reading)] : [];
 
     /// <summary>Null if the worker has not reported lately.</summary>
-    public ImportReading? Reading => IsSilent ? null : sight.Report?.Reading;
+    public ImportReading? Reading => IsSilent ? null : observation.Report?.Reading;
 
     /// <summary>Null unless the source is followed, but is not at rest.</summary>
     public string? CutOverDelay =>
         Reading is { Phase: ImportPhase.Following, Reason: not "" and var reason } ? $"A cut-over would have to wait: {reason}." : null;
 
-    private bool IsSilent => unixMs - sight.Report?.UnixMs > WorkerReport.SilenceMs;
+    private bool IsSilent => unixMs - observation.Report?.UnixMs > WorkerReport.SilenceMs;
 
     private Remedy GivingUp => "\n    To give the import up, with all keys that it has copied: " + Chosen("--cancel");
 
@@ -48,8 +49,8 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
     /// <summary>At least one until the import is over, since the cluster refuses writes.</summary>
     public IEnumerable<Finding> Findings(bool isImporting)
     {
-        if (sight.HasOpenCutOver) yield return OfCutOver();
-        if (sight.Goal is { IsActive: true, Stage: not ImportStage.Watching } goal)
+        if (observation.HasOpenCutOver) yield return OfCutOver();
+        if (observation.Goal is { IsActive: true, Stage: not ImportStage.Watching } goal)
         {
             yield return Obstacle(goal) ?? OfProgress(goal);
         }
@@ -65,7 +66,8 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
     public Finding? Obstacle(ImportGoal goal)
     {
         Finding Stuck(string reason, Remedy remedy) => Finding.Fault(FindingCode.ImportStuck, goal.Machine,
-            $"The import from {goal.Source} does not go on.", reason.TrimEnd('.') + ".", sight.IsOpening ? remedy : remedy + GivingUp);
+            $"The import from {goal.Source} does not go on.", reason.TrimEnd('.') + ".", observation.IsOpening
+                ? remedy : remedy + GivingUp);
 
         if (goal.Stage == ImportStage.Unknown) return Stuck("Its goal is damaged, or of a later release", "Upgrade this machine.");
         if (goal.Stage == ImportStage.Stopped) return Stuck(goal.Outcome, "When that is mended, copy again: " + Chosen());
@@ -96,8 +98,8 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
     }
 
     public Finding OfCutOver() => Finding.Fault(FindingCode.CutOverUnfinished, "", "A cut-over is unfinished.",
-        sight.IsOpening ? "The source stays closed." : "The source may refuse writes, as the cluster does.",
-        sight.Goal is { NeedsWorker: true } goal
+        observation.IsOpening ? "The source stays closed." : "The source may refuse writes, as the cluster does.",
+        observation.Goal is { NeedsWorker: true } goal
             ? $"The service of {goal.Home ?? goal.Machine} finishes or undoes it. If that lasts, see its log, and check the source."
             : "If its command has ended, give the service the source's login, so that it can go on: " + Chosen(Placeholder.Url));
 
@@ -111,9 +113,9 @@ internal sealed class ImportStatus(ImportSight sight, CommandText commands, long
     {
         (ImportStage.Watching, _) => "run by a command in a terminal",
         _ when Obstacle(goal) is not null => "held up",
-        (ImportStage.CuttingOver, _) when sight.HasOpenCutOver => "cutting over",
+        (ImportStage.CuttingOver, _) when observation.HasOpenCutOver => "cutting over",
         (ImportStage.CuttingOver, { Phase: ImportPhase.Copying } now) => $"preparing the cut-over: {CopyOf(now)}",
-        (ImportStage.CuttingOver, _) => $"preparing the cut-over: {sight.Report?.Step ?? "starting"}",
+        (ImportStage.CuttingOver, _) => $"preparing the cut-over: {observation.Report?.Step ?? "starting"}",
         (ImportStage.Cancelling, _) => "cancelling",
         (_, { Phase: ImportPhase.Following } now) => $"following, {now.KeyCount} keys, {LagOf(now)}",
         (_, { Phase: ImportPhase.Copying } now) => CopyOf(now),

@@ -49,7 +49,8 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
     private string Address => line.Machine.Settings.Address;
 
     /// <summary>Stores an order, unless the goal has changed since it was examined.</summary>
-    public static ImportGoal Order(NodeSession node, ImportSight sight, ImportGoal next) => sight.TryStore(node, next) ? next
+    public static ImportGoal Order(NodeSession node, ImportObservation observation, ImportGoal next) =>
+        observation.TryStore(node, next) ? next
         : throw new MachineException("The import has changed meanwhile. Run this command again.");
 
     private static int Run(CommandLine line)
@@ -74,15 +75,15 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
 
     private int Continue()
     {
-        ImportSight sight = ImportSight.Read(node);
-        if (line.Has("--cancel")) return Cancel(sight);
-        if (sight.Goal is not { IsActive: true } goal)
+        ImportObservation observation = ImportObservation.Read(node);
+        if (line.Has("--cancel")) return Cancel(observation);
+        if (observation.Goal is not { IsActive: true } goal)
         {
-            if (sight.HasOpenCutOver || Shards() is not { IsImporting: false } shards)
+            if (observation.HasOpenCutOver || Shards() is not { IsImporting: false } shards)
                 throw new MachineException($"A command in a terminal has begun this import. First run: {line.Typed("import URL")}");
             if (line.Has("--call-off")) throw new MachineException("The cluster is open, so no cut-over can be called off.");
             // A cluster that has been emptied awaits another import, for whose success the former one must not be taken.
-            if (sight.Goal is { Stage: ImportStage.Done } done && shards.KeyCount > 0 && !line.Has("--drop-copy"))
+            if (observation.Goal is { Stage: ImportStage.Done } done && shards.KeyCount > 0 && !line.Has("--drop-copy"))
             {
                 return done.Method == ImportMethod.Stream || !line.Has("--cut-over") ? Recall(done)
                     : throw new MachineException($"The import from {done.Source} is over. It had no cut-over, and has closed no source.");
@@ -91,8 +92,9 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             throw new MachineException($"This cluster imports nothing. To begin: {line.Typed("import redis://HOST:PORT")}");
         }
 
-        if (line.Has("--call-off")) return CallOff(sight, goal);
-        return line.Has("--cut-over") ? CutOver(sight, goal) : line.Has("--drop-copy") ? DropCopy(sight, goal) : Retry(sight, goal);
+        if (line.Has("--call-off")) return CallOff(observation, goal);
+        return line.Has("--cut-over") ? CutOver(observation, goal) : line.Has("--drop-copy")
+            ? DropCopy(observation, goal) : Retry(observation, goal);
     }
 
     private int Recall(ImportGoal over)
@@ -102,11 +104,11 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         return 0;
     }
 
-    private int Retry(ImportSight sight, ImportGoal goal)
+    private int Retry(ImportObservation observation, ImportGoal goal)
     {
         if (line.Has("--dry-run") || goal.Stage == ImportStage.Watching)
         {
-            var status = new ImportStatus(sight, line.Commands, Ambient.UnixMs);
+            var status = new ImportStatus(observation, line.Commands, Ambient.UnixMs);
             log.Line($"Import {status.Summary}");
             log.Report.Results.AddRange(status.Results);
             return 0;
@@ -115,20 +117,20 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         if (goal.Stage == ImportStage.Stopped)
         {
             ImportGoal again = goal.In(ImportStage.Running).On(goal.Home ?? Address);
-            return Await(Order(node, sight, again with { AcceptsLoss = line.Has("--accept-loss") }));
+            return Await(Order(node, observation, again with { AcceptsLoss = line.Has("--accept-loss") }));
         }
 
-        return Await(sight.Report is { HasFailed: true } && !goal.IsEnding ? Order(node, sight, goal.On(goal.Machine)) : goal);
+        return Await(observation.Report is { HasFailed: true } && !goal.IsEnding ? Order(node, observation, goal.On(goal.Machine)) : goal);
     }
 
-    private int CutOver(ImportSight sight, ImportGoal goal)
+    private int CutOver(ImportObservation observation, ImportGoal goal)
     {
         string see = $"See: {line.Typed("import")}";
         if (goal.Method != ImportMethod.Stream)
             throw new MachineException($"This import has no cut-over: its end opens the cluster. {see}");
         if (goal.Stage is not (ImportStage.Running or ImportStage.CuttingOver or ImportStage.Watching))
             throw new MachineException($"The import has not begun to copy, or is being cancelled. {see}");
-        if (line.Has("--dry-run")) return PlanCutOver(sight, goal);
+        if (line.Has("--dry-run")) return PlanCutOver(observation, goal);
 
         ImportGoal next = goal.In(ImportStage.CuttingOver) with
         {
@@ -137,15 +139,15 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             SkipsComparison = line.Has("--no-compare"),
         };
         // A worker that is busy with another order has to begin again.
-        if (next != goal) next = Order(node, sight, goal.Stage == ImportStage.Running ? next : next.On(goal.Machine));
+        if (next != goal) next = Order(node, observation, goal.Stage == ImportStage.Running ? next : next.On(goal.Machine));
         log.Step(">>> Cutting over. The service finishes or undoes that, also if this command is ended.");
         log.Line($"To withdraw the order: {line.Typed("import --call-off")}");
         return Await(next);
     }
 
-    private int PlanCutOver(ImportSight sight, ImportGoal goal)
+    private int PlanCutOver(ImportObservation observation, ImportGoal goal)
     {
-        var status = new ImportStatus(sight, line.Commands, Ambient.UnixMs);
+        var status = new ImportStatus(observation, line.Commands, Ambient.UnixMs);
         Finding? obstacle = status.Obstacle(goal);
         if (obstacle is not null) log.Report.Findings = [obstacle];
         if ((obstacle is null ? status.CutOverDelay : Problem.TextOf(obstacle)) is { } reason)
@@ -158,55 +160,58 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         return ShowPlan($"Make {goal.Source} refuse writes, open the cluster, and disconnect the source's clients");
     }
 
-    private int CallOff(ImportSight sight, ImportGoal goal)
+    private int CallOff(ImportObservation observation, ImportGoal goal)
     {
         if (goal.Stage != ImportStage.CuttingOver)
             throw new MachineException($"The service has no order to cut over. See: {line.Typed("status")}");
-        RequireNotOpening(sight);
+        RequireNotOpening(observation);
         if (line.Has("--dry-run")) return ShowPlan($"Withdraw the order to cut over, and go on following {goal.Source}");
 
         // The present worker may still open the cluster. The next one reports only when that has ended, and reopens the source.
         ImportGoal next = goal.In(ImportStage.Running, "Another command has called the cut-over off.") with { AcceptsLoss = false };
-        next = Order(node, sight, next.On(goal.Home ?? goal.Machine));
+        next = Order(node, observation, next.On(goal.Home ?? goal.Machine));
         log.Step(">>> The order is withdrawn. Waiting until the import goes on.");
         return Await(next);
     }
 
-    private void RequireNotOpening(ImportSight sight)
+    private void RequireNotOpening(ImportObservation observation)
     {
-        if (sight.IsOpening)
+        if (observation.IsOpening)
             throw new MachineException($"The cluster may have taken writes already. To finish: {line.Typed("import --cut-over")}");
     }
 
-    private int DropCopy(ImportSight sight, ImportGoal goal)
+    private int DropCopy(ImportObservation observation, ImportGoal goal)
     {
         if (goal.DropsCopy) return Await(goal);
-        if (goal.IsEnding || sight.Report?.Reading.Phase != ImportPhase.NeedsConsent)
+        if (goal.IsEnding || observation.Report?.Reading.Phase != ImportPhase.NeedsConsent)
             throw new MachineException($"The import does not wait for that consent. See: {line.Typed("status")}");
         return line.Has("--dry-run") ? ShowPlan($"Drop the imported keys whose history {goal.Source} has lost, and copy what it has now")
-            : Await(Order(node, sight, goal.On(goal.Machine) with { DropsCopy = true }));
+            : Await(Order(node, observation, goal.On(goal.Machine) with { DropsCopy = true }));
     }
 
-    private int Cancel(ImportSight sight)
+    private int Cancel(ImportObservation observation)
     {
         ImportShards shards = Shards();
-        if (sight.Goal is not { IsActive: true } goal)
+        if (observation.Goal is not { IsActive: true } goal)
         {
-            if (!shards.IsImporting && !sight.HasOpenCutOver && sight.Goal is { Stage: ImportStage.Cancelled } over) return Recall(over);
+            if (!shards.IsImporting && !observation.HasOpenCutOver && observation.Goal is { Stage: ImportStage.Cancelled } over)
+            {
+                return Recall(over);
+            }
             ClusterRequest request = SourceSecrets.RequestWithoutSource(line.Machine);
             request = request with { Yes = line.Has("--yes"), DryRun = line.Has("--dry-run") };
             return new TransferCommands(request with { Import = request.Import with { Cancels = true } }, log).Import(node.Node);
         }
 
-        RequireNotOpening(sight);
+        RequireNotOpening(observation);
         string plan = shards.IsImporting ? $"Delete the {shards.KeyCount} imported keys from the cluster, and open it" : "End the import";
         if (line.Has("--dry-run")) return ShowPlan(plan);
         if (goal.Stage == ImportStage.Cancelling) return Await(goal);
-        if (sight.Report?.Reading.Phase == ImportPhase.NeedsConsent)
+        if (observation.Report?.Reading.Phase == ImportPhase.NeedsConsent)
             log.Warn("*** The source has lost its history: this may be the only copy.");
         if (!line.Has("--yes") && !Question.IsAccepted(log, $"{plan}? (type 'yes' to accept): ")) return 1;
         // On the same machine, the worker that copies has ended before the next begins.
-        return Await(Order(node, sight, goal.In(ImportStage.Cancelling).On(goal.NeedsWorker ? goal.Machine : Address)));
+        return Await(Order(node, observation, goal.In(ImportStage.Cancelling).On(goal.NeedsWorker ? goal.Machine : Address)));
     }
 
     private ImportShards Shards() => ImportShards.Of(node.Node, line.Machine.Login);

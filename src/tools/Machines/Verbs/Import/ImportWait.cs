@@ -9,7 +9,7 @@ namespace Hexad.Machines;
 /// <summary>Shows the progress of an import until an order is carried out, or has been held up for a minute.</summary>
 internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog log)
 {
-    private const int LookMs = 250, PatienceMs = 60_000, LogLineMs = 10_000;
+    private const int ObserveMs = 250, PatienceMs = 60_000, LogLineMs = 10_000;
 
     private long _printAtMs;
 
@@ -17,15 +17,15 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
     public int Run(ImportGoal ordered)
     {
         line.ShowProgress("Waiting");
-        for (long wellAtMs = Ambient.NowMs; ; Ambient.Sleep(LookMs))
+        for (long wellAtMs = Ambient.NowMs; ; Ambient.Sleep(ObserveMs))
         {
             bool isPatient = Ambient.NowMs - wellAtMs < PatienceMs;
-            if (Look(isPatient) is not { } sight) continue;
-            if (sight.Goal is not { } goal || goal.Id != ordered.Id) return log.Fail("Another command has replaced this import.");
-            var status = new ImportStatus(sight, line.Commands, Ambient.UnixMs);
-            if (ResultOf(ordered.Stage, goal, sight.HasOpenCutOver ? null : status.Reading) is { } exitCode) return exitCode;
+            if (Observe(isPatient) is not { } observation) continue;
+            if (observation.Goal is not { } goal || goal.Id != ordered.Id) return log.Fail("Another command has replaced this import.");
+            var status = new ImportStatus(observation, line.Commands, Ambient.UnixMs);
+            if (ResultOf(ordered.Stage, goal, observation.HasOpenCutOver ? null : status.Reading) is { } exitCode) return exitCode;
 
-            Finding? obstacle = status.Obstacle(goal) ?? (sight.HasOpenCutOver && !goal.IsEnding ? status.OfCutOver() : null);
+            Finding? obstacle = status.Obstacle(goal) ?? (observation.HasOpenCutOver && !goal.IsEnding ? status.OfCutOver() : null);
             if (obstacle is null) wellAtMs = Ambient.NowMs;
             else if (!isPatient || !goal.NeedsWorker || (obstacle.Code == FindingCode.ImportNeedsConsent && !goal.IsEnding))
                 return GiveUp(goal, obstacle);
@@ -33,11 +33,11 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
         }
     }
 
-    private ImportSight? Look(bool isPatient)
+    private ImportObservation? Observe(bool isPatient)
     {
         try
         {
-            return ImportSight.Read(node);
+            return ImportObservation.Read(node);
         }
         catch (Exception e) when (e is MachineException or FactsException)
         {

@@ -12,7 +12,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
     public const string Starting = "Starting the service";
 
     private const string Unit = "hexad.service";
-    private const int LookEveryMs = 100, ReadyMs = 30_000, NodesMs = 10_000, JoinMs = 60_000, StopMs = 600_000;
+    private const int PollEveryMs = 100, ReadyMs = 30_000, NodesMs = 10_000, JoinMs = 60_000, StopMs = 600_000;
 
     public bool UsesSystemd => machine.Root == MachineDirectory.PackagePath && Files.FolderExists("/run/systemd/system")
         && Execute("systemctl", "cat", Unit) == 0;
@@ -58,7 +58,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
 
         if (Files.Exists(machine.LogFile)) Files.Move(machine.LogFile, machine.LogFile + ".1", overwrite: true);
         int pid = MachineSystem.Current.StartDetached(MachineService.ArgumentsFor(machine, "run"), machine.LogFile);
-        while (MachineSystem.Current.IsAlive(pid) && !MachineService.IsRunning(machine)) Ambient.Sleep(LookEveryMs / 5);
+        while (MachineSystem.Current.IsAlive(pid) && !MachineService.IsRunning(machine)) Ambient.Sleep(PollEveryMs / 5);
     }
 
     /// <summary>Stops the service, whose primaries hand over first.</summary>
@@ -68,7 +68,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
         if (!MachineService.IsRunning(machine)) return;
         if (!int.TryParse(Files.ReadAllText(machine.PidFile), out int pid) || pid <= 0 || !MachineSystem.Current.Terminate(pid))
             throw new MachineException($"Cannot stop the process of {machine.PidFile}.");
-        for (long start = Ambient.NowMs; MachineService.IsRunning(machine); Ambient.Sleep(LookEveryMs))
+        for (long start = Ambient.NowMs; MachineService.IsRunning(machine); Ambient.Sleep(PollEveryMs))
             if (Ambient.NowMs - start > StopMs) throw new MachineException($"The service has not stopped. See {machine.NodeFolder(0)}.");
     }
 
@@ -140,7 +140,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
 
     private void Pause()
     {
-        Ambient.Sleep(LookEveryMs);
+        Ambient.Sleep(PollEveryMs);
         RequireRunning();
         for (int index = 0; index < machine.Nodes.Count; index++)
         {

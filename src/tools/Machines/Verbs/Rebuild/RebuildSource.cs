@@ -28,7 +28,7 @@ internal sealed class RebuildSource
     ];
 
     private readonly CommandLine _line;
-    private readonly BackupSurvey _survey;
+    private readonly InspectedBackup _observation;
     private readonly Dictionary<string, string> _bucketSecrets = [];
     private readonly Blueprint? _blueprint;
 
@@ -50,13 +50,13 @@ internal sealed class RebuildSource
             BeforeFlush = line.Has(BeforeFlush),
         };
         var log = new ClusterLog(line.Console, line.Commands);
-        _survey = new WholeRestore(request, log).Survey(place) ?? throw new MachineException("Settle that, and run it again.");
-        if (S3Store.IsAddress(place)) (_blueprint, _doubt) = ReadBlueprint(_survey.Point.Place, bucket);
+        _observation = new WholeRestore(request, log).Observe(place) ?? throw new MachineException("Settle that, and run it again.");
+        if (S3Store.IsAddress(place)) (_blueprint, _doubt) = ReadBlueprint(_observation.Point.Place, bucket);
     }
 
     private bool HasPassword => _blueprint?.Secrets.ContainsKey(MachineSecrets.Password) == true;
 
-    private bool PrecedesDivision => _survey.DataUnixMs < _blueprint?.DivisionUnixMs;
+    private bool PrecedesDivision => _observation.DataUnixMs < _blueprint?.DivisionUnixMs;
 
     /// <summary>Null if the command line names none.</summary>
     public static RebuildSource? Read(CommandLine line) => PlaceIn(line) is { } place ? new RebuildSource(line, place) : null;
@@ -116,7 +116,7 @@ internal sealed class RebuildSource
 
         // Cluster clients use the ordinary ports, which cannot be closed. The restored users end this.
         if (HasPassword) RevokedPasswords.Withhold(secrets, SavedSecrets.Passwords);
-        (string place, string? position) = _survey.Point;
+        (string place, string? position) = _observation.Point;
         string target = position is null ? "" : S3Store.IsAddress(place) ? BucketCopy.Split(place).Prefix : place;
         secrets[Origin.Secret] = new Origin(RequestIn(_line), target, _blueprint?.MaxAge ?? "").Encode(cluster);
     }
@@ -127,7 +127,7 @@ internal sealed class RebuildSource
         while (!settings.IsUndivided && count < _blueprint?.MachineCount && CapacityOf(settings, count) < _blueprint.DataBytes) count++;
         return new RebuildPlan
         {
-            Point = _survey.Point,
+            Point = _observation.Point,
             MachineCount = count,
             Settings = NewestSettings(),
             HasNewPassword = !HasPassword,
@@ -186,12 +186,13 @@ internal sealed class RebuildSource
     private byte[]? NewestSettings()
     {
         bool trustsHistory = _doubt is null && _blueprint?.Secrets.ContainsKey(TheftRecord.Name) != true;
-        return trustsHistory && _survey.SettingsUnixMs >= (_blueprint?.SavedUnixMs ?? 0) ? _survey.Settings : _blueprint?.Settings;
+        return trustsHistory && _observation.SettingsUnixMs >= (_blueprint?.SavedUnixMs ?? 0)
+            ? _observation.Settings : _blueprint?.Settings;
     }
 
     private IEnumerable<string> Remarks(MachineSettings settings, int machineCount)
     {
-        yield return $"It then restores {_survey.Point.Place}, and admits clients when it is whole.";
+        yield return $"It then restores {_observation.Point.Place}, and admits clients when it is whole.";
         yield return $"It writes nothing to that backup. '{_line.Typed("status")}' will print the command that begins its own.";
         yield return "No backup has the options of single nodes, as in node.conf, or the limits of the log of changes.";
         if (HasPassword) yield return "The applications keep their password and ca.crt.";

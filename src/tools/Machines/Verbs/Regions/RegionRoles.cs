@@ -17,7 +17,7 @@ internal sealed class RegionRoles
     private const int TimeoutMs = 3000;
 
     private readonly CommandLine _line;
-    private readonly RegionSurvey _survey;
+    private readonly RegionObservation _observation;
 
     // Of the nodes that reach all shards of their region.
     private readonly Dictionary<Endpoint, Reply[]> _states;
@@ -25,21 +25,22 @@ internal sealed class RegionRoles
     public RegionRoles(CommandLine line)
     {
         using var node = NodeSession.ForVerb(line.Machine, [ToolCall.AnyMember(line)]);
-        (_line, _survey) = (line, new RegionSurvey(line.Machine, node));
-        _states = QuickCalls.Ask(line.Machine, _survey.All.SelectMany(_survey.ViewsOf).Select(static view => view.Node), TimeoutMs,
+        (_line, _observation) = (line, new RegionObservation(line.Machine, node));
+        _states =
+            QuickCalls.Ask(line.Machine, _observation.All.SelectMany(_observation.ViewsOf).Select(static view => view.Node), TimeoutMs,
             ["CLUSTER", "STANDBY", "STATUS"]);
     }
 
     /// <summary>The region that the verb acts on.</summary>
-    public KnownRegion Subject => _line.Argument is { } name ? Named(name) : _survey.Own;
+    public KnownRegion Subject => _line.Argument is { } name ? Named(name) : _observation.Own;
 
     /// <summary>All but that one.</summary>
-    public KnownRegion[] Others => [.. _survey.All.Except([Subject])];
+    public KnownRegion[] Others => [.. _observation.All.Except([Subject])];
 
     /// <summary>Advice that calls the regions by their names.</summary>
     public CommandText Commands => _line.Commands with
     {
-        RegionAt = address => Matching(address) is [var region] ? (LabelOf(region), region == _survey.Own) : null,
+        RegionAt = address => Matching(address) is [var region] ? (LabelOf(region), region == _observation.Own) : null,
     };
 
     public KnownRegion Named(string name) => Matching(name) switch
@@ -53,16 +54,17 @@ internal sealed class RegionRoles
     /// <summary>By name, id or machine, or by a host name that another region has stored for it, such as a load balancer's.</summary>
     public KnownRegion[] Matching(string name)
     {
-        KnownRegion[] named = [.. _survey.All.Where(it => it.Name == name || it.Id == name || it.Services.Exists(at => at.Host == name))];
+        KnownRegion[] named =
+            [.. _observation.All.Where(it => it.Name == name || it.Id == name || it.Services.Exists(at => at.Host == name))];
         if (named.Length > 0) return named;
         if (!Endpoint.TryParse(name, out Endpoint address))
-            return [.. _survey.All.Select(region => KnownTo(region, name)).OfType<KnownRegion>().Distinct()];
+            return [.. _observation.All.Select(region => KnownTo(region, name)).OfType<KnownRegion>().Distinct()];
         return OwnerOf(address) is { } owner ? [owner] : Matching(address.Host);
     }
 
     /// <summary>The region with this port for clients.</summary>
     public KnownRegion? OwnerOf(Endpoint address) =>
-        _survey.All.FirstOrDefault(region => region.Services.Exists(service => RegionView.HasPort(service, address)));
+        _observation.All.FirstOrDefault(region => region.Services.Exists(service => RegionView.HasPort(service, address)));
 
     /// <summary>Whether the fence of a region's promotion seals another. That must be its source, without a later promotion.</summary>
     public bool CanSeal(KnownRegion region, KnownRegion other)
@@ -74,14 +76,14 @@ internal sealed class RegionRoles
 
     public string LabelOf(KnownRegion region) => Matching(region.Name).Length == 1 ? region.Name : region.Id;
 
-    public string Describe(KnownRegion region) => $"{region.Name} ({(region == _survey.Own ? "this region" : region.Addresses)})";
+    public string Describe(KnownRegion region) => $"{region.Name} ({(region == _observation.Own ? "this region" : region.Addresses)})";
 
-    public bool Answers(KnownRegion region) => _survey.Answers(region);
+    public bool Answers(KnownRegion region) => _observation.Answers(region);
 
-    public bool Answers(KnownRegion region, string host) => _survey.ViewsOf(region).Any(view => view.Node.Host == host);
+    public bool Answers(KnownRegion region, string host) => _observation.ViewsOf(region).Any(view => view.Node.Host == host);
 
     public bool TakesWrites(KnownRegion region) =>
-        StatusOf(region) is { } status ? status.State is StandbyState.None or StandbyState.Promoted : _survey.TakesWrites(region);
+        StatusOf(region) is { } status ? status.State is StandbyState.None or StandbyState.Promoted : _observation.TakesWrites(region);
 
     /// <summary>Null if it lacks a shard, or does not answer.</summary>
     public StandbyStatus? StatusOf(KnownRegion region) => ViewOf(region) is { } view && _states.TryGetValue(view.Node, out Reply[]? replies)
@@ -90,7 +92,7 @@ internal sealed class RegionRoles
     /// <summary>The region that one follows, or has followed until its promotion; null if that is unknown.</summary>
     public KnownRegion? SourceOf(KnownRegion standby)
     {
-        KnownRegion[] others = [.. _survey.All.Except([standby])];
+        KnownRegion[] others = [.. _observation.All.Except([standby])];
         if (StatusOf(standby) is not { } status) return others is [var only] ? only : null;
         if (!Endpoint.TryParse(status.Source, out Endpoint address)) return null;
         return Array.Find(others, region => ViewOf(region)?.Info["facts_stream"] == status.SourceStream)
@@ -116,14 +118,14 @@ internal sealed class RegionRoles
     {
         MachineDirectory machine = _line.Machine;
         if (!machine.Certificates.AreOwn) return $"{ClientPortOf(region)}";
-        if (region == _survey.Own) return $"{machine.ClientPort with { Host = ClientAccess.HostOf(machine) }}";
+        if (region == _observation.Own) return $"{machine.ClientPort with { Host = ClientAccess.HostOf(machine) }}";
         IEnumerable<Endpoint> services = region.Services.OrderBy(at => at.Host != NodeOf(region).Host);
-        return Peers.CallAny(machine, services, "REGION", _survey.Own.Id, string.Join(' ', _survey.Own.Services)).Reply
+        return Peers.CallAny(machine, services, "REGION", _observation.Own.Id, string.Join(' ', _observation.Own.Services)).Reply
             is [_, _, var clientPort, ..] ? clientPort : throw new MachineException("The other region has sent an unknown reply.");
     }
 
     private RegionView? ViewOf(KnownRegion region) =>
-        _survey.ViewsOf(region).MaxBy(view => (_states.ContainsKey(view.Node), view.Info["cluster_state"] == "ok"));
+        _observation.ViewsOf(region).MaxBy(view => (_states.ContainsKey(view.Node), view.Info["cluster_state"] == "ok"));
 
     private KnownRegion? KnownTo(KnownRegion region, string host) => host.Length == 0 || StatusOf(region) is not { } status ? null
         : MachineVerbs.HostOf(status.Successor) == host ? SuccessorOf(region, status)
@@ -131,6 +133,6 @@ internal sealed class RegionRoles
 
     // A region of 0.6.0 has not published its registration.
     private KnownRegion? SuccessorOf(KnownRegion region, StandbyStatus status) =>
-        _survey.All.Except([region]).ToArray() is [var only] ? only
-        : _survey.All.FirstOrDefault(it => (ViewOf(it)?.Profile.Reader ?? it.Reader) == RegionProfile.ReaderOf(status.SuccessorId));
+        _observation.All.Except([region]).ToArray() is [var only] ? only
+        : _observation.All.FirstOrDefault(it => (ViewOf(it)?.Profile.Reader ?? it.Reader) == RegionProfile.ReaderOf(status.SuccessorId));
 }

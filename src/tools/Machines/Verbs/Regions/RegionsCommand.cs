@@ -17,7 +17,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         ], Run)
     { Example = "--name east" };
 
-    private readonly RegionSurvey _survey = new(line.Machine, node);
+    private readonly RegionObservation _observation = new(line.Machine, node);
 
     private static int Run(CommandLine line)
     {
@@ -38,21 +38,21 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
 
     private void List()
     {
-        int width = _survey.All.Select(static region => region.Name).Append("REGION").Max(static name => name.Length);
+        int width = _observation.All.Select(static region => region.Name).Append("REGION").Max(static name => name.Length);
         line.Print($"{"REGION".PadRight(width)}  ID        STATE      USERS     MACHINES");
-        foreach (KnownRegion region in _survey.All)
+        foreach (KnownRegion region in _observation.All)
         {
             string? users = UsersOf(region);
-            line.Report.Add("region", ("name", region.Name), ("id", region.Id), ("state", _survey.StateOf(region)), ("users", users),
-                ("machines", region.Services.Select(static service => service.Host)), ("own", region == _survey.Own));
-            line.Print($"{region.Name.PadRight(width)}  {region.Id,-8}  {_survey.StateOf(region),-9}  {users ?? "-",-8}  "
-                + region.Addresses + (region == _survey.Own ? " (this region)" : ""));
+            line.Report.Add("region", ("name", region.Name), ("id", region.Id), ("state", _observation.StateOf(region)), ("users", users),
+                ("machines", region.Services.Select(static service => service.Host)), ("own", region == _observation.Own));
+            line.Print($"{region.Name.PadRight(width)}  {region.Id,-8}  {_observation.StateOf(region),-9}  {users ?? "-",-8}  "
+                + region.Addresses + (region == _observation.Own ? " (this region)" : ""));
         }
     }
 
     private string? UsersOf(KnownRegion region)
     {
-        if (!_survey.Answers(region) || _survey.TakesWrites(region) || _survey.Others.Count == 0) return null;
+        if (!_observation.Answers(region) || _observation.TakesWrites(region) || _observation.Others.Count == 0) return null;
         using var standby = NodeSession.ForVerb(line.Machine, region.FirstNodes());
         return standby.Known(UserBaseline.Entry) is null ? "separate" : "follow";
     }
@@ -62,7 +62,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         if (name.Length > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0]) || !name.All(IsNameCharacter))
             throw MachineException.Usage($"A name has up to {MaxNameLength} letters, digits and hyphens, such as eu-west-1.");
         if (Named(name).Count > 0) throw new MachineException($"Another region has the name {name}.");
-        node.Facts.Update(RegionProfile.Entry, text => (RegionProfile.Parse(text, _survey.Own.Id) with { Name = name }).Encode());
+        node.Facts.Update(RegionProfile.Entry, text => (RegionProfile.Parse(text, _observation.Own.Id) with { Name = name }).Encode());
         line.Print($"This region has the name {name} now.");
 
         static bool IsNameCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character == '-';
@@ -74,7 +74,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         {
             Dictionary<string, string> forgotten = node.Facts.Read(KnownRegion.ForgottenPrefix);
             string? refusal = Named(name).Count > 1 ? $"Several regions have the name {name}. Give the id."
-                : name == _survey.Own.Name || name == _survey.Own.Id ? $"{name} is this region."
+                : name == _observation.Own.Name || name == _observation.Own.Id ? $"{name} is this region."
                 : forgotten.ContainsValue(name) || forgotten.ContainsKey(KnownRegion.ForgottenPrefix + name) ? null
                 : $"No region has the name {name}.";
             if (refusal is not null) throw new MachineException($"{refusal} See '{line.Typed("regions")}'.");
@@ -83,15 +83,15 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         }
 
         // Its standbys would otherwise copy the entry, and lose the source that they follow.
-        KnownRegion[] leaving = [region, .. _survey.StandbysOf(region)];
-        if (_survey.Answers(region) && !line.Has("--yes"))
+        KnownRegion[] leaving = [region, .. _observation.StandbysOf(region)];
+        if (_observation.Answers(region) && !line.Has("--yes"))
         {
             throw new MachineException($"The region {name} answers, and forgetting it cannot be undone. "
                 + string.Concat(leaving[1..].Select(static standby => $"Its standby {standby.Name} would be forgotten too. "))
                 + "To do that anyway, add --yes.", ErrorCode.NotConfirmed);
         }
 
-        if (!_survey.SeesWriter && node.IsStandby())
+        if (!_observation.SeesWriter && node.IsStandby())
             Consent.Require(line, [$"This cannot be undone, and this region stays a standby. To take writes: {line.Typed("promote")}"]);
         Regions.Forget(node.Call, leaving);
         foreach (KnownRegion gone in leaving)
@@ -106,13 +106,13 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
     // The present users are the baseline, since a difference may be a revocation on either side.
     private void LetUsersFollow()
     {
-        if (_survey.Others.Count == 0) throw new MachineException("There is no other region.");
+        if (_observation.Others.Count == 0) throw new MachineException("There is no other region.");
         RequireAllAnswer();
-        if (_survey.All.Where(_survey.TakesWrites).ToArray() is not [var source])
+        if (_observation.All.Where(_observation.TakesWrites).ToArray() is not [var source])
             throw new MachineException($"Exactly one region has to take writes. See '{line.Typed("regions")}'.");
         using RegionLink toSource = Open(source);
         Dictionary<string, ListedUser> users = UserBaseline.UsersIn(toSource.Session.Call("ACL", "LIST"));
-        foreach (KnownRegion region in _survey.All.Except([source]))
+        foreach (KnownRegion region in _observation.All.Except([source]))
         {
             using RegionLink link = Open(region);
             // A service of this release publishes it in its first round.
@@ -133,7 +133,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
     private void SeparateUsers()
     {
         RequireAllAnswer();
-        foreach (KnownRegion region in _survey.All.OrderByDescending(_survey.TakesWrites))
+        foreach (KnownRegion region in _observation.All.OrderByDescending(_observation.TakesWrites))
         {
             using RegionLink link = Open(region);
             link.Session.Facts.Update(UserBaseline.Entry, static _ => null);
@@ -143,11 +143,11 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         line.Print("Changes of users stay in their region. Revoke access in each.");
     }
 
-    private List<KnownRegion> Named(string name) => _survey.Others.FindAll(region => region.Name == name || region.Id == name);
+    private List<KnownRegion> Named(string name) => _observation.Others.FindAll(region => region.Name == name || region.Id == name);
 
     private void RequireAllAnswer()
     {
-        if (_survey.Others.Find(region => !_survey.Answers(region)) is not { } silent) return;
+        if (_observation.Others.Find(region => !_observation.Answers(region)) is not { } silent) return;
         throw new MachineException($"The region {silent.Name} does not answer. If it is gone for good, run "
             + $"'{line.Typed($"regions --forget {silent.Name}")}'.");
     }
@@ -155,6 +155,6 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
     private RegionLink Open(KnownRegion region)
     {
         var link = new RegionLink(line.Machine);
-        return link.Look(region) is null ? throw new MachineException($"The region {region.Name} does not serve. {link.Silence}") : link;
+        return link.Observe(region) is null ? throw new MachineException($"The region {region.Name} does not serve. {link.Silence}") : link;
     }
 }

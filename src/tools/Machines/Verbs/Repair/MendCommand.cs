@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad mend</c> is for the damage that a machine cannot mend by itself.</summary>
 internal static class MendCommand
 {
-    private const int LookEveryMs = 250, TakeMs = 60_000, AnswerMs = 4000;
+    private const int PollEveryMs = 250, TakeMs = 60_000, AnswerMs = 4000;
 
     public static readonly MachineCommand Command = new("mend", "NODE|secrets|slots", """
         Goes on after damage that 'hexad status' names, and that the service cannot mend by itself.
@@ -111,7 +111,7 @@ internal static class MendCommand
         line.ShowProgress($"Loading {names[index]}");
         var copy = new CopyRepair(machine, index);
         if (copy.Ordered is null) copy.Order(mending);
-        if (!Polling.Until(() => copy.Ordered is null, TakeMs, LookEveryMs))
+        if (!Polling.Until(() => copy.Ordered is null, TakeMs, PollEveryMs))
             throw new MachineException($"The service has yet to restart {names[index]}. See its log.");
         AwaitLoad(line, index);
         Endpoint? good = GoodCopyBeside(machine, machine.Nodes[index]);
@@ -138,7 +138,7 @@ internal static class MendCommand
         using var nodes = new LocalNodes(line.Machine);
         do
         {
-            Ambient.Sleep(LookEveryMs);
+            Ambient.Sleep(PollEveryMs);
             RequireService(line);
             if (NodeTrouble.Of(line.Machine, index) is { } trouble)
                 throw new MachineException($"The node still {NodeTroubleFindings.Describe(trouble)} {trouble.Error}");

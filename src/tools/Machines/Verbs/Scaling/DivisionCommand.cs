@@ -15,14 +15,14 @@ internal static class DivisionCommand
 
     private const string WayBack = "The way back is then a new cluster, from 'hexad create --single-shard --from-backup'.";
 
-    public static int Run(CommandLine line, ScaleSurvey survey, int shardCount)
+    public static int Run(CommandLine line, ScaleObservation observation, int shardCount)
     {
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
-        if (survey.State.Goal.Division is { HasEnded: false } open) return Resume(line, node, survey, open, shardCount);
+        if (observation.State.Goal.Division is { HasEnded: false } open) return Resume(line, node, observation, open, shardCount);
 
-        var plan = DivisionPlan.For(line, survey, shardCount);
-        var check = new DivisionCheck(line.Machine, node, survey, line.Has(ScaleVerb.Force));
+        var plan = DivisionPlan.For(line, observation, shardCount);
+        var check = new DivisionCheck(line.Machine, node, observation, line.Has(ScaleVerb.Force));
         ScaleProposal proposal = plan.Proposal with
         {
             Lines = [.. plan.Proposal.Lines, .. Steps(line, check.HasOtherRegions)],
@@ -38,27 +38,27 @@ internal static class DivisionCommand
         var division = new Division(Ambient.UnixMs, shardCount, plan.Replicas, plan.Groups)
         {
             FormerGroups = plan.PresentGroups.Digest,
-            FormerNodeBytes = survey.Size.NodeMemoryBytes,
+            FormerNodeBytes = observation.Size.NodeMemoryBytes,
             Elsewhere = check.HasOtherRegions ? DivisionStage.Grouping : null,
         };
         ClusterLog log = ScaleOutput.LogOf(line);
         ManagedCluster cluster = node.Manage(log);
-        if (cluster.Amend(goal => Begin(goal, survey.State.Goal, division, log))) Await(cluster, division.Id, DivisionStage.Done, log);
+        if (cluster.Amend(goal => Begin(goal, observation.State.Goal, division, log))) Await(cluster, division.Id, DivisionStage.Done, log);
         return ScaleOutput.ExitCodeOf(log);
     }
 
-    public static int Cancel(CommandLine line, ScaleSurvey survey)
+    public static int Cancel(CommandLine line, ScaleObservation observation)
     {
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
-        Division known = survey.State.Goal.Division ?? throw new MachineException("No division is under way.");
+        Division known = observation.State.Goal.Division ?? throw new MachineException("No division is under way.");
         ClusterLog log = ScaleOutput.LogOf(line);
         ManagedCluster cluster = node.Manage(log);
         if (!line.Has(ScaleVerb.DryRun))
         {
             if (cluster.Amend(goal => CallOff(goal, known.Id, log))) Await(cluster, known.Id, DivisionStage.Undone, log);
         }
-        else if (CallOff(survey.State.Goal, known.Id, log) is not null)
+        else if (CallOff(observation.State.Goal, known.Id, log) is not null)
         {
             log.Line("The division can be called off. Nothing was changed.");
         }
@@ -70,9 +70,9 @@ internal static class DivisionCommand
     private static bool IsCurrent(DivisionPlan shown, CommandLine line, int shardCount)
     {
         using NodeSession node = NodeSession.ToCluster(line.Machine);
-        var survey = ScaleSurvey.Take(line);
-        if (new DivisionCheck(line.Machine, node, survey, line.Has(ScaleVerb.Force)).Refusals().Any()) return false;
-        var plan = DivisionPlan.For(line, survey, shardCount);
+        var observation = ScaleObservation.Take(line);
+        if (new DivisionCheck(line.Machine, node, observation, line.Has(ScaleVerb.Force)).Refusals().Any()) return false;
+        var plan = DivisionPlan.For(line, observation, shardCount);
         return plan.Proposal.Refusals.Count == 0 && plan.Replicas == shown.Replicas && PrefixesOf(plan).SetEquals(PrefixesOf(shown));
 
         static HashSet<string> PrefixesOf(DivisionPlan it) =>
@@ -90,11 +90,11 @@ internal static class DivisionCommand
         $"From step 3 on, the division cannot be called off. {WayBack}",
     ];
 
-    private static int Resume(CommandLine line, NodeSession node, ScaleSurvey survey, Division open, int shardCount)
+    private static int Resume(CommandLine line, NodeSession node, ScaleObservation observation, Division open, int shardCount)
     {
         if (open.Shards != shardCount || open.Stage == DivisionStage.Undoing)
-            return ScaleOutput.Show(line, new ScaleProposal([], [survey.Busy("Another division has yet to end.")]));
-        var proposal = new ScaleProposal([.. DivisionStatus.Lines(survey.State)], []);
+            return ScaleOutput.Show(line, new ScaleProposal([], [observation.Busy("Another division has yet to end.")]));
+        var proposal = new ScaleProposal([.. DivisionStatus.Lines(observation.State)], []);
         ScaleOutput.Print(line, proposal);
         ClusterLog log = ScaleOutput.LogOf(line);
         if (!line.Has(ScaleVerb.DryRun)) Await(node.Manage(log), open.Id, DivisionStage.Done, log);

@@ -9,11 +9,12 @@ using Hexad.Core;
 namespace Hexad.Machines;
 
 /// <summary>The shape into which a single shard would be divided, and what that would do to the calls that it has observed.</summary>
-internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, DivisionForecast forecast, int shardCount, bool isForced)
+internal sealed class DivisionPlan(ScaleObservation observation, ObservedNode primary,
+    DivisionForecast forecast, int shardCount, bool isForced)
 {
     private const int LabelWidth = 10;
 
-    private readonly ClusterSize _present = survey.Size;
+    private readonly ClusterSize _present = observation.Size;
 
     /// <summary>All key groups that the cluster is to have.</summary>
     public KeyGroups Groups => forecast.Target;
@@ -22,7 +23,8 @@ internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, Div
 
     /// <summary>As many of the present ones as the machines have nodes for, but as many as writes need.</summary>
     public int Replicas => Enumerable.Range(1, _present.Replicas)
-        .LastOrDefault(count => count <= survey.WriteQuorum || survey.MachinesFor(shardCount, count) <= survey.Staying.Length, 1);
+        .LastOrDefault(count =>
+            count <= observation.WriteQuorum || observation.MachinesFor(shardCount, count) <= observation.Staying.Length, 1);
 
     public ScaleProposal Proposal => new([.. Lines()], [.. OfMachines(), .. isForced ? [] : OfCalls()])
     {
@@ -32,16 +34,16 @@ internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, Div
 
     private ClusterSize Wanted => _present with { Shards = shardCount, Replicas = Replicas };
 
-    private int MachineCount => survey.MachinesFor(shardCount, Replicas);
+    private int MachineCount => observation.MachinesFor(shardCount, Replicas);
 
-    public static DivisionPlan For(CommandLine line, ScaleSurvey survey, int shardCount)
+    public static DivisionPlan For(CommandLine line, ScaleObservation observation, int shardCount)
     {
-        ObservedNode primary = survey.State.Cluster.Nodes.FirstOrDefault(static node => node.Serves)
+        ObservedNode primary = observation.State.Cluster.Nodes.FirstOrDefault(static node => node.Serves)
             ?? throw new MachineException($"The shard has no primary. See '{line.Typed("status")}'.");
         using var session = new NodeSession(line.Machine, [new Endpoint(primary.Host, primary.Port)]);
         var report = new InfoFields(session.Call("CLUSTER", "SINGLE-SHARD", "CHECK", "CALLS").Text);
         var forecast = new DivisionForecast(report, KeyGroupsField.Read(primary.Info["cluster_key_groups"]), shardCount);
-        return new DivisionPlan(survey, primary, forecast, shardCount, line.Has(ScaleVerb.Force));
+        return new DivisionPlan(observation, primary, forecast, shardCount, line.Has(ScaleVerb.Force));
     }
 
     private static IEnumerable<string> Labeled(string label, params IEnumerable<string> texts) =>
@@ -62,9 +64,9 @@ internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, Div
 
     private IEnumerable<string> Lines() =>
     [
-        .. Labeled("Now:", $"{ScaleSurvey.Describe(_present)}, for {ScaleSurvey.CapacityText(_present.CapacityBytes)} of data"),
-        .. Labeled("Then:", $"{ScaleSurvey.Describe(Wanted)}, for {ScaleSurvey.CapacityText(Wanted.CapacityBytes)} of data"),
-        .. Labeled("Machines:", $"{MachineCount} are needed, and the cluster has {survey.Staying.Length}"),
+        .. Labeled("Now:", $"{ScaleObservation.Describe(_present)}, for {ScaleObservation.CapacityText(_present.CapacityBytes)} of data"),
+        .. Labeled("Then:", $"{ScaleObservation.Describe(Wanted)}, for {ScaleObservation.CapacityText(Wanted.CapacityBytes)} of data"),
+        .. Labeled("Machines:", $"{MachineCount} are needed, and the cluster has {observation.Staying.Length}"),
         .. Labeled("Losses:", $"the data survives the loss of {Replicas} of them at once"),
         .. Labeled("Groups:", forecast.Groups.Where(static it => it.IsChanged).Select(static it => $"adds {it.Group}{ForCalls(it)}")
             .DefaultIfEmpty("adds none")),
@@ -80,7 +82,7 @@ internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, Div
         if (Replicas < _present.Replicas)
         {
             yield return $"The new shape survives fewer losses: {Replicas} instead of {_present.Replicas}. "
-                + $"With {survey.MachinesFor(shardCount, _present.Replicas)} machines, each shard would keep {_present.Copies} copies.";
+                + $"With {observation.MachinesFor(shardCount, _present.Replicas)} machines, each shard would keep {_present.Copies} copies.";
             yield return ResizePlan.WaitWarning(Replicas);
         }
 
@@ -110,20 +112,20 @@ internal sealed class DivisionPlan(ScaleSurvey survey, ObservedNode primary, Div
 
     private IEnumerable<Finding> OfMachines()
     {
-        int count = survey.Staying.Length;
+        int count = observation.Staying.Length;
         if (count >= MachineCount) yield break;
         yield return Finding.Risk(FindingCode.TooFewMachines, "", $"That shape needs {MachineCount} machines, and the cluster has {count}.",
-            "Each machine keeps its one node, as a copy or a spare.", new GrowthAdvice(survey).Join(MachineCount - count));
+            "Each machine keeps its one node, as a copy or a spare.", new GrowthAdvice(observation).Join(MachineCount - count));
     }
 
     // Without a name, FORGET would also drop the calls that need their groups.
     private Remedy WaysAround(IEnumerable<string> callNames)
     {
         Remedy remedy = "Larger machines keep all calls as they are. " + GrowthAdvice.LargerMachines + ". Then: "
-            + (Remedy)survey.Scale(ScaleVerb.NodeMemory, Placeholder.Size);
-        foreach (Argument name in callNames.Select(survey.Commands.Quoted))
+            + (Remedy)observation.Scale(ScaleVerb.NodeMemory, Placeholder.Size);
+        foreach (Argument name in callNames.Select(observation.Commands.Quoted))
         {
-            AdvisedCommand forget = survey.Commands.ForNode(primary.Host, primary.Port, "CLUSTER", "SINGLE-SHARD", "FORGET", name);
+            AdvisedCommand forget = observation.Commands.ForNode(primary.Host, primary.Port, "CLUSTER", "SINGLE-SHARD", "FORGET", name);
             remedy += "\n    If the application no longer makes this call: " + (Remedy)forget.If(Precondition.Chosen);
         }
 

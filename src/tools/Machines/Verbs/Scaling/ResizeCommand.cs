@@ -6,21 +6,21 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>Stores a <see cref="Resize"/> in the goal, and watches the manager carry it out.</summary>
-internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
+internal sealed class ResizeCommand(CommandLine line, ScaleObservation observation)
 {
-    private const int PatienceMs = 300_000, NextRoundMs = 3000, LookEveryMs = 200;
+    private const int PatienceMs = 300_000, NextRoundMs = 3000, PollEveryMs = 200;
 
     private readonly ClusterLog _log = ScaleOutput.LogOf(line);
 
     public int Run(ResizeRequest request)
     {
-        var plan = new ResizePlan(survey, request);
+        var plan = new ResizePlan(observation, request);
         return Carry(plan.Proposal(), plan.Change);
     }
 
     public int Cancel()
     {
-        Resize resize = survey.State.Goal.Resize
+        Resize resize = observation.State.Goal.Resize
             ?? throw new MachineException("No change of size is under way. To go back after one, name the former size.");
         if (!resize.IsUnderWay) return Carry(new ScaleProposal(["The change has been undone already."], []), null);
         Resize undoing = (resize.State == ResizeState.Applying ? resize.Undo(UndoCause.Canceled) : resize) with
@@ -28,10 +28,10 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
             AllowsEviction = resize.AllowsEviction || line.Has(ScaleVerb.AllowEviction),
         };
         var back = new ResizeRequest(null, null, null) { AllowsEviction = undoing.AllowsEviction };
-        Finding[] refusals = [.. new SizeRefusals(survey, undoing.AppliedTo(survey.Size), back).OfData()];
-        return Carry(new ScaleProposal([$"Back to:  {ScaleSurvey.Describe(resize.From)}"], refusals)
+        Finding[] refusals = [.. new SizeRefusals(observation, undoing.AppliedTo(observation.Size), back).OfData()];
+        return Carry(new ScaleProposal([$"Back to:  {ScaleObservation.Describe(resize.From)}"], refusals)
         {
-            Results = [ScaleOutput.ResultOf("present", survey.Size), ScaleOutput.ResultOf("target", resize.From)],
+            Results = [ScaleOutput.ResultOf("present", observation.Size), ScaleOutput.ResultOf("target", resize.From)],
         }, undoing);
     }
 
@@ -49,7 +49,7 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
             if (change is null) _log.Line("There is nothing to change.");
             else Await(cluster, node, change);
             // Until the manager's next round, status would report work. Other work than this is no reason to fail.
-            _ = Polling.Until(IsManagerIdle, NextRoundMs, LookEveryMs);
+            _ = Polling.Until(IsManagerIdle, NextRoundMs, PollEveryMs);
         }
 
         return ScaleOutput.ExitCodeOf(_log);
@@ -61,7 +61,7 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
 
     private ClusterGoal? Amended(ClusterGoal goal, Resize? change)
     {
-        ClusterGoal seen = survey.State.Goal;
+        ClusterGoal seen = observation.State.Goal;
         // The first is an attempt whose reply was lost, and the second a command that only waits for an earlier one.
         if (change is not null && (goal.Resize == change || seen.Resize == change)) return goal;
         bool isAsSeen = goal.Resize == seen.Resize && (goal.IsResizing || goal.Replicas == seen.Replicas)
@@ -80,7 +80,7 @@ internal sealed class ResizeCommand(CommandLine line, ScaleSurvey survey)
 
         if (!cluster.Await(HasEnded, PatienceMs) || cluster.Read() is not { } state) return;
         var size = ClusterSize.Of(committed!, state.Cluster);
-        string outcome = $"The cluster has {ScaleSurvey.Describe(size)}.";
+        string outcome = $"The cluster has {ScaleObservation.Describe(size)}.";
         if (change.State == ResizeState.Applying && committed!.Resize is { } undone)
             _log.Fail($"The change was undone, since {undone.CauseText}. {outcome}");
         else if (size == change.AppliedTo(size)) _log.Line(outcome);

@@ -17,12 +17,12 @@ internal sealed record ResizeRequest(long? NodeMemoryBytes, int? Replicas, int? 
 }
 
 /// <summary>Turns a request into a <see cref="Resize"/>, and describes it. It does no I/O.</summary>
-internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
+internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest request)
 {
     private const long DefaultBacklogBytes = 1 << 20;
 
-    private readonly ClusterSize _present = survey.Size;
-    private readonly Resize? _running = survey.State.Goal.IsResizing ? survey.State.Goal.Resize : null;
+    private readonly ClusterSize _present = observation.Size;
+    private readonly Resize? _running = observation.State.Goal.IsResizing ? observation.State.Goal.Resize : null;
 
     public ClusterSize Wanted => field ??= WantedSize();
 
@@ -48,8 +48,8 @@ internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
 
     public ScaleProposal Proposal()
     {
-        bool isNew = Change != _running || survey.State.Goal.IsDividing;
-        return new ScaleProposal([.. Lines()], isNew ? [.. new SizeRefusals(survey, Wanted, request).All()] : [])
+        bool isNew = Change != _running || observation.State.Goal.IsDividing;
+        return new ScaleProposal([.. Lines()], isNew ? [.. new SizeRefusals(observation, Wanted, request).All()] : [])
         {
             Results = [ScaleOutput.ResultOf("present", _present), ScaleOutput.ResultOf("target", Wanted)],
             Warnings = isNew ? [.. Warnings()] : [],
@@ -61,26 +61,27 @@ internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
         ClusterSize basis = _running?.AppliedTo(_present) ?? _present;
         int replicas = request.Replicas ?? basis.Replicas;
         // A machine keeps its number of nodes, so further copies may need those of a shard.
-        int shards = request.Shards ?? (replicas > basis.Replicas ? Math.Min(basis.Shards, survey.MostShards(replicas)) : basis.Shards);
+        int shards = request.Shards
+            ?? (replicas > basis.Replicas ? Math.Min(basis.Shards, observation.MostShards(replicas)) : basis.Shards);
         ClusterSize wanted = basis with { Replicas = replicas, Shards = shards };
         long bytes = request.NodeMemoryBytes ?? basis.NodeMemoryBytes;
         ClusterSize withBacklog = wanted with { NodeMemoryBytes = bytes, BacklogBytes = MachineSettings.BacklogBytesFor(bytes) };
         bool takesBacklog = wanted != basis && basis.BacklogBytes == DefaultBacklogBytes
-            && withBacklog.Holds(survey.State.Cluster, SizeRefusals.RoomyPercent);
+            && withBacklog.Holds(observation.State.Cluster, SizeRefusals.RoomyPercent);
         return request.NodeMemoryBytes is not null || takesBacklog ? withBacklog : wanted;
     }
 
     private IEnumerable<string> Lines()
     {
-        yield return $"Now:      {ScaleSurvey.Describe(_present)}, for {ScaleSurvey.CapacityText(_present.CapacityBytes)} of data";
+        yield return $"Now:      {ScaleObservation.Describe(_present)}, for {ScaleObservation.CapacityText(_present.CapacityBytes)} of data";
         if (Change is null) yield break;
-        yield return $"Then:     {ScaleSurvey.Describe(Wanted)}, for {ScaleSurvey.CapacityText(Wanted.CapacityBytes)} of data";
-        yield return $"Used:     {NewMachine.Size(survey.State.UsedBytes)}";
+        yield return $"Then:     {ScaleObservation.Describe(Wanted)}, for {ScaleObservation.CapacityText(Wanted.CapacityBytes)} of data";
+        yield return $"Used:     {NewMachine.Size(observation.State.UsedBytes)}";
         if (NewMachine.Size(Wanted.BacklogBytes) != NewMachine.Size(_present.BacklogBytes))
             yield return $"Backlog:  {NewMachine.Size(Wanted.BacklogBytes)} instead of {NewMachine.Size(_present.BacklogBytes)}";
         if (Wanted.Shards == 1 && _present.Shards > 1) yield return "It does not become a single shard: scripts keep their limits.";
-        if (!Wanted.HasLayoutOf(_present) && survey.MostShards(Wanted.Replicas) > Wanted.Shards)
-            yield return $"The machines have nodes for {survey.MostShards(Wanted.Replicas)} shards, and the next join uses them.";
+        if (!Wanted.HasLayoutOf(_present) && observation.MostShards(Wanted.Replicas) > Wanted.Shards)
+            yield return $"The machines have nodes for {observation.MostShards(Wanted.Replicas)} shards, and the next join uses them.";
     }
 
     private IEnumerable<string> Warnings()
@@ -94,11 +95,11 @@ internal sealed class ResizePlan(ScaleSurvey survey, ResizeRequest request)
         if (request.Shards is null && request.Replicas is not null && Wanted.Shards < _present.Shards)
         {
             yield return $"The further copies take the nodes of shards, so less data fits. {_present.Shards} such shards need "
-                + $"{survey.MachinesFor(_present.Shards, Wanted.Replicas)} machines.";
+                + $"{observation.MachinesFor(_present.Shards, Wanted.Replicas)} machines.";
         }
 
-        var refusals = new SizeRefusals(survey, Wanted, request with { IsForced = false, AllowsEviction = false });
-        if (request.AllowsEviction && survey.CanEvict && refusals.OfData().Any()) yield return "The keys that do not fit are evicted.";
+        var refusals = new SizeRefusals(observation, Wanted, request with { IsForced = false, AllowsEviction = false });
+        if (request.AllowsEviction && observation.CanEvict && refusals.OfData().Any()) yield return "The keys that do not fit are evicted.";
         foreach (Finding overridden in request.IsForced ? refusals.OfRegions() : [])
             yield return $"{overridden.Problem} {overridden.Reason}";
     }

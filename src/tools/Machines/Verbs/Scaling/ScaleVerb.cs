@@ -38,17 +38,17 @@ internal static class ScaleVerb
             AllowsEviction = line.Has(AllowEviction),
         };
         line.ShowProgress("Examining the cluster");
-        ScaleSurvey survey = ScaleSurvey.Take(line);
-        bool isDividing = survey.State.Goal.IsDividing;
-        if (line.Has(Cancel)) return isDividing ? DivisionCommand.Cancel(line, survey) : new ResizeCommand(line, survey).Cancel();
-        if (!((string[])[NodeMemory, Replicas, Shards]).Any(line.Has)) return ScaleOutput.Show(line, ScaleOverview.Of(survey));
-        if (request.Shards is > 1 and int shardCount && (isDividing || survey.State.Cluster.IsSingleShard))
+        ScaleObservation observation = ScaleObservation.Take(line);
+        bool isDividing = observation.State.Goal.IsDividing;
+        if (line.Has(Cancel)) return isDividing ? DivisionCommand.Cancel(line, observation) : new ResizeCommand(line, observation).Cancel();
+        if (!((string[])[NodeMemory, Replicas, Shards]).Any(line.Has)) return ScaleOutput.Show(line, ScaleOverview.Of(observation));
+        if (request.Shards is > 1 and int shardCount && (isDividing || observation.State.Cluster.IsSingleShard))
         {
             if (line.Has(NodeMemory) || line.Has(Replicas))
                 throw MachineException.Usage($"A division takes only {Shards}. Change the memory or the replicas before or after it.");
-            return DivisionCommand.Run(line, survey, shardCount);
+            return DivisionCommand.Run(line, observation, shardCount);
         }
 
-        return new ResizeCommand(line, survey).Run(request);
+        return new ResizeCommand(line, observation).Run(request);
     }
 }

@@ -7,7 +7,7 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>What <c>hexad status</c> reports about the size of a cluster.</summary>
-internal sealed class SizeFindings(ScaleSurvey survey)
+internal sealed class SizeFindings(ScaleObservation observation)
 {
     // From the second share on, memory-full is a risk.
     private const double FillingShare = 0.75, NearlyFullShare = 0.9;
@@ -15,10 +15,10 @@ internal sealed class SizeFindings(ScaleSurvey survey)
     // In a container, the default of "hexad init" leaves room for a third more.
     private const double NotedGain = 1.4;
 
-    private readonly ClusterSize _size = survey.Size;
-    private readonly GrowthAdvice _advice = new(survey);
+    private readonly ClusterSize _size = observation.Size;
+    private readonly GrowthAdvice _advice = new(observation);
 
-    private ManagedState State => survey.State;
+    private ManagedState State => observation.State;
 
     private IEnumerable<ObservedNode> Primaries => State.Cluster.Nodes.Where(static node => node.Serves);
 
@@ -38,15 +38,15 @@ internal sealed class SizeFindings(ScaleSurvey survey)
     public IEnumerable<Finding> OfChange()
     {
         if (State.Goal.Resize is not { } resize) yield break;
-        Remedy wait = "To wait for the manager: " + survey.Commands.ForMachine("status", "--wait");
-        Remedy cancel = survey.Scale(ScaleVerb.Cancel);
-        string wanted = ScaleSurvey.Describe(resize.To);
+        Remedy wait = "To wait for the manager: " + observation.Commands.ForMachine("status", "--wait");
+        Remedy cancel = observation.Scale(ScaleVerb.Cancel);
+        string wanted = ScaleObservation.Describe(resize.To);
         yield return resize.State switch
         {
             ResizeState.Applying => Finding.Risk(FindingCode.Resizing, "", $"The cluster changes to {wanted}.", Progress(resize),
                 wait + "\n    To undo the change: " + cancel),
             ResizeState.Undoing => Finding.Risk(FindingCode.Resizing, "",
-                $"The cluster goes back to {ScaleSurvey.Describe(resize.From)}.",
+                $"The cluster goes back to {ScaleObservation.Describe(resize.From)}.",
                 $"Its change is undone, since {resize.CauseText}. {Progress(resize)}",
                 State.Status.Reason != WaitReason.NoRoom ? wait
                     : "That size has no room either. To keep the present one: " + Keeping(resize)),
@@ -57,13 +57,13 @@ internal sealed class SizeFindings(ScaleSurvey survey)
 
     public IEnumerable<Finding> OfRegions()
     {
-        foreach (RegionSize standby in survey.Standbys.Where(it => it.IsKnown && _size.NodeMemoryBytes > 0 && it.IsSmallerThan(_size)))
+        foreach (RegionSize standby in observation.Standbys.Where(it => it.IsKnown && _size.NodeMemoryBytes > 0 && it.IsSmallerThan(_size)))
         {
             yield return TooSmall(standby.Name, $"The standby {standby.Name}", standby.CapacityBytes, _size.CapacityBytes,
                 $"'hexad scale' on {standby.Machine} prints the step that suits its machines.");
         }
 
-        foreach (RegionSize source in survey.Sources.Where(static it => it is { TakesWrites: true, NodeMemoryBytes: > 0 }))
+        foreach (RegionSize source in observation.Sources.Where(static it => it is { TakesWrites: true, NodeMemoryBytes: > 0 }))
         {
             if (!source.IsLargerThan(_size)) continue;
             yield return TooSmall("", "This standby", _size.CapacityBytes, source.CapacityBytes, _advice.Match(source));
@@ -90,7 +90,7 @@ internal sealed class SizeFindings(ScaleSurvey survey)
                 $"The shard of {fullest.Address} uses {(int)(share * 100)}% of its memory for data.", "At the limit, it refuses writes.",
                 _advice.NextStep());
         }
-        else if (survey.AdvisedNodeBytes is { } bytes && bytes >= _size.NodeMemoryBytes * NotedGain
+        else if (observation.AdvisedNodeBytes is { } bytes && bytes >= _size.NodeMemoryBytes * NotedGain
             && State.Goal.Machines.All(static machine => machine.Stays))
         {
             yield return Finding.Note(FindingCode.MemoryUnused, "", $"The machines have memory for nodes of {NewMachine.Size(bytes)}.",
@@ -102,8 +102,8 @@ internal sealed class SizeFindings(ScaleSurvey survey)
     {
         List<Argument> arguments = [ScaleVerb.Replicas, $"{_size.Replicas}", ScaleVerb.Shards, $"{_size.Shards}"];
         if (resize.AppliedTo(_size).NodeMemoryBytes != _size.NodeMemoryBytes)
-            arguments.AddRange([ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(_size.NodeMemoryBytes)]);
-        return survey.Scale([.. arguments]);
+            arguments.AddRange([ScaleVerb.NodeMemory, ScaleObservation.Megabytes(_size.NodeMemoryBytes)]);
+        return observation.Scale([.. arguments]);
     }
 
     private string Progress(Resize resize)

@@ -9,18 +9,18 @@ using Hexad.Core;
 namespace Hexad.Machines;
 
 /// <summary>Why the cluster cannot take a size. Only what the change makes worse counts, so one in trouble can improve.</summary>
-internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, ResizeRequest request)
+internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wanted, ResizeRequest request)
 {
     /// <summary>What advice lets the data fill.</summary>
     public const int RoomyPercent = 70;
 
     // Beyond it, status would report memory-full at once.
     private const int FullestPercent = 90;
-    private const string Quorum = ScaleSurvey.QuorumOption;
+    private const string Quorum = ScaleObservation.QuorumOption;
 
-    private readonly ClusterSize _present = survey.Size;
+    private readonly ClusterSize _present = observation.Size;
 
-    private ManagedState State => survey.State;
+    private ManagedState State => observation.State;
 
     private ObservedCluster Cluster => State.Cluster;
 
@@ -34,17 +34,17 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
 
     public IEnumerable<Finding> OfData()
     {
-        if (!TakesRoom || wanted.Holds(Cluster, FullestPercent) || (request.AllowsEviction && survey.CanEvict)) yield break;
+        if (!TakesRoom || wanted.Holds(Cluster, FullestPercent) || (request.AllowsEviction && observation.CanEvict)) yield break;
         long dataBytes = wanted.FullestShardBytes(Cluster);
         long roomyBytes = MachineSettings.MegabytesWithBacklog((dataBytes * 100 / RoomyPercent) >> 20) << 20;
-        int missingCount = survey.MachinesFor(_present.Shards, wanted.Replicas) - survey.Staying.Length;
-        Remedy remedy = roomyBytes <= survey.AdvisedNodeBytes ? "This size has room: " + WithMemory(roomyBytes)
-            : wanted.Replicas > _present.Replicas && missingCount > 0 ? new GrowthAdvice(survey).Join(missingCount)
+        int missingCount = observation.MachinesFor(_present.Shards, wanted.Replicas) - observation.Staying.Length;
+        Remedy remedy = roomyBytes <= observation.AdvisedNodeBytes ? "This size has room: " + WithMemory(roomyBytes)
+            : wanted.Replicas > _present.Replicas && missingCount > 0 ? new GrowthAdvice(observation).Join(missingCount)
             : "Keep the present size, or delete keys first.";
-        yield return Finding.Risk(FindingCode.DataTooLarge, "", $"The data does not fit into {ScaleSurvey.Describe(wanted)}.",
+        yield return Finding.Risk(FindingCode.DataTooLarge, "", $"The data does not fit into {ScaleObservation.Describe(wanted)}.",
             $"The fullest shard would have {NewMachine.Size(dataBytes + wanted.BacklogBytes)} with its backlog, which is more than "
-            + $"{FullestPercent}%." + ClientBuffers.Remark(Cluster.Nodes, survey.Commands),
-            remedy + (survey.CanEvict ? $"\n    Or add {ScaleVerb.AllowEviction}, and lose the keys that do not fit."
+            + $"{FullestPercent}%." + ClientBuffers.Remark(Cluster.Nodes, observation.Commands),
+            remedy + (observation.CanEvict ? $"\n    Or add {ScaleVerb.AllowEviction}, and lose the keys that do not fit."
                 : request.AllowsEviction ? $"\n    {ScaleVerb.AllowEviction} needs a maxmemory-policy that begins with allkeys." : ""));
     }
 
@@ -54,10 +54,10 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
         if (request.IsForced || wanted.CapacityBytes == _present.CapacityBytes) yield break;
         const string Anyway = $" To go on without that, add {ScaleVerb.Force}.", Stops = "A standby stops when the data outgrows it.";
         bool grows = wanted.CapacityBytes > _present.CapacityBytes;
-        string capacity = ScaleSurvey.CapacityText(wanted.CapacityBytes);
-        foreach (RegionSize region in grows ? survey.Standbys : survey.Sources)
+        string capacity = ScaleObservation.CapacityText(wanted.CapacityBytes);
+        foreach (RegionSize region in grows ? observation.Standbys : observation.Sources)
         {
-            string theirs = ScaleSurvey.CapacityText(region.CapacityBytes);
+            string theirs = ScaleObservation.CapacityText(region.CapacityBytes);
             if (!region.IsKnown)
             {
                 yield return Finding.Risk(FindingCode.RegionAbsent, region.Name, $"The region {region.Name} does not report its size.",
@@ -74,25 +74,25 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
                 long nodeBytes = GrowthAdvice.NodeBytesLike(wanted.Shards, wanted.NodeMemoryBytes, region.Shards) >> 20 << 20;
                 yield return Finding.Risk(FindingCode.StandbyTooSmall, "",
                     $"This standby would hold {capacity}, and its source {region.Name} holds {theirs}.", Stops,
-                    "First run " + ScaleSurvey.ScaleOf(region, nodeBytes) + "." + Anyway);
+                    "First run " + ScaleObservation.ScaleOf(region, nodeBytes) + "." + Anyway);
             }
         }
     }
 
     private IEnumerable<Finding> OfState()
     {
-        CommandText commands = survey.Commands;
+        CommandText commands = observation.Commands;
         Remedy status = "Mend that first. To see how: " + commands.ForMachine("status");
         Remedy byHand = MemoryByHand();
         if (State.Goal.WhyNotUnderstood is { } reason) yield return Finding.Risk(FindingCode.UnknownGoal, "", reason, "", status);
         foreach (ManagedMachine machine in State.Goal.Machines.Where(static machine => machine.State != MachineState.Lost))
         {
-            if (!survey.Services[machine.Name].Answers || State.NodesOf(machine).Count() < machine.Addresses.Count)
+            if (!observation.Services[machine.Name].Answers || State.NodesOf(machine).Count() < machine.Addresses.Count)
             {
                 yield return Finding.Risk(FindingCode.MachineAbsent, machine.Name, $"The machine {machine.Name} is not wholly up.",
                     "So it is unknown what it can bear.", status + byHand);
             }
-            else if (survey.MemoryOf(machine) is null || State.NodesOf(machine).Any(static node => node.Version != Versions.Hexad))
+            else if (observation.MemoryOf(machine) is null || State.NodesOf(machine).Any(static node => node.Version != Versions.Hexad))
             {
                 yield return Finding.Risk(FindingCode.MixedVersions, machine.Name, $"{machine.Name} does not run Hexad {Versions.Hexad}.",
                     "", "Finish the upgrade first." + byHand);
@@ -114,12 +114,12 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
 
         if (State.Goal.IsDividing)
         {
-            Finding busy = survey.Busy("Its shard is being divided.");
+            Finding busy = observation.Busy("Its shard is being divided.");
             yield return busy with { Remedy = busy.Remedy + byHand };
         }
         else if (OtherWork() is { } work)
         {
-            yield return survey.Busy(work);
+            yield return observation.Busy(work);
         }
     }
 
@@ -142,7 +142,7 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
             return $"The machine {unsettled.Name} is {(unsettled.Stays ? "joining" : "leaving")}.";
         if (!TakesRoom && wanted.Shards == _present.Shards) return null;
         if (!KnowsAllData) return "Not all shards have their data at hand.";
-        bool isFilled = survey.HasImport || Cluster.Nodes.Any(static node => node.Info["standby_state"] is "importing" or "copying");
+        bool isFilled = observation.HasImport || Cluster.Nodes.Any(static node => node.Info["standby_state"] is "importing" or "copying");
         return isFilled || (TakesRoom && State.Goal.WithoutExpiredHolds(Ambient.UnixMs).SlotHolds.Count > 0)
             ? "An import, a restore, a backup or the first copy of a standby is under way." : null;
     }
@@ -151,25 +151,25 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
     {
         if (request.NodeMemoryBytes is not { } nodeBytes || nodeBytes <= _present.NodeMemoryBytes) yield break;
         ManagedMachine[] small = [.. State.Goal.Machines.Where(machine => machine.State != MachineState.Lost
-            && survey.IsTooSmall(machine, nodeBytes))];
+            && observation.IsTooSmall(machine, nodeBytes))];
         if (small is not [var first, ..]) yield break;
         string names = string.Join(", ", small.Select(static machine => machine.Name));
         Remedy remedy = small.All(static machine => !machine.Stays)
-            ? "Wait for the end of the drain: " + survey.Commands.ForMachine("status", "--wait")
-            : GrowthAdvice.LargerMachines + "." + (survey.AdvisedNodeBytes is { } fitting && fitting > _present.NodeMemoryBytes
+            ? "Wait for the end of the drain: " + observation.Commands.ForMachine("status", "--wait")
+            : GrowthAdvice.LargerMachines + "." + (observation.AdvisedNodeBytes is { } fitting && fitting > _present.NodeMemoryBytes
                 ? "\n    This fits now: " + WithMemory(fitting) : "");
         yield return Finding.Risk(FindingCode.MachineTooSmall, names, $"Nodes of {NewMachine.Size(nodeBytes)} do not fit on {names}.",
             $"{first.Name} would need {NewMachine.Size(NewMachine.NeededBytes(nodeBytes, first.Addresses.Count))} of memory, and has "
-            + $"{NewMachine.Size(survey.MemoryOf(first) ?? 0)}.", remedy);
+            + $"{NewMachine.Size(observation.MemoryOf(first) ?? 0)}.", remedy);
     }
 
     private IEnumerable<Finding> OfMachineCount()
     {
-        int neededCount = survey.MachinesFor(wanted.Shards, wanted.Replicas), count = survey.Staying.Length;
+        int neededCount = observation.MachinesFor(wanted.Shards, wanted.Replicas), count = observation.Staying.Length;
         if (neededCount <= count || (wanted.Shards <= _present.Shards && wanted.Replicas <= _present.Replicas)) yield break;
         yield return Finding.Risk(FindingCode.TooFewMachines, "", $"That size needs {neededCount} machines, and the cluster has {count}.",
             "Each copy of a shard is on another machine" + (State.Goal.KeepsSpares && wanted.Shards > 1
-                ? ", and the nodes of one machine are spares." : "."), new GrowthAdvice(survey).Join(neededCount - count));
+                ? ", and the nodes of one machine are spares." : "."), new GrowthAdvice(observation).Join(neededCount - count));
     }
 
     // A rewrite stores the data once more. The manager checks each copy and each move again.
@@ -177,11 +177,11 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
     {
         if (wanted.Replicas <= _present.Replicas) yield break;
         static long DataOf(IEnumerable<ObservedNode> nodes) => nodes.Sum(static node => node.Info.Number("used_memory_dataset") ?? 0);
-        long shareBytes = DataOf(Cluster.Nodes.Where(static node => node.Serves)) * wanted.Copies / survey.Staying.Length;
-        foreach (ManagedMachine machine in survey.Staying)
+        long shareBytes = DataOf(Cluster.Nodes.Where(static node => node.Serves)) * wanted.Copies / observation.Staying.Length;
+        foreach (ManagedMachine machine in observation.Staying)
         {
             long presentBytes = DataOf(State.NodesOf(machine)), neededBytes = (2 * shareBytes) - presentBytes;
-            if (shareBytes <= presentBytes || survey.Services[machine.Name].Report?.Disk is not { TotalBytes: > 0 } disk
+            if (shareBytes <= presentBytes || observation.Services[machine.Name].Report?.Disk is not { TotalBytes: > 0 } disk
                 || disk.FreeBytes >= neededBytes) continue;
             yield return Finding.Risk(FindingCode.DiskFull, machine.Name, $"The disk of {machine.Name} has no room for more copies.",
                 $"It needs about {NewMachine.Size(Math.Max(1 << 20, neededBytes))} free, and has {NewMachine.Size(disk.FreeBytes)}.",
@@ -191,20 +191,20 @@ internal sealed class SizeRefusals(ScaleSurvey survey, ClusterSize wanted, Resiz
 
     private IEnumerable<Finding> OfQuorum()
     {
-        if (wanted.Replicas >= _present.Replicas || survey.WriteQuorum <= wanted.Replicas) yield break;
+        if (wanted.Replicas >= _present.Replicas || observation.WriteQuorum <= wanted.Replicas) yield break;
         yield return Finding.Risk(FindingCode.WritesRefused, Quorum, "The shards would refuse writes.",
-            $"{Quorum} is {survey.WriteQuorum}.",
+            $"{Quorum} is {observation.WriteQuorum}.",
             "A shard waits for all its copies in sync without that option: " + ConfigSet(Quorum, "0"));
     }
 
     private AdvisedCommand ConfigSet(params Argument[] options) =>
-        survey.Commands.ForNode(Cluster.Nodes[0].Host, Cluster.Nodes[0].Port, "CONFIG", ["SET", .. options]).If(Precondition.Chosen);
+        observation.Commands.ForNode(Cluster.Nodes[0].Host, Cluster.Nodes[0].Port, "CONFIG", ["SET", .. options]).If(Precondition.Chosen);
 
     private AdvisedCommand WithMemory(long nodeBytes)
     {
-        List<Argument> arguments = [ScaleVerb.NodeMemory, ScaleSurvey.Megabytes(nodeBytes)];
+        List<Argument> arguments = [ScaleVerb.NodeMemory, ScaleObservation.Megabytes(nodeBytes)];
         if (wanted.Replicas != _present.Replicas) arguments.AddRange([ScaleVerb.Replicas, $"{wanted.Replicas}"]);
         if (wanted.Shards != _present.Shards) arguments.AddRange([ScaleVerb.Shards, $"{wanted.Shards}"]);
-        return survey.Scale([.. arguments]);
+        return observation.Scale([.. arguments]);
     }
 }

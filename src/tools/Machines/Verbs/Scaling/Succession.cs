@@ -33,7 +33,10 @@ internal static class Succession
     {
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
-        if (WhyNot(ScaleSurvey.StateAt(node, machine, CommandText.Verbs), predecessor) is { } reason) throw new MachineException(reason);
+        if (WhyNot(ScaleObservation.StateAt(node, machine, CommandText.Verbs), predecessor) is { } reason)
+        {
+            throw new MachineException(reason);
+        }
         if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true, IsBucket: false } backup
             && backup.Machine == predecessor)
         {

@@ -43,7 +43,7 @@ internal sealed class NewMachine(CommandLine line)
     {
         if (HasMemoryFor(settings)) return null;
         long limitBytes = MachineSystem.Current.MemoryLimitBytes;
-        string fitting = ScaleSurvey.Megabytes(DefaultNodeBytes(limitBytes, settings.NodeCount, settings.IsSingleShard));
+        string fitting = ScaleObservation.Megabytes(DefaultNodeBytes(limitBytes, settings.NodeCount, settings.IsSingleShard));
         return $"This machine is too small: {Nodes(settings)} {(settings.NodeCount == 1 ? "needs" : "need")} "
             + $"{Size(NeededBytes(settings))} of memory, and it has {Size(limitBytes)}. {wayOn} --node-memory {fitting}";
     }

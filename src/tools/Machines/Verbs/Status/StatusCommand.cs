@@ -34,10 +34,10 @@ internal static class StatusCommand
         line.ShowProgress("Examining the cluster");
         for (int pauseMs = FirstPauseMs; ; Ambient.Sleep(pauseMs), pauseMs = Math.Min(LongestPauseMs, pauseMs * 5 / 4))
         {
-            Observation look = Look(line, machine);
+            Observation observation = Observe(line, machine);
             // This look may itself have waited for the command.
-            if (look.FollowsLongCommand) recoveryDeadline ??= Math.Max(deadline, Ambient.NowMs + StatusReport.LongCommandRecoveryMs);
-            (IEnumerable<string> overview, List<Finding> seen, bool mayShowHandover) = look;
+            if (observation.FollowsLongCommand) recoveryDeadline ??= Math.Max(deadline, Ambient.NowMs + StatusReport.LongCommandRecoveryMs);
+            (IEnumerable<string> overview, List<Finding> seen, bool mayShowHandover) = observation;
             // Without the service or the cluster, no report has these.
             IEnumerable<Finding> unreported = OwnFindings.Of(machine, line.Commands)
                 .Where(own => !seen.Exists(found => (found.Code, found.Subject) == (own.Code, own.Subject)));
@@ -46,7 +46,7 @@ internal static class StatusCommand
             string verdict = count == 0 ? "OK" : count == 1 ? "1 problem" : $"{count} problems";
             // A standby needs a moment to report a change that was made in both regions.
             bool mayPass = mayShowHandover || seen.Exists(static found => found.Code == FindingCode.RevocationPending);
-            if (count > 0 && Ambient.NowMs < (look.FollowsLongCommand ? recoveryDeadline : mayPass ? handoverDeadline : deadline))
+            if (count > 0 && Ambient.NowMs < (observation.FollowsLongCommand ? recoveryDeadline : mayPass ? handoverDeadline : deadline))
             {
                 line.ShowProgress($"Waiting, {verdict}: {problems[0].Cause.Problem}");
                 continue;
@@ -57,12 +57,12 @@ internal static class StatusCommand
             foreach (string text in overview.Concat(texts)) line.Console.WriteLine(text);
             line.Print(verdict);
             line.Report.Findings = findings;
-            line.Report.Results.AddRange(look.Results);
+            line.Report.Results.AddRange(observation.Results);
             return count == 0 ? 0 : 1;
         }
     }
 
-    private static Observation Look(CommandLine line, MachineDirectory machine)
+    private static Observation Observe(CommandLine line, MachineDirectory machine)
     {
         CommandText commands = line.Commands;
         string address = machine.Settings.Address;
@@ -81,24 +81,24 @@ internal static class StatusCommand
 
             StatusReport report = Observe(line, machine, node, goal);
             IEnumerable<Finding> losses = LostKeys.Findings(node.Known(KeyLoss.Entry), report.IsCache, commands);
-            var regions = RegionSurvey.IfAny(machine, node);
-            var size = new SizeFindings(new ScaleSurvey(report.State, report.Services, regions?.Sizes() ?? [], commands));
+            var regions = RegionObservation.IfAny(machine, node);
+            var size = new SizeFindings(new ScaleObservation(report.State, report.Services, regions?.Sizes() ?? [], commands));
             List<Finding> ofRegions = regions?.FindingsBeside(report) ?? [];
             Finding[] ofSecrets = [.. SecretFindings.OfCluster(machine, node, report, commands), .. OpenRotations(commands, machine)];
             IEnumerable<Finding> ofCluster = report.Problems().Select(found => StandbyUserFindings.InTermsOfRegions(found, node));
             if (report.Backup is null && Origin.Of(machine) is { } origin) ofCluster = ofCluster.Select(it => origin.Explain(it, commands));
             ofCluster = ofCluster.Concat(SavedSecrets.Findings(machine, report.Backup, commands));
             ofCluster = ofCluster.Select(size.WithNextStep).Concat(size.All());
-            var import = new ImportStatus(ImportSight.Known(node), commands, Ambient.UnixMs);
+            var import = new ImportStatus(ImportObservation.Known(node), commands, Ambient.UnixMs);
             ofCluster = import.Amend(ofCluster);
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets];
-            var look = new Observation([.. report.Overview(), .. import.Overview, ""], findings, report.MayShowHandover)
+            var observation = new Observation([.. report.Overview(), .. import.Overview, ""], findings, report.MayShowHandover)
             {
                 Results = report.Results().Concat(import.Results),
                 FollowsLongCommand = report.FollowsLongCommand,
             };
-            return node.FallbackReason is { } reason ? Unconfirmed(look, reason, commands) : look;
+            return node.FallbackReason is { } reason ? Unconfirmed(observation, reason, commands) : observation;
         }
         catch (MachineException e)
         {
@@ -118,12 +118,12 @@ internal static class StatusCommand
     }
 
     // A node's copy may lack the last command, so it cannot prove that all is well. Usually another finding names the cause.
-    private static Observation Unconfirmed(Observation look, string reason, CommandText commands)
+    private static Observation Unconfirmed(Observation observation, string reason, CommandText commands)
     {
-        if (look.Findings.Exists(static found => found.Severity > Severity.Note)) return look;
+        if (observation.Findings.Exists(static found => found.Severity > Severity.Note)) return observation;
         var outdated = Finding.Fault(FindingCode.ClusterNotExamined, "", "This machine's view of the cluster may be outdated.", reason,
             "To wait: " + commands.ForMachine("status", "--wait"));
-        return look with { Findings = [outdated, .. look.Findings], MayShowHandover = true };
+        return observation with { Findings = [outdated, .. observation.Findings], MayShowHandover = true };
     }
 
     /// <summary>For a machine that is no member yet.</summary>

@@ -97,7 +97,7 @@ internal sealed class ConfirmedRegion(MachineDirectory machine, AccessList confi
     public void RemoveOtherReaders()
     {
         using NodeSession node = Connect();
-        foreach (RegisteredReader reader in AccessSurvey.ReadersOf(node).Where(it => confirmed.ValueOf(AccessKind.Reader, it.Id) is null))
+        foreach (RegisteredReader reader in AccessObserver.ReadersOf(node).Where(it => confirmed.ValueOf(AccessKind.Reader, it.Id) is null))
             node.Call("CLUSTER", "READERS", "REMOVE", reader.Id);
     }
 

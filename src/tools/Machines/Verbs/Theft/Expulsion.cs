@@ -16,7 +16,7 @@ namespace Hexad.Machines;
 
 internal sealed class Expulsion(MachineDirectory machine, ConfirmedRegion region, ClusterLog log)
 {
-    private const int PatienceMs = 120_000, ShutdownMs = 3000, ElectionMs = 20_000, LookEveryMs = 500;
+    private const int PatienceMs = 120_000, ShutdownMs = 3000, ElectionMs = 20_000, PollEveryMs = 500;
 
     public void Prepare()
     {
@@ -47,7 +47,7 @@ internal sealed class Expulsion(MachineDirectory machine, ConfirmedRegion region
     public void AwaitElections()
     {
         ManagedCluster quiet = Connect(ClusterLog.Quiet(CommandText.Verbs));
-        _ = Polling.Until(() => quiet.Read() is { } state && ServesWithoutThem(state.Cluster), ElectionMs, LookEveryMs);
+        _ = Polling.Until(() => quiet.Read() is { } state && ServesWithoutThem(state.Cluster), ElectionMs, PollEveryMs);
     }
 
     public void Finish()

@@ -56,39 +56,39 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
     {
         ClusterLog log = line.Log(line.Commands);
         Expulsion[] expulsions = Array.ConvertAll(_regions, region => new Expulsion(_machine, region, log));
-        Persist(() => Publish(TheftMark.For(stolen), TheftRecord.With(_machine, shown, confirmed)));
+        Retry(() => Publish(TheftMark.For(stolen), TheftRecord.With(_machine, shown, confirmed)));
         line.Print("1/4 Moving the shards to the confirmed machines.");
-        foreach (Expulsion expulsion in expulsions) Persist(expulsion.Prepare);
+        foreach (Expulsion expulsion in expulsions) Retry(expulsion.Prepare);
         // A node that stops hands its shard over, and would also choose an outsider that is still on the bus.
-        Persist(() => Rotate(MachineSecrets.BusSecret));
-        foreach (Expulsion expulsion in expulsions) Persist(expulsion.AwaitElections);
+        Retry(() => Rotate(MachineSecrets.BusSecret));
+        foreach (Expulsion expulsion in expulsions) Retry(expulsion.AwaitElections);
 
         line.Print("2/4 Shutting all other machines out. The nodes restart.");
         PrepareRestart();
-        Persist(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey, .. OfLinks]));
-        Persist(RequireNodes);
+        Retry(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey, .. OfLinks]));
+        Retry(RequireNodes);
 
         line.Print("3/4 Ending all logins, and removing what you have not confirmed.");
-        Persist(Restore);
+        Retry(Restore);
         foreach (string name in OfUsers) Replace(name);
         Clean();
         line.Print("    Waiting until the cluster has forgotten the other machines");
-        foreach (Expulsion expulsion in expulsions) Persist(expulsion.Finish);
-        foreach (ConfirmedRegion region in _regions) Persist(region.RemoveOtherReaders);
+        foreach (Expulsion expulsion in expulsions) Retry(expulsion.Finish);
+        foreach (ConfirmedRegion region in _regions) Retry(region.RemoveOtherReaders);
 
         line.Print("4/4 Replacing all secrets again, now that nobody else is connected.");
-        Persist(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey]));
+        Retry(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey]));
         foreach (string name in OfLinks.Concat(OfUsers)) Replace(name);
         Clean();
-        Persist(() => Publish(new SecretEntry(TheftMark.Name, "", "")));
-        Persist(RequireNodes);
+        Retry(() => Publish(new SecretEntry(TheftMark.Name, "", "")));
+        Retry(RequireNodes);
     }
 
     private static IEnumerable<Endpoint> ServicesOf(ConfirmedRegion region) =>
         region.Machines.Where(static listed => listed.Key.Length > 0).Select(static listed => listed.Service);
 
     // The steps themselves cause restarts and elections.
-    private void Persist(Action step)
+    private void Retry(Action step)
     {
         using var nodes = new LocalNodes(_machine);
         for (long endMs = Ambient.NowMs + PatienceMs; ; Ambient.Sleep(RetryMs))
@@ -132,7 +132,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         for (HashSet<string> named = []; ; Ambient.Sleep(RewritePollMs))
         {
             string[] writing = [];
-            Persist(() =>
+            Retry(() =>
             {
                 Spread();
                 RestoreFiles();
@@ -191,7 +191,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
     private void Replace(string name)
     {
         line.Print($"    Replacing the {name}");
-        Persist(() => Rotate(name));
+        Retry(() => Rotate(name));
     }
 
     private void Rotate(string name)
@@ -212,13 +212,13 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         {
             line.Print("    Closing all connections, and comparing each node with the list");
             _differences.Clear();
-            Persist(() =>
+            Retry(() =>
             {
                 Spread();
                 RequireNodes();
                 foreach (Endpoint service in Services) _exchange.Call(service, TheftRequests.Close);
             });
-            Persist(Restore);
+            Retry(Restore);
             if (_differences.Count == 0) return;
         }
 

@@ -78,7 +78,7 @@ internal sealed class TheftCommand(CommandLine line)
     // The saved list counts, so later changes with the stolen secrets can neither add to it nor hold the command up.
     private AccessList Recall(string code)
     {
-        AccessList list = AccessList.Load(_machine) is { } saved && CodeOf(saved) == code ? saved : Survey();
+        AccessList list = AccessList.Load(_machine) is { } saved && CodeOf(saved) == code ? saved : Observe();
         if (CodeOf(list) != code)
         {
             Show(list);
@@ -91,7 +91,7 @@ internal sealed class TheftCommand(CommandLine line)
 
     private AccessList Ask()
     {
-        AccessList list = Survey();
+        AccessList list = Observe();
         Show(list);
         RequireStrikable(list);
         if (!line.Console.IsInteractive)
@@ -109,12 +109,12 @@ internal sealed class TheftCommand(CommandLine line)
         }
     }
 
-    private AccessList Survey()
+    private AccessList Observe()
     {
-        var survey = new AccessSurvey(_machine, _stolen);
-        AccessList list = survey.Take();
+        var observation = new AccessObserver(_machine, _stolen);
+        AccessList list = observation.Take();
         // After a typing error, the stolen machine would get the new secrets.
-        if (_stolen.Except(survey.KnownAddresses).FirstOrDefault() is { } unknown)
+        if (_stolen.Except(observation.KnownAddresses).FirstOrDefault() is { } unknown)
             throw new MachineException($"No region knows a machine {unknown}. If it has been removed already, use {Stolen} {None}.");
         if (list.ValueOf(AccessKind.Machine, _machine.Settings.Address) is null)
             throw new MachineException("This machine is no member, or has been declared lost. Run this on another.");

@@ -34,7 +34,7 @@ internal sealed record RegionSize(string Name, string Machine, bool TakesWrites,
 /// <param name="Services">By the address of their machine.</param>
 /// <param name="Regions">The other regions.</param>
 /// <param name="Commands">Makes the commands of remedies.</param>
-internal sealed record ScaleSurvey(
+internal sealed record ScaleObservation(
     ManagedState State, IReadOnlyDictionary<string, ServiceHealth> Services, IReadOnlyList<RegionSize> Regions, CommandText Commands)
 {
     public const string QuorumOption = "min-replicas-to-write";
@@ -64,7 +64,7 @@ internal sealed record ScaleSurvey(
     public long? AdvisedNodeBytes => Staying.Length == 0 || Staying.Any(machine => MemoryOf(machine) is null) ? null
         : Staying.Min(machine => NewMachine.DefaultNodeBytes(MemoryOf(machine) ?? 0, machine.Addresses.Count, State.Cluster.IsSingleShard));
 
-    public static ScaleSurvey Take(CommandLine line)
+    public static ScaleObservation Take(CommandLine line)
     {
         MachineDirectory machine = line.Machine;
         using NodeSession node = NodeSession.ToCluster(machine);
@@ -72,11 +72,11 @@ internal sealed record ScaleSurvey(
         ManagedState state = StateAt(node, machine, line.Commands);
         var services = state.Goal.Machines.ToDictionary(static it => it.Name,
             it => Ambient.Start(() => ServiceHealth.Of(machine, it.Name, line.Commands)));
-        return new ScaleSurvey(state, services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)),
-            RegionSurvey.IfAny(machine, node)?.Sizes() ?? [], line.Commands)
+        return new ScaleObservation(state, services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)),
+            RegionObservation.IfAny(machine, node)?.Sizes() ?? [], line.Commands)
         {
             WriteQuorum = InfoFields.NumberIn(node.Call("CONFIG", "GET", QuorumOption).Find(QuorumOption)?.Text) ?? 0,
-            HasImport = ImportSight.Known(node).Goal is { IsActive: true },
+            HasImport = ImportObservation.Known(node).Goal is { IsActive: true },
         };
     }
 

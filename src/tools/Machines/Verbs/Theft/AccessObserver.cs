@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 /// <summary>Makes the <see cref="AccessList"/> from what the regions have now.</summary>
 /// <param name="machine">This machine.</param>
 /// <param name="stolen">The addresses of the machines that are neither asked nor listed.</param>
-internal sealed class AccessSurvey(MachineDirectory machine, IReadOnlyCollection<string> stolen)
+internal sealed class AccessObserver(MachineDirectory machine, IReadOnlyCollection<string> stolen)
 {
     private readonly LedgerExchange _exchange = new(machine);
     private readonly List<KnownRegion> _otherRegions = [];

@@ -8,13 +8,13 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>All regions at one time, as a node of each of their machines reports them. It needs no quorum in any.</summary>
-internal sealed class RegionSurvey
+internal sealed class RegionObservation
 {
     private const int TimeoutMs = 3000;
 
     private readonly ILookup<string, RegionView> _views;
 
-    public RegionSurvey(MachineDirectory machine, NodeSession node)
+    public RegionObservation(MachineDirectory machine, NodeSession node)
     {
         string id = machine.Settings.Cluster;
         Dictionary<string, string> entries = node.KnownEntries(KnownRegion.AllEntries), goal = node.KnownEntries(ClusterGoal.Entry);
@@ -41,8 +41,8 @@ internal sealed class RegionSurvey
         [.. Findings(report.Commands, report.IsStandby).Where(found => report.Findings.All(other => other.Code != found.Code))];
 
     /// <summary>Null if the cluster knows no other region.</summary>
-    public static RegionSurvey? IfAny(MachineDirectory machine, NodeSession node) =>
-        KnownRegion.AllIn(node.Facts).Count == 0 ? null : new RegionSurvey(machine, node);
+    public static RegionObservation? IfAny(MachineDirectory machine, NodeSession node) =>
+        KnownRegion.AllIn(node.Facts).Count == 0 ? null : new RegionObservation(machine, node);
 
     /// <summary>Those of the other regions, each if possible by a node that is not cut off.</summary>
     public List<RegionSize> Sizes() => Others.ConvertAll(region =>

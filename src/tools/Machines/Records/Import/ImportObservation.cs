@@ -7,7 +7,7 @@ using Hexad.ClusterTool;
 namespace Hexad.Machines;
 
 /// <summary>The entries of an import at one time.</summary>
-internal sealed class ImportSight(Dictionary<string, string> entries)
+internal sealed class ImportObservation(Dictionary<string, string> entries)
 {
     public ImportGoal? Goal { get; } = ImportGoal.Parse(entries.GetValueOrDefault(ImportGoal.Entry));
 
@@ -24,10 +24,10 @@ internal sealed class ImportSight(Dictionary<string, string> entries)
     private Dictionary<string, string?> SameGoal => new() { [ImportGoal.Entry] = entries.GetValueOrDefault(ImportGoal.Entry) };
 
     /// <summary>The committed entries.</summary>
-    public static ImportSight Read(NodeSession node) => new(node.Facts.Read(MachineFacts.Prefix));
+    public static ImportObservation Read(NodeSession node) => new(node.Facts.Read(MachineFacts.Prefix));
 
     /// <summary>See <see cref="NodeSession.KnownEntries"/>.</summary>
-    public static ImportSight Known(NodeSession node) => new(node.KnownEntries(MachineFacts.Prefix));
+    public static ImportObservation Known(NodeSession node) => new(node.KnownEntries(MachineFacts.Prefix));
 
     /// <summary>Whether the node has heard that its cluster imports.</summary>
     public static bool IsImporting(NodeSession node) => InfoText.Field(node.KnownInfo("facts"), "facts_role") == "importing";

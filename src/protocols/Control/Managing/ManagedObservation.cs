@@ -4,12 +4,12 @@ using System.Linq;
 namespace Hexad.Control;
 
 /// <summary>Matches the nodes of an observation with the machines of the goal.</summary>
-internal sealed class ManagedSurvey
+internal sealed class ManagedObservation
 {
     private readonly Membership _membership;
     private readonly Roster _roster;
 
-    public ManagedSurvey(ClusterGoal goal, Membership membership, Roster roster)
+    public ManagedObservation(ClusterGoal goal, Membership membership, Roster roster)
     {
         (Goal, _membership, _roster) = (goal, membership, roster);
         HashSet<string> arriving = [.. Outsiders.Select(static node => node.Id)];

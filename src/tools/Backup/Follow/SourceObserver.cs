@@ -7,7 +7,7 @@ using Hexad.Durability;
 namespace Hexad.Backup;
 
 /// <summary>One look at a source. It begins with the typed address and the stored members, and asks the servers that those name.</summary>
-internal sealed class SourceSurvey(SourceServer source, SourceCopy copy, int timeoutMs)
+internal sealed class SourceObserver(SourceServer source, SourceCopy copy, int timeoutMs)
 {
     private const int MaxChain = 8;
     private const string Foreign = "the server that answers there has no copy of the source";
