@@ -1,0 +1,176 @@
+using System;
+using System.Collections.Concurrent;
+using System.IO;
+using System.Linq;
+using System.Runtime.InteropServices;
+using System.Threading;
+using System.Threading.Tasks;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// The second process of a machine's service, with all that is no node. Its garbage collections and failures do not reach the nodes. It
+/// ends with its standard input, and so with the first process, however that ends.
+/// </summary>
+internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) : IDisposable
+{
+    /// <summary>Begins the line of the log about a bug that has ended a connection.</summary>
+    public const string BugNotice = "Internal error in a request";
+
+    private const int FailurePauseMs = 1000, EndMs = 5000, PollEveryMs = 50;
+
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Membership _membership = new(machine);
+    private readonly ConcurrentDictionary<string, string> _failures = [];
+    private readonly SecretStore _secrets = new(machine);
+
+    // The exit code with which a duty asks the first process for something.
+    private readonly TaskCompletionSource<int> _exit = new();
+
+    public int Run()
+    {
+        output.OutlivesOutput = true;
+        // A terminal sends these to both processes, and the duties go on while the nodes hand over.
+        using IDisposable interrupt = Ambient.OnSignal(PosixSignal.SIGINT, static () => { }),
+            hangUp = Ambient.OnSignal(PosixSignal.SIGHUP, static () => { });
+        Task[] duties = [.. Duties().Select(duty => Ambient.Spawn(() => Repeat(duty)))];
+        Task inputEnd = Ambient.Spawn(() => output.Input.CopyTo(Stream.Null));
+        Ambient.Wait(Task.WhenAny(inputEnd, _exit.Task));
+        if (_exit.Task.IsCompleted) return Ambient.ResultOf(_exit.Task);
+
+        _stopping.Cancel();
+        Ambient.Wait(Task.WhenAll(duties), EndMs);
+        return 0;
+    }
+
+    // Duties that have not ended in time still use the token.
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        _membership.Dispose();
+    }
+
+    private static ClusterLog LogTo(ToolConsole console) => new(console, ClusterLog.CommandsFor(CommandLineForm.Verbs));
+
+    private Duty[] Duties()
+    {
+        var manager = new ManageLoop(machine.Nodes, () => machine.Login, LogTo(ConsoleOf("manager")));
+        var regions = new Regions(machine);
+        var former = new FormerSpools(machine);
+        var backup = new BackupDuty(machine, ConsoleOf("backup"), former);
+        return
+        [
+            new("service", FailurePauseMs, context => AnswerMachines(context, backup)),
+            new("set-up", Timeout.Infinite, EnterCluster),
+            new("clients", Timeout.Infinite, AnswerEarlyClients),
+            new("manager", FailurePauseMs, context => manager.Run(context.Stopping)),
+            backup.Duty,
+            former.Duty,
+            new TakeoverDuty(machine).Duty,
+            new ImportDuty(machine).Duty,
+            new SourceSecrets(machine, _secrets).Duty,
+            new RegionNoteDuty(machine).Duty,
+            new BlueprintDuty(machine, _secrets).Duty,
+            new RetirementDuty(machine).Duty,
+            RetirementDuty.Ending,
+            new SecretsDuty(machine, _secrets).DutyWith(restartNodes: () => _exit.TrySetResult(MachineService.RestartNodesCode)),
+            RevokedPasswords.DutyOf(machine, _secrets),
+            new DutyPause(machine).DutyWith(endDuties: () => _exit.TrySetResult(MachineService.PauseCode)),
+            Registration.DutyOf(machine),
+            new PeerSearch(machine).Duty,
+            new NoticeDuty(machine).Duty,
+            new ClientPortsDuty(machine).Duty,
+            new ShapeDuty(machine, _membership, restartNodes: () => _exit.TrySetResult(MachineService.ReshapeCode)).Duty,
+            new("regions", 5000, context =>
+            {
+                if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) regions.Maintain(LogTo(context.Console));
+            })
+            {
+                Resources = regions,
+            },
+            new CertificateDuty(machine).Duty,
+            new("certificate", 60_000, static context =>
+            {
+                if (context.Machine.Certificates.Renew(Ambient.Time.GetUtcNow())) context.Log("Renewed the machine's certificate.");
+            }),
+        ];
+    }
+
+    private ToolConsole ConsoleOf(string name)
+    {
+        var log = new DutyLog(name, output);
+        return new ToolConsole(Stream.Null, log, log);
+    }
+
+    private void Repeat(Duty duty)
+    {
+        var context = new DutyContext(machine, ConsoleOf(duty.Name), () => _exit.TrySetResult(MachineService.StopCode), _stopping.Token);
+        using IDisposable? resources = duty.Resources;
+        for (string? failure = null; !context.Stopping.IsCancellationRequested;)
+        {
+            try
+            {
+                // A duty that runs for good has recovered once it is running.
+                if (duty.Resources is null) _failures.TryRemove(duty.Name, out _);
+                duty.Run(context);
+                _failures.TryRemove(duty.Name, out _);
+                failure = null;
+            }
+            catch (Exception e) when (MachineException.IsExpected(e))
+            {
+                if (e.Message != failure && !context.Stopping.IsCancellationRequested) context.Log(e.Message);
+                _failures[duty.Name] = failure = e.Message;
+            }
+
+            Ambient.SleepUnlessCanceled(failure is null ? duty.PauseMs : Math.Max(duty.PauseMs, FailurePauseMs), context.Stopping);
+        }
+    }
+
+    private void AnswerMachines(DutyContext context, BackupDuty backup)
+    {
+        var ofBackup = new BackupRequests(machine, () => backup.Running) { FollowedNumber = () => backup.FollowedNumber };
+        var requests = new ServiceRequests(machine, _membership, _failures) { Secrets = _secrets, Backup = ofBackup };
+        Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
+        using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };
+        Ambient.SleepUnlessCanceled(Timeout.Infinite, context.Stopping);
+    }
+
+    private void LogBug(Exception bug) => ConsoleOf("service").WriteError($"{BugNotice}: {bug}\n");
+
+    private void EnterCluster(DutyContext context)
+    {
+        using var nodes = new LocalNodes(machine);
+        while (_membership.State is { Phase: not MembershipPhase.Member } before && !context.Stopping.IsCancellationRequested)
+        {
+            if (before.Phase != MembershipPhase.Starting || machine.Nodes.All(nodes.Answers)) _membership.Advance(LogTo(context.Console));
+            if (_membership.State.Text != before.Text) context.Log(_membership.State.Text);
+            Ambient.SleepUnlessCanceled(_membership.State.Phase == MembershipPhase.Starting ? 50 : 300, context.Stopping);
+        }
+    }
+
+    // The nodes listen on the port for clients only in a cluster.
+    private void AnswerEarlyClients(DutyContext context)
+    {
+        bool Lasts(Func<MembershipPhase, bool> holds)
+        {
+            if (!holds(_membership.State.Phase)) return false;
+            Ambient.SleepUnlessCanceled(PollEveryMs, context.Stopping);
+            return !context.Stopping.IsCancellationRequested;
+        }
+
+        Reply Refuse(string[] request) => Reply.Scalar(ReplyKind.Error, $"CLUSTERDOWN {_membership.State.Text}");
+
+        while (Lasts(static phase => phase != MembershipPhase.Member))
+        {
+            if (_membership.State.Phase != MembershipPhase.Waiting) continue;
+            TlsFiles? tls = machine.Settings.RequiresClientTls ? machine.Certificates.NodeFiles : null;
+            var place = new Endpoint(machine.Settings.Address, machine.Settings.Port);
+            using var listener = new RequestListener(place, tls, Refuse) { ReportBug = LogBug };
+            while (Lasts(static phase => phase == MembershipPhase.Waiting)) continue;
+        }
+    }
+}

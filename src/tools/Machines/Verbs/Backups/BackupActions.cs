@@ -1,0 +1,139 @@
+using System;
+
+using Hexad.Backup;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad backup --now</c>, <c>--check</c> and <c>--prune-until</c>, which leave the assignment as it is.</summary>
+internal static class BackupActions
+{
+    private const int PollEveryMs = 500, SlowMs = 10_000, FailureMs = 30_000, NameBytes = 8;
+
+    public static int TakeSnapshot(CommandLine line)
+    {
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        BackupAssignment own = OwnBackup(node);
+        if (node.IsStandby()) throw new MachineException("This cluster is a standby. Run this in the region that takes the writes.");
+        line.Print($"Taking a snapshot for {own.Place}. It goes on if you interrupt this command.");
+        string[] reply = AskWriter(line.Machine, node, BackupRequests.Snapshot, whenSlow: failure => ExplainWait(line, node, failure));
+        long unixMs = InfoFields.NumberIn(reply[0]) ?? throw new MachineException($"'{reply[0]}' is no time of a snapshot.");
+        line.Report.Add("snapshot", ("unix_ms", unixMs));
+        line.Print($"The backup has a snapshot of {TimeText.Of(unixMs)}. "
+            + $"Like all history, it stays for {BackupChange.InWords(own.NextAge?.Age ?? own.MaxAge)}.");
+        return 0;
+    }
+
+    public static int Check(CommandLine line)
+    {
+        ClusterLog log = line.Log(line.Commands);
+        string? keyFile = line.Value("--key-file");
+        if (line.Argument is { } place) return Rehearse(new RestoreRehearsal(log), place, RestoreVerb.AccessTo(place, line), log);
+        MachineDirectory machine = line.Machine;
+        using NodeSession node = NodeSession.ToCluster(machine);
+        BackupAssignment own = OwnBackup(node);
+        if (!node.IsStandby() && own.ReaderIn(node.Readers())?.IdleMs is > BackupAssignment.SilenceMs and var idleMs)
+            log.Warn($"*** The backup on {own.Machine} has been silent for {idleMs / 1000} s. See '{line.Typed("status")}'.");
+        if (own.IsBucket)
+        {
+            // A login in the operator's shell would prove nothing about the machines'.
+            BucketOptions stored = BackupTarget.StoredOptions(machine)
+                ?? throw new MachineException($"This machine lacks the login of the bucket. Run: {line.Typed($"backup {own.Target}")}");
+            BucketOptions options = stored with { Chain = machine.Settings.Cluster, KeyFile = keyFile ?? stored.KeyFile };
+            return Rehearse(RehearsalOf(own, node, log), own.Target, options, log);
+        }
+
+        if (keyFile is not null) throw MachineException.Usage("Only a bucket has a key and a login.");
+        if (own.Machine == machine.Settings.Address) return RehearsalOf(own, node, log).Run(own.Target, new());
+        line.Print($"The backup is in {own.Place}, which checks it now.");
+        string[] reply = AskWriter(machine, node, BackupRequests.Check);
+        line.Print(reply[^1].TrimEnd());
+        if (reply is ["0", var keys, var time, ..])
+            line.Report.Results.Add(RestoreRehearsal.ResultOf(InfoFields.NumberIn(keys), InfoFields.NumberIn(time)));
+        else if (reply is ["1", var error, ..]) line.Report.Errors.Add(error);
+        return reply[0] == "0" ? 0 : 1;
+    }
+
+    public static int Prune(CommandLine line, string time)
+    {
+        if (line.Argument is not null)
+            throw MachineException.Usage($"{MachineVerbs.PruneUntil} takes no target. It shortens the running backup.");
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        BackupAssignment own = OwnBackup(node);
+        if (own.IsBucket) throw new MachineException("The history in a bucket is shortened with --max-age.");
+        if (own.Machine != line.Machine.Settings.Address) throw new MachineException($"The backup is in {own.Place}. Run this there.");
+        var tool = ToolCall.Of(line, []);
+        var folder = new HistoryFolder(own.Target) { RequiredId = own.RequiredId(node.Readers()) };
+        return new PruneCommand(tool.Request with { Until = time }, tool.Log, folder) { IsOfService = true }.Run();
+    }
+
+    public static BackupAssignment OwnBackup(NodeSession node)
+    {
+        node.RequireCluster();
+        return BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true } own ? own : throw NoBackup();
+    }
+
+    public static MachineException NoBackup() =>
+        new("This cluster keeps no backup. To begin one: hexad backup s3://BUCKET/PREFIX", ErrorCode.NoBackup);
+
+    /// <summary>The cluster's own backup must also be the right one, and current.</summary>
+    public static RestoreRehearsal RehearsalOf(BackupAssignment own, NodeSession node, ClusterLog log) => new(log)
+    {
+        RequiredId = own.RequiredId(node.Readers()),
+        RequiredUnixMs = node.IsStandby() ? 0 : Ambient.UnixMs - ChangeFindings.UploadToleranceMs,
+    };
+
+    private static int Rehearse(RestoreRehearsal rehearsal, string place, BucketOptions options, ClusterLog log)
+    {
+        int exitCode = rehearsal.Run(place, options);
+        if (exitCode == 0 && S3Store.IsAddress(place) && RebuildSource.LackOf(rehearsal.Place, options) is { } lack)
+            log.Warn($"*** {lack}");
+        return exitCode;
+    }
+
+    private static void ExplainWait(CommandLine line, NodeSession node, string? failure)
+    {
+        BackupAssignment own = OwnBackup(node);
+        long? untilMs = own.RestorableUntilMs(node.Readers());
+        string end = untilMs is { } ms ? $" The backup has nothing after {TimeText.Of(ms)} so far." : "";
+        string work = own.IsBucket ? "The snapshot is being written, or the bucket is slow to take it." : "The snapshot is being written.";
+        line.Print($"Still waiting.{end} {failure ?? work}");
+        if (failure is not null && own.IsBucket)
+            line.Print($"If only {own.Machine} fails, another machine takes the backup over within minutes, with a new snapshot.");
+    }
+
+    // Only a lasting failure ends the wait. The action is called at most once, with the present failure if there is one.
+    private static string[] AskWriter(MachineDirectory machine, NodeSession node, string request, Action<string?>? whenSlow = null)
+    {
+        long slowAtMs = Ambient.NowMs + SlowMs;
+        string? failure = null;
+        string name = Convert.ToHexStringLower(Ambient.RandomBytes(NameBytes));
+        for (long healthyAtMs = Ambient.NowMs; ; Ambient.Sleep(PollEveryMs))
+        {
+            try
+            {
+                if (Ambient.NowMs >= slowAtMs)
+                {
+                    slowAtMs = long.MaxValue;
+                    whenSlow?.Invoke(failure);
+                }
+
+                Endpoint service = machine.Settings.ServiceAt(OwnBackup(node).Machine);
+                if (Peers.Call(machine, service, request, name) is [_, ..] result) return result;
+                (healthyAtMs, failure) = (Ambient.NowMs, null);
+            }
+            catch (MachineException e) when (e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal))
+            {
+                throw new MachineException($"{e.Message} It writes the backup, so upgrade it first.");
+            }
+            catch (MachineException e)
+            {
+                failure = e.Message;
+                if (Ambient.NowMs - healthyAtMs > FailureMs) throw new MachineException($"It has not finished: {e.Message}");
+            }
+        }
+    }
+}

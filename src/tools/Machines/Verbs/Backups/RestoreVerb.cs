@@ -1,0 +1,111 @@
+using System.Linq;
+
+using Hexad.Backup;
+using Hexad.Bucket;
+using Hexad.Cli;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad restore</c> runs the cluster tool with the machine's logins and key.</summary>
+internal static class RestoreVerb
+{
+    private const int PollEveryMs = 250, CatchUpMs = 8000;
+
+    // An idle stream names its progress every ten seconds.
+    private const int IdleCatchUpMs = 13_000;
+
+    private static readonly Flag[] ToolFlags =
+    [
+        new("--until", "TIME", "The data just before this time, such as 14:03 or 15m (default: latest)"),
+        new("--before-flush", "", "The data just before the last flush"),
+        new("--database", "N", "Copies only the keys of these databases, such as 1 or 0,2"),
+        new("--pattern", "GLOB", "Puts only these keys back, and first shows what would change"),
+        new("--delete-keys", "", "With a pattern, also deletes the matching keys that the backup lacks"),
+        new("--only-missing", "", "Copies only the keys that the cluster lacks"),
+        new("--only-slots", "SLOTS", "Copies only the keys of these slots, such as 0-5460,7000"),
+        new("--only-regrouped", "", "Copies only the keys that a change of the key groups has given another slot"),
+        new("--regrouped-by", "GROUPS", "Copies only the keys to which these key groups would give another slot"),
+        new("--only-definitions", "", "Copies no keys, only search indexes and function libraries"),
+        new("--replace", "", "Overwrites existing keys"),
+        new("--with-settings", "", "Also replaces the users and options with those of the backup"),
+        new("--dry-run", "", "Shows the plan, and changes nothing"),
+        new("--yes", "", "Asks no questions"),
+    ];
+
+    public static readonly MachineCommand Command = new("restore", "[DIRECTORY|FILE.rdb|s3://BUCKET/PREFIX]",
+        "Copies the data of a backup into this cluster. The default is the cluster's own backup.",
+        [
+            .. ToolFlags, new("--key-file", "FILE", "The key for the bucket (default: this cluster's)"), BucketSetup.InstanceRole,
+            VerbRun.Json,
+        ],
+        RunRestore)
+    { Example = "--before-flush --only-missing\ns3://backups/shop --key-file backup.key" };
+
+    /// <summary>The cluster's backup, if this machine can read it.</summary>
+    public static BackupAssignment OwnBackup(CommandLine line, NodeSession node)
+    {
+        if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is not { IsOn: true } own)
+            throw new MachineException("This cluster keeps no backup. Name a directory or a bucket.", ErrorCode.NoBackup);
+        if (own.IsBucket || own.Machine == line.Machine.Settings.Address) return own;
+        const string Elsewhere = "mount or copy that directory here, and add its path to this command.";
+        throw new MachineException(node.KnownGoal()?.Find(own.Machine) is null
+            ? $"The backup was written to {own.Target} on {own.Machine}, which has left the cluster. If you have its disk, {Elsewhere}"
+            : $"The backup is in {own.Target} on {own.Machine}. Run this command there. If that machine is lost, {Elsewhere}");
+    }
+
+    /// <summary>The key and the login for reading a backup.</summary>
+    public static BucketOptions AccessTo(string place, CommandLine line) => !S3Store.IsAddress(place) ? new()
+        : BackupTarget.ForRestore(line.Directory, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name)) with
+        {
+            Chain = line.Argument is null ? line.Machine.Settings.Cluster : null,
+        };
+
+    private static string OwnTarget(CommandLine line, NodeSession node)
+    {
+        BackupAssignment own = OwnBackup(line, node);
+        // The mistake may be seconds old. After the timeout, the restore itself reports a time or a flush that the backup lacks.
+        long nowMs = Ambient.UnixMs;
+        if (line.Value("--until") is { } time && TimeText.UnixMsOf(time) is { } untilMs && untilMs <= nowMs)
+            Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= untilMs, IdleCatchUpMs, PollEveryMs);
+        else if (line.Has("--until") || line.Has("--before-flush"))
+            Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= nowMs, CatchUpMs, PollEveryMs);
+        return own.Target;
+    }
+
+    private static int RunRestore(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        line.ShowProgress(line.Has("--dry-run") ? "Reading the backup" : "Restoring");
+        using NodeSession node = NodeSession.ToCluster(machine);
+        node.RequireCluster();
+        string place = line.Argument ?? OwnTarget(line, node);
+        if (SetAside.LogIn(place) is { } setAside) place = setAside;
+        var request = new ClusterRequest
+        {
+            Command = "restore",
+            Arguments = [$"{node.Node}", place],
+            Credentials = machine.Login,
+            DefaultsToLatest = true,
+            MachineUsers = ["default", MachineDirectory.User],
+            Theft = TheftRecord.Of(machine),
+            StateFolder = StateFile.FolderOf(ProcessArguments.Variable),
+            Bucket = AccessTo(place, line),
+        };
+        foreach (string flag in ToolFlags.Select(static flag => flag.Name).Where(line.Has))
+            request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], line.Value(flag)!)!;
+        if (line.Has("--database")) request = request with { Databases = string.Join(',', line.Values("--database")) };
+        ClusterLog log = line.Log(line.Commands);
+        string[] sizes = [.. node.Call("CONFIG", "GET", "maxmemory", "repl-backlog-size").Elements.Select(static word => word.Text)];
+        int exitCode = new SpoolFolder(machine, place) is { Destination: var (bucket, _) } spool
+            ? spool.Restore(request with { Bucket = AccessTo(bucket, line) }, log, node.Node)
+            : new TransferCommands(request, log).Restore(node.Node, place);
+        if (request is not { WithSettings: true, DryRun: false } || exitCode != 0) return exitCode;
+        // They belong to the machines, and the backup may be of others.
+        node.Call(["CONFIG", "SET", .. sizes]);
+        line.Print($"The cluster keeps its own maxmemory, and its passwords of default and {MachineDirectory.User}.");
+        return 0;
+    }
+}

@@ -1,0 +1,153 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad mend</c> is for the damage that a machine cannot mend by itself.</summary>
+internal static class MendCommand
+{
+    private const int PollEveryMs = 250, TakeMs = 60_000, AnswerMs = 4000;
+
+    public static readonly MachineCommand Command = new("mend", "NODE|secrets|slots", """
+        Goes on after damage that 'hexad status' names, and that the service cannot mend by itself.
+          NODE      A node of this machine, such as node-1, whose damaged files are the last copy of their shard,
+                    or whose intact files this release cannot load.
+          secrets   Replaces the damaged or outdated secrets of this machine with those of another, and restarts the nodes.
+          slots     Ends the report of slots that serve without their keys since 'recover'.
+        """,
+        [
+            new(FlagOf(Mending.StartEmpty), "", "Sets the node's files aside, so that a backup can be restored"),
+            new(FlagOf(Mending.LoadAnyway), "", "Loads what can be read of them. Values may be wrong, and writes missing"),
+            new("--token", "TOKEN", "For secrets: what 'hexad token' prints on another machine; - reads it from the input"),
+            new("--no-restart", "", "For secrets: leaves the restart to you"),
+            new(LostKeys.AcceptFlag, "SLOTS", "For slots: those whose keys you will not restore"),
+            VerbRun.Json,
+        ],
+        static line => line.Argument switch
+        {
+            "secrets" => MendSecrets(line),
+            "slots" => LostKeys.Accept(line),
+            _ => MendNode(line),
+        })
+    { Example = "node-1 --start-empty\nsecrets --token TOKEN" };
+
+    public static string FlagOf(Mending mending) => $"--{Codes.Of(mending)}";
+
+    /// <summary>The command that lets a shard go on with a mended node.</summary>
+    public static AdvisedCommand RecoveryFrom(string node, CommandText commands) =>
+        commands.ForMachine(MachineVerbs.Recover, RecoverVerb.From.Name, node).If(Precondition.Chosen);
+
+    private static int MendSecrets(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        string[] damaged = DamagedSecrets.NamesOn(machine);
+        bool isRefused = Readmission.RefusalOf(machine) is not null;
+        if (damaged.Length == 0 && !isRefused && !line.Has("--token")) throw new MachineException("No secret of this machine is damaged.");
+        string typed = line.Value("--token") ?? throw MachineException.Usage($"Add --token. {JoinToken.Advice}");
+        JoinToken token = JoinToken.Parse(typed == "-" ? line.Console.ReadLine() ?? "" : typed);
+        if (token.Cluster != machine.Settings.Cluster) throw new MachineException("The token is that of another cluster.");
+
+        Invitation invitation = Invitation.Fetch(token);
+        KeyStanding? standing = Readmission.StandingAt(invitation, machine);
+        if (isRefused || standing == KeyStanding.Revoked || (standing == KeyStanding.Unknown && damaged.Length == 0))
+            return Rejoin(line, token, invitation, standing ?? KeyStanding.Unknown);
+        if (damaged.Length == 0)
+        {
+            line.Print("No secret of this machine is damaged, and the cluster knows its key.");
+            return 0;
+        }
+
+        if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
+        else Array.ForEach(damaged, name => machine.WriteSecret(name, invitation.Secrets.GetValueOrDefault(name, "")));
+        if (!line.Has("--no-restart")) new StopCommands(line).RestartWithSecrets(change: static () => { }, isCutOff: false);
+        line.Print($"Replaced {string.Join(", ", damaged)}.");
+        return 0;
+    }
+
+    // A running service would write its old ledger again.
+    private static int Rejoin(CommandLine line, JoinToken token, Invitation invitation, KeyStanding standing)
+    {
+        MachineDirectory machine = line.Machine;
+        void Write()
+        {
+            if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
+            else Readmission.Rejoin(machine, invitation, standing);
+        }
+
+        bool isCutOff = !DamagedSecrets.NamesOn(machine).Contains(MachineSecrets.BusSecret)
+            && !machine.AcceptedSecrets(MachineSecrets.BusSecret).Intersect(invitation.Secrets.Values).Any();
+        if (!line.Has("--no-restart")) new StopCommands(line).RestartWithSecrets(Write, isCutOff);
+        else if (MachineService.IsRunning(machine)) throw new MachineException($"First run '{line.Typed("service stop")}'.");
+        else Write();
+        if (!line.Has("--no-restart")) Readmission.AwaitAdmission(machine, line.Commands);
+        line.Print("This machine has the present secrets, and keeps its data.");
+        return 0;
+    }
+
+    private static void WriteAsService(MachineDirectory machine, JoinToken token)
+    {
+        if (!ServiceUser.TryRunHexad(["mend", "secrets", "--no-restart", "--token", "-"], input: $"{token}\n"))
+            throw new MachineException($"The user hexad cannot replace the files in {machine.SecretsFolder}.");
+    }
+
+    private static int MendNode(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        string[] names = [.. machine.Nodes.Select((_, each) => Path.GetFileName(machine.NodeFolder(each)))];
+        int index = Array.IndexOf(names, line.Argument);
+        if (index < 0) throw MachineException.Usage($"Name what to mend: {string.Join(", ", names)}, secrets or slots.");
+        if (Array.FindAll(Enum.GetValues<Mending>(), each => line.Has(FlagOf(each))) is not [var mending])
+            throw MachineException.Usage($"Add either {FlagOf(Mending.StartEmpty)} or {FlagOf(Mending.LoadAnyway)}.");
+        RequireService(line);
+        if (NodeTrouble.Of(machine, index) is not ({ IsDamage: true } or { HasUnfitData: true }))
+            throw new MachineException($"{names[index]} has no damaged files now. See '{line.Typed("status")}'.");
+
+        line.ShowProgress($"Loading {names[index]}");
+        var copy = new CopyRepair(machine, index);
+        if (copy.Ordered is null) copy.Order(mending);
+        if (!Polling.Until(() => copy.Ordered is null, TakeMs, PollEveryMs))
+            throw new MachineException($"The service has yet to restart {names[index]}. See its log.");
+        AwaitLoad(line, index);
+        Endpoint? good = GoodCopyBeside(machine, machine.Nodes[index]);
+        line.Print($"{names[index]} runs. If its shard stays stopped: {RecoveryFrom($"{good ?? machine.Nodes[index]}", line.Commands)}");
+        if (good is not null) line.Print($"That goes on with {good}, whose copy is in sync and not damaged.");
+        else if (mending == Mending.StartEmpty)
+            line.Print("Stop the clients before that, until you have run the 'hexad restore' that it prints.");
+        return 0;
+    }
+
+    // Where a majority commits, a shard stays stopped with one good copy. Going on with the mended node would replace that copy.
+    private static Endpoint? GoodCopyBeside(MachineDirectory machine, Endpoint mended)
+    {
+        Dictionary<Endpoint, DurabilityStatus?> records = QuickCalls
+            .Ask(machine, NodeSession.AllNodesOf(machine).Append(mended), AnswerMs, ["INFO", "durability"])
+            .ToDictionary(static it => it.Key, static it => DurabilityStatus.Of(new InfoFields(it.Value[0].Text)));
+        if (!records.Remove(mended, out DurabilityStatus? own) || own is null) return null;
+        return records.Where(it => it.Value is { SparesOne: true, IsLifeInSync: true } other && other.Shard == own.Shard)
+            .OrderBy(static it => it.Value!.Data).Select(static it => it.Key).LastOrDefault();
+    }
+
+    private static void AwaitLoad(CommandLine line, int index)
+    {
+        using var nodes = new LocalNodes(line.Machine);
+        do
+        {
+            Ambient.Sleep(PollEveryMs);
+            RequireService(line);
+            if (NodeTrouble.Of(line.Machine, index) is { } trouble)
+                throw new MachineException($"The node still {NodeTroubleFindings.Describe(trouble)} {trouble.Error}");
+        }
+        while (!nodes.HasLoaded(line.Machine.Nodes[index]));
+    }
+
+    private static void RequireService(CommandLine line)
+    {
+        if (!MachineService.IsRunning(line.Machine)) throw new MachineException($"First run '{line.Typed("service start")}'.");
+    }
+}
