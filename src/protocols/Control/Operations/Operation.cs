@@ -18,8 +18,8 @@ namespace Hexad.Control;
 /// <summary>An entry of the shared document. It has no secret, since users of the database can read it.</summary>
 public sealed record Operation(string Id, OperationKind Kind)
 {
-    /// <summary>The id follows it in the name of the entry.</summary>
-    public const string EntryPrefix = "manager-operation:";
+    /// <summary>The id follows it. Unlike the manager's entries, these need the right to change users, since a restore can.</summary>
+    public const string EntryPrefix = "operation:";
 
     /// <summary>A worker renews its record at least this often, and is given up after a silence of this length.</summary>
     public const int HeartbeatMs = 2000, SilenceMs = 15_000;

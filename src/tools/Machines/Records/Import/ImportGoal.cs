@@ -8,6 +8,7 @@
 //
 // Only Starting may close an open cluster. In any later stage an open cluster means that the import is over, so none begins by itself.
 using Hexad.Backup;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Machines;
