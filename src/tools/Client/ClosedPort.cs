@@ -19,16 +19,8 @@ public static class ClosedPort
 
     private static bool IsReportedBy(Endpoint node, Credentials login)
     {
-        try
-        {
-            var options = new ConnectOptions { ConnectTimeoutMs = TimeoutMs, ReplyTimeoutMs = TimeoutMs, Tls = login.Tls };
-            using var connection = Connection.Open(node, options);
-            return login.Authenticate(connection) is null && InfoText.Number(connection.Call("INFO", "cluster").Text, Field) == 1;
-        }
-        catch (ConnectionException)
-        {
-            // The node is down too, which the first error says well enough.
-            return false;
-        }
+        using var client = new NodeClient([node], login, new CallTimeouts(TimeoutMs));
+        // If the node is down too, the first error says enough.
+        return client.Call("INFO", "cluster").Value is { } info && InfoText.Number(info.Text, Field) == 1;
     }
 }

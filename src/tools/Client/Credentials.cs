@@ -3,6 +3,18 @@ namespace Hexad.Client;
 /// <summary>User and password for a server, and how to connect to it. Without a password, there is no authentication.</summary>
 public sealed record Credentials(string? User, string? Password)
 {
+    private readonly string? _password = Password;
+    private readonly StoredPassword? _stored;
+
+    internal Credentials(MachineDirectory machine) : this(MachineDirectory.User, null) => _stored = new StoredPassword(machine);
+
+    /// <summary>For a machine's login, it is the one that the machine has at this moment.</summary>
+    public string? Password
+    {
+        get => _stored?.Read() ?? _password;
+        init => (_password, _stored) = (value, null);
+    }
+
     /// <summary>The TLS options; null: without TLS.</summary>
     public ClientTls? Tls { get; init; }
 
@@ -20,8 +32,8 @@ public sealed record Credentials(string? User, string? Password)
     public string? Authenticate(Connection connection)
     {
         if (Refusal is not null) return Refusal;
-        if (Password is null) return null;
-        Reply reply = User is null ? connection.Call("AUTH", Password) : connection.Call("AUTH", User, Password);
+        if (Password is not { } password) return null;
+        Reply reply = User is null ? connection.Call("AUTH", password) : connection.Call("AUTH", User, password);
         return reply.IsError ? reply.Text : null;
     }
 }

@@ -92,8 +92,8 @@ public sealed class MachineDirectory(string path)
     /// <summary>The port for applications, with TLS.</summary>
     public Endpoint ClientPort => new(Settings.Address, Settings.TlsPort);
 
-    /// <summary>The current login for all nodes, with TLS. Do not keep it for long: the password can be rotated.</summary>
-    public Credentials Login => new(User, Secret(MachineSecrets.NodePassword))
+    /// <summary>The login for all nodes, with TLS. It can be kept, since it follows rotations of password and authority.</summary>
+    public Credentials Login => new(this)
     {
         Tls = _tls ??= new ClientTls(new TlsContextOptions { AuthorityFile = TrustFile }, null) { Typed = "" },
     };
