@@ -23,14 +23,17 @@ public sealed partial class DeletionRuleTests
     [Fact]
     public void The_code_of_backups_deletes_only_through_the_one_rule()
     {
-        Dictionary<string, int> found = Repository
-            .Files("*.cs", "src/tools/Backup", "src/tools/Bucket", "src/tools/Machines/Backups", "src/tools/Machines/Rebuild")
+        Dictionary<string, int> found = Repository.Files("*.cs", "src/tools")
+            .Where(static file => CodeOfBackups().IsMatch(file))
             .Where(static file => !file.EndsWith("/Deletion.cs", StringComparison.Ordinal))
             .Select(static file => (Path.GetFileName(file), Count: Deletes().Count(Repository.Read(file))))
             .Where(static file => file.Count > 0).ToDictionary();
         Assert.Empty(found.Except(Others));
         Assert.Empty(Others.Except(found));
     }
+
+    [GeneratedRegex(@"^src/tools/(Backup|Bucket|Transfer|Machines/\w+/(Backups|Rebuild))/")]
+    private static partial Regex CodeOfBackups();
 
     [GeneratedRegex(@"\b(Files?|Directory|MachineDirectory|_?[sS]tore)\.Delete|overwrite: true")]
     private static partial Regex Deletes();

@@ -3,10 +3,10 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Life;
+using Hexad.Transfer;
 using Xunit;
 using static Hexad.Tools.Tests.ImportScene;
 
@@ -433,7 +433,7 @@ public sealed class CutOverTests
     {
         var options = new ImportOptions { CutsOver = true, Compares = compares, ChoosesWay = true };
         var request = new ClusterRequest { Command = "import", From = $"{scene.Source}", Import = options };
-        return new TransferCommands(request, log).Import(scene.Cluster);
+        return new ClusterImport(request, log).Run(scene.Cluster);
     }
 
     private static string CallsOf(ImportScene scene, string command) =>

@@ -2,10 +2,10 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Text;
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Life;
+using Hexad.Transfer;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -91,7 +91,7 @@ internal sealed class ImportScene(VirtualWorld world)
             using var input = new MemoryStream(Encoding.UTF8.GetBytes(answer + "\n"));
             var terminal = new ToolConsole(input, output, output) { InputIsTerminal = true, OutputIsTerminal = true };
             var log = new ClusterLog(terminal, ClusterLog.CommandsFor());
-            return new TransferCommands(request, log).Import(cluster);
+            return new ClusterImport(request, log).Run(cluster);
         });
     }
 

@@ -3,10 +3,10 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using System.Threading.Tasks;
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Life;
+using Hexad.Transfer;
 using Xunit;
 using static Hexad.Tools.Tests.ImportScene;
 
@@ -300,7 +300,7 @@ public sealed class ImportSourceTests
     {
         using var output = new MemoryStream();
         var log = new ClusterLog(new ToolConsole(Stream.Null, output, output), ClusterLog.CommandsFor());
-        int actual = new TransferCommands(request, log).Import(scene.Cluster);
+        int actual = new ClusterImport(request, log).Run(scene.Cluster);
         log.Console.Flush();
         string text = Encoding.UTF8.GetString(output.ToArray());
         Assert.True(actual == exitCode, text);

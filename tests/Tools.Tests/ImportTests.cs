@@ -2,9 +2,9 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Text;
-using Hexad.Backup;
 using Hexad.Cli;
 using Hexad.Commands;
+using Hexad.Transfer;
 using Xunit;
 
 namespace Hexad.Tools.Tests;

@@ -44,7 +44,7 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     {
         // The nodes let another client move the keys once these connections are closed.
         map.Dispose();
-        using ClusterMap? after = KeyMoveTakeover.Await(map, request.Credentials, log);
+        using ClusterMap? after = ManagedKeyMove.Await(map, request.Credentials, log);
         if (after is null) return log.Fail(OpenKeyMove.Advice(map, log));
         if (GroupState.Of(after.Nodes[0]) is not { } state) return 1;
         if (!state.Groups.Equals(move.Target)) return log.Fail($"{KeyMove.CalledOff} Repeat this command when all nodes are up.");

@@ -1,8 +1,8 @@
 using System.Text;
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.Life;
 using Hexad.Machines;
+using Hexad.Transfer;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 

@@ -46,9 +46,6 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     public static bool DropFrom(ClusterNode dump) => dump.Ask(out Reply names, "FT._LIST")
         && dump.CallAll([.. names.Elements.Select(static name => new[] { "FT.DROPINDEX"u8.ToArray(), name.Bytes })]) is not null;
 
-    /// <summary>Copies them from a running server. Returns false after an error of the cluster, and warns of one of the source.</summary>
-    public bool CopyFrom(ClusterNode source) => Create(SourceIndexes.Read(source, request.FromCredentials, log));
-
     // What the cluster has already may be newer.
     private static bool IsKept(Reply error) => ForeignText.ErrorOf(error.Text) == KnownError.NameTaken;
 
@@ -75,8 +72,10 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     private static bool AreEqual(byte[][] a, byte[][] b) =>
         a.Length == b.Length && a.Zip(b).All(static pair => pair.First.AsSpan().SequenceEqual(pair.Second));
 
-    // Synonyms and aliases that were meant for another schema are left out.
-    private bool Create(Reply list)
+    /// <summary>
+    /// Creates definitions, and returns false after an error of the cluster. Synonyms and aliases for another schema are left out.
+    /// </summary>
+    public bool Create(Reply list)
     {
         if (list.Elements.Count == 0) return true;
         ClusterNode target = map.Masters.First(static master => master.Slots.Count > 0);

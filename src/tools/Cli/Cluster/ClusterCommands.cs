@@ -6,6 +6,8 @@ using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Core;
+using Hexad.Manager;
+using Hexad.Transfer;
 
 namespace Hexad.Cli;
 
@@ -222,7 +224,7 @@ public static class ClusterCommands
         }
 
         if (KeyGroups.TryParse(request.KeyGroups, out _, out string? error))
-            return ManagerGuard.Run(request, log, () => Dispatch(request, log));
+            return LayoutGuard.Run(request, log, () => Dispatch(request, log));
         log.Refuse($"[ERR] {error}.");
         return 1;
     }
@@ -306,7 +308,7 @@ public static class ClusterCommands
     {
         "reshard" => new ReshardCommands(request, log).Reshard(node),
         "rebalance" => new ReshardCommands(request, log).Rebalance(node),
-        "import" => new TransferCommands(request, log).Import(node),
+        "import" => new ClusterImport(request, log).Run(node),
         "copy-config" => new CopyConfigCommand(request, log).Run(node),
         "lag" => new LagCommand(request, log).Run(node),
         "promote" => new PromoteCommand(request, log).Run(node),

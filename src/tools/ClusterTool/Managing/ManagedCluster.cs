@@ -7,7 +7,7 @@ using Hexad.Control;
 namespace Hexad.ClusterTool;
 
 /// <summary>
-/// Reads and changes the goal of a managed cluster, which the <see cref="ManageLoop"/> then pursues. Each call can be repeated. False or
+/// Reads and changes the goal of a managed cluster, which the manager then pursues. Each call can be repeated. False or
 /// null means an error, which is printed.
 /// </summary>
 public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, ClusterLog log)

@@ -2,9 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.Core;
+using Hexad.Transfer;
 
 
 namespace Hexad.Machines;

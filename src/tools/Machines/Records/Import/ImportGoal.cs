@@ -7,8 +7,8 @@
 //   any of these ─▶ Cancelling ─▶ Cancelled
 //
 // Only Starting may close an open cluster. In any later stage an open cluster means that the import is over, so none begins by itself.
-using Hexad.Backup;
 using Hexad.Core;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 

@@ -1,8 +1,7 @@
 using System.Collections.Generic;
-
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 

@@ -8,6 +8,7 @@ using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Manager;
 
 
 namespace Hexad.Machines;

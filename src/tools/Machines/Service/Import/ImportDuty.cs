@@ -1,7 +1,7 @@
 using System;
-
 using Hexad.Backup;
 using Hexad.Client;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 

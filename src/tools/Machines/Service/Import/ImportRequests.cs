@@ -2,9 +2,8 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Net;
-
-using Hexad.Backup;
 using Hexad.Client;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 

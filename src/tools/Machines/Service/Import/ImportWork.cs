@@ -1,8 +1,7 @@
 using System;
-
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 
@@ -82,7 +81,7 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
         };
     }
 
-    private bool Transfer(ClusterRequest request, ClusterLog log) => new TransferCommands(request, log).Import(node) == 0;
+    private bool Transfer(ClusterRequest request, ClusterLog log) => new ClusterImport(request, log).Run(node) == 0;
 
     private ImportObservation Observe()
     {

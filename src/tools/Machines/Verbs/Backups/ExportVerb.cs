@@ -1,6 +1,6 @@
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 

@@ -1,11 +1,10 @@
 using System;
 using System.IO;
 using System.Linq;
-
-using Hexad.Backup;
 using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 
@@ -91,7 +90,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
     }
 
     // Null if the import cannot begin.
-    private ImportMethod? Report(ClusterRequest request) => new TransferCommands(request with { DryRun = true }, log).Import(node.Node) != 0
+    private ImportMethod? Report(ClusterRequest request) => new ClusterImport(request with { DryRun = true }, log).Run(node.Node) != 0
         ? null
         : Enum.Parse<ImportMethod>($"{log.Report.Results.SelectMany(static it => it).First(static it => it.Name == "method").Value}", true);
 
@@ -117,6 +116,6 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         if (present is not null)
             throw new MachineException($"The service cannot read that file. First run: {line.Typed("import --cancel")}");
         log.Note("*** The service cannot read that file, so this command copies it. If it is interrupted, run it again.");
-        return new TransferCommands(request with { Copy = true }, log).Import(node.Node);
+        return new ClusterImport(request with { Copy = true }, log).Run(node.Node);
     }
 }

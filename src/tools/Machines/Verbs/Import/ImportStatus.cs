@@ -1,9 +1,8 @@
 using System.Collections.Generic;
 using System.Linq;
-
-using Hexad.Backup;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 

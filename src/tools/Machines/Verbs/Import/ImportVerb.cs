@@ -1,10 +1,9 @@
 using System;
 using System.Linq;
-
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 
@@ -200,7 +199,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             }
             ClusterRequest request = SourceSecrets.RequestWithoutSource(line.Machine);
             request = request with { Yes = line.Has("--yes"), DryRun = line.Has("--dry-run") };
-            return new TransferCommands(request with { Import = request.Import with { Cancels = true } }, log).Import(node.Node);
+            return new ClusterImport(request with { Import = request.Import with { Cancels = true } }, log).Run(node.Node);
         }
 
         RequireNotOpening(observation);

@@ -1,0 +1,92 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Transfer;
+
+/// <summary>The settings of a source on which applications depend: its eviction policy, its notifications and its users.</summary>
+internal sealed class ImportedSettings
+{
+    private const string Policy = "maxmemory-policy", Notifications = "notify-keyspace-events";
+
+    // Null where the source does not show it.
+    private readonly (string Name, string? Value)[] _options;
+    private readonly Reply? _users;
+
+    public ImportedSettings(ScannedServer source)
+    {
+        _options = [(Policy, InfoText.Field(source.Info, "maxmemory_policy")), (Notifications, OptionOf(source.Node, Notifications))];
+        _users = source.AskIfAllowed("ACL", "LIST");
+    }
+
+    /// <summary>Names what differs on any node, and what cannot be compared.</summary>
+    public void Compare(ClusterMap map, ClusterRequest request, ClusterLog log, ImportFindings findings)
+    {
+        List<string> unknown = [];
+        SettingDifference[] all = [.. NodesOf(map).SelectMany(node => DifferencesOf(node, unknown)).DistinctBy(static it => it.Text)];
+        foreach ((string code, string text, string[]? command) in all)
+        {
+            if (command is null) findings.Add(code, ImportSeverity.Warning, text);
+            else if (request.WithSettings) findings.Add(code, ImportSeverity.Note, $"{text} It is copied.");
+            else findings.Add(code, ImportSeverity.Warning, $"{text} To copy it, add {log.Option("with-settings")}.");
+        }
+
+        if (unknown.Count > 0)
+        {
+            findings.Add("settings-unknown", ImportSeverity.Unknown,
+                $"whether these differ, since CONFIG GET or ACL LIST is refused: {string.Join(", ", unknown.Distinct())}.");
+        }
+    }
+
+    /// <summary>Copies what differs and can be copied. It can be repeated.</summary>
+    public void CopyTo(ClusterMap map, ClusterLog log)
+    {
+        bool areShared = FactsCommands.SharesSettings(map.Nodes[0]);
+        if (!areShared && map.Missing.FirstOrDefault() is { } missing)
+            throw new ImportException($"The settings are not copied, since each node needs them. {map.WhyMissing(missing, log.Commands)}");
+        int count = 0;
+        List<string> refusals = [];
+        foreach (ClusterNode node in NodesOf(map))
+        {
+            foreach ((_, string text, string[]? command) in DifferencesOf(node, unknown: []))
+            {
+                if (command is null) continue;
+                if (node.TryRequest(out _, out string fault, command)) count++;
+                else refusals.Add($"{text} It cannot be copied: {fault}");
+            }
+        }
+
+        if (count > 0 && !areShared)
+            log.Note("*** For the copied settings to outlast a restart, run CONFIG REWRITE and ACL SAVE on all nodes.");
+        if (refusals.Count == 0) return;
+        throw new ImportException($"{string.Join('\n', refusals.Distinct())}\nThe other settings are copied. Set these yourself, "
+            + $"and leave {log.Option("with-settings")} out.");
+    }
+
+    private static IEnumerable<ClusterNode> NodesOf(ClusterMap map) =>
+        FactsCommands.SharesSettings(map.Nodes[0]) ? map.Nodes.Take(1) : map.Nodes;
+
+    private static string? OptionOf(ClusterNode node, string name) =>
+        node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
+
+    private List<SettingDifference> DifferencesOf(ClusterNode node, List<string> unknown)
+    {
+        List<SettingDifference> all = [];
+        foreach ((string name, string? value) in _options)
+        {
+            if (value is null || OptionOf(node, name) is not { } own)
+                unknown.Add(name);
+            // Servers show the classes of events in different orders.
+            else if (name == Notifications ? !value.ToHashSet().SetEquals(own) : value != own)
+                all.Add(new("option-differs", $"{name} is \"{value}\" at the source, and \"{own}\" here.", ["CONFIG", "SET", name, value]));
+        }
+
+        if (_users is not null && node.TryRequest(out Reply users, out _, "ACL", "LIST"))
+            all.AddRange(ImportedUsers.Compare(_users, users, node));
+        else
+            unknown.Add("the users");
+        return all;
+    }
+}

@@ -1,0 +1,214 @@
+// Compares all values, expirations and functions. While the source serves it is ahead of the stream, so a difference only marks its key.
+//
+//   before the pause    all keys of both sides, and then in rounds the marked keys and those that have changed since the round before
+//   in the pause        one more such round, in which a difference is repaired
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Transfer;
+
+internal sealed class Comparison : IDisposable
+{
+    private const int MaxRounds = 20, MaxSlowRounds = 3, ShortRoundMs = 100, MaxRepairs = 50, NamedKeys = 10, ExistsKeys = 2000;
+
+    private readonly SourceServer _source;
+    private readonly SourceView _view;
+    private readonly ImportTarget _target;
+    private readonly ClusterLog _log;
+    private readonly ImportProgress _progress;
+    private readonly ScratchServer _scratch;
+    private readonly PrimaryReader _reader;
+    private readonly ChangedKeys _changes;
+    private readonly ValueComparer _values;
+    private readonly int _timeoutMs;
+    private readonly List<SourceKey> _firstRepaired = [];
+    private KeySet _marked = new();
+    private long _repairedCount, _keyCount, _libraryCount;
+
+    public Comparison(SourceServer source, SourceView view, ImportTarget target, ClusterRequest request, ClusterLog log)
+    {
+        (_source, _view, _target, _log, _progress) = (source, view, target, log, request.Import.Progress);
+        _timeoutMs = request.TimeoutMs > 0 ? request.TimeoutMs : int.MaxValue;
+        _scratch = new ScratchServer(databases: 1, log);
+        _reader = new PrimaryReader(view);
+        _changes = new ChangedKeys(_scratch);
+        _values = new ValueComparer(_reader, target, _scratch);
+    }
+
+    public void NoteChanges() => _changes.Receive();
+
+    /// <summary>Compares all keys once. <paramref name="awaitOffsets"/> returns when the cluster has reached a view.</summary>
+    public void Mark(Action<SourceView> awaitOffsets) => WithSource(() =>
+    {
+        _reader.Connect(_source);
+        _reader.SetTimeout(_timeoutMs);
+        _changes.Begin(_source, _view, _target.Copy);
+        awaitOffsets(_reader.Describe());
+        (long done, long total) = (0, _view.KeyCount);
+        var progress = new Progress(_log, "keys", total);
+        Advance(0);
+        MarkDiffering(_reader.Scan(), Advance);
+        _progress.Step = "looking for keys that only the cluster has";
+        // On nodes of version 0.6.0, only the count shows such keys, and nothing is repaired.
+        foreach (SourceKey[] page in _target.CanScan() ? _target.Scan().Chunk(ExistsKeys) : [])
+        {
+            foreach (SourceKey key in _reader.Missing(page)) _marked.Add(key);
+            NoteChanges();
+        }
+
+        void Advance(int count)
+        {
+            progress.Advance(count);
+            done = Math.Min(total, done + count);
+            _progress.Step = $"comparing, {done} of {total} keys";
+        }
+    });
+
+    /// <summary>The rounds just before the pause, which go on while they get shorter.</summary>
+    /// <exception cref="ImportException">The large values that keep changing take longer than <paramref name="pauseMs"/>.</exception>
+    public void Narrow(Action<SourceView> awaitOffsets, long pauseMs) => WithSource(() =>
+    {
+        _progress.Step = "comparing the keys that have changed meanwhile";
+        for (long round = 0, slowRounds = 0, lastMs = long.MaxValue; round < MaxRounds; round++)
+        {
+            long beganMs = Ambient.NowMs;
+            SourceKey[] busy = MarkAgain(awaitOffsets);
+            slowRounds = busy.Sum(_values.MeasuredMsOf) < pauseMs ? 0 : slowRounds + 1;
+            if (slowRounds == MaxSlowRounds) throw PauseTooShort(busy.MaxBy(_values.MeasuredMsOf)!, ImportFault.Fatal);
+            long tookMs = Ambient.NowMs - beganMs;
+            if (slowRounds == 0 && (tookMs < ShortRoundMs || tookMs >= lastMs)) break;
+            lastMs = tookMs;
+        }
+    });
+
+    /// <summary>The part in the pause.</summary>
+    /// <param name="readClosed">Returns the present offsets, and throws unless the source has been closed all the time.</param>
+    /// <param name="awaitOffsets">As for <see cref="Mark"/>.</param>
+    /// <param name="endMs">It throws if it cannot compare all keys by this time.</param>
+    public void Repair(Func<SourceView> readClosed, Action<SourceView> awaitOffsets, long endMs) => WithSource(() =>
+    {
+        using KeySet keys = _changes.Take(readClosed(), TimeoutUntil(endMs));
+        // A marked key that no later write explains needs a repair, and may take all of the pause.
+        foreach (SourceKey[] page in _values.Pages(_marked.Read().Where(key => !keys.HasRecently(key))))
+            RepairPage(page, readClosed, awaitOffsets, endMs);
+        foreach (SourceKey[] page in _values.Pages(keys.Read()))
+        {
+            // A large value is the last of its page.
+            if (Ambient.NowMs + _values.MeasuredMsOf(page[^1]) >= endMs) throw PauseTooShort(page[^1], ImportFault.Stale);
+            RepairPage(page, readClosed, awaitOffsets, endMs);
+        }
+
+        // Keys still expire, so the cluster's count lies between two of the source.
+        SourceView before = readClosed();
+        awaitOffsets(before);
+        _keyCount = _target.Shards.Sum(static shard => shard.KeyCount);
+        long least = readClosed().KeyCount - _reader.StrayKeys;
+        if (_keyCount > before.KeyCount || _keyCount < least)
+            throw new ImportException($"The source has {least} keys, and the cluster {_keyCount}.", ImportFault.Stale);
+        _reader.SetTimeout(TimeoutUntil(endMs));
+        CompareLibraries(before);
+    });
+
+    public void Report()
+    {
+        if (_repairedCount > 0)
+            _log.Warn($"*** {_repairedCount} keys differed, and were repaired. Among them: {string.Join(", ", _firstRepaired)}");
+        _log.Good($"[OK] All {_keyCount} keys and {_libraryCount} function libraries are equal.");
+    }
+
+    public void Dispose()
+    {
+        _changes.Dispose();
+        _reader.Dispose();
+        _marked.Dispose();
+        _scratch.Dispose();
+    }
+
+    private static ImportException PauseTooShort(SourceKey key, ImportFault fault) =>
+        new($"The pause is too short to compare the keys that have just been written, such as {key}. "
+            + "Cut over when they have fewer writes, or add --no-compare.", fault);
+
+    private static void WithSource(Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (ConnectionException e)
+        {
+            throw new ImportException($"A primary of the source does not answer: {e.Message}.", ImportFault.Stale);
+        }
+    }
+
+    private void MarkDiffering(IEnumerable<SourceKey> keys, Action<int>? compared)
+    {
+        foreach (SourceKey[] page in _values.Pages(keys))
+        {
+            Array.ForEach(_values.Differing(page), _marked.Add);
+            compared?.Invoke(page.Length);
+            NoteChanges();
+        }
+    }
+
+    // The cluster has each write that was taken. So one that it lacks during this round is among the changes of the next.
+    // Returns the keys of the large values that have changed.
+    private SourceKey[] MarkAgain(Action<SourceView> awaitOffsets)
+    {
+        using KeySet keys = _changes.Take(_reader.Describe(), _timeoutMs);
+        awaitOffsets(_reader.Describe());
+        SourceKey[] busy = [.. _values.LargeKeys.Where(keys.HasRecently)];
+        foreach (SourceKey key in _marked.Read()) keys.Add(key);
+        _marked.Dispose();
+        _marked = new KeySet();
+        MarkDiffering(keys.Read(), compared: null);
+        return busy;
+    }
+
+    private int TimeoutUntil(long endMs) => (int)Math.Min(_timeoutMs, Math.Max(endMs - Ambient.NowMs, 5 * ShortRoundMs));
+
+    private void RepairPage(SourceKey[] keys, Func<SourceView> readClosed, Action<SourceView> awaitOffsets, long endMs)
+    {
+        HashSet<SourceKey> repaired = [];
+        _reader.SetTimeout(TimeoutUntil(endMs));
+        for (int attempt = 0; (keys = _values.Differing(keys)).Length > 0; attempt++)
+        {
+            // Keys and fields still expire, so a difference counts only if it outlasts the stream's next writes.
+            bool counts = attempt > 1;
+            if (attempt == MaxRepairs || (counts && !_target.CanScan()))
+                throw new ImportException($"The cluster has another value or expiration for {keys[0]}.");
+            if (counts) _reader.HoldStreams();
+            awaitOffsets(readClosed());
+            _reader.SetTimeout(TimeoutUntil(endMs));
+            if (!counts) continue;
+            // A shard takes these values only at the mark that it had before they were read, so they overwrite nothing newer.
+            DumpedValue[] values = _reader.Read(keys);
+            readClosed();
+            _target.Repair([.. values.Zip(keys, static (value, key) => value.WriteTo(key))]);
+            _reader.ReleaseStreams();
+            repaired.UnionWith(keys);
+        }
+
+        _repairedCount += repaired.Count;
+        _firstRepaired.AddRange(repaired.Take(NamedKeys - _firstRepaired.Count));
+    }
+
+    // Where the primaries of a cluster have different code for a library, any of it will do.
+    private void CompareLibraries(SourceView view)
+    {
+        ILookup<string, string> theirs = _reader.Libraries(view).ToLookup(NameOf, CodeOf);
+        _libraryCount = theirs.Count;
+        foreach (Reply ours in _target.AskAll(new SourceCommand(0, SourceCommand.Words("FUNCTION LIST WITHCODE"))))
+        {
+            if (ours.Elements.Count != theirs.Count || !ours.Elements.All(library => theirs[NameOf(library)].Contains(CodeOf(library))))
+                throw new ImportException("The functions differ. Load them again on all primaries of the source.");
+        }
+
+        static string NameOf(Reply library) => library.Find("library_name")!.Text;
+
+        static string CodeOf(Reply library) => library.Find("library_code")!.Text;
+    }
+}

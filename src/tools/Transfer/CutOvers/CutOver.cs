@@ -1,0 +1,115 @@
+// The cut-over, while the follower runs. It makes another attempt if the source fails over or moves slots meanwhile.
+//
+//   the cluster keeps up ─▶ (comparison) ─▶ the source refuses writes ─▶ the cluster has its last offsets ─▶ (repair) ─▶ the shards open
+//                                                     └──────── after a failure, the source accepts writes again ────────┘
+using System;
+using System.IO;
+using System.Linq;
+using System.Runtime.InteropServices;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Transfer;
+
+internal sealed class CutOver(
+    ClusterNode entrance, ImportTarget target, CutOverStore store, SourceServer source, ImportAdvice advice, ClusterRequest request,
+    ClusterLog log)
+{
+    private const int MaxAttempts = 10, MaxPauses = 3, RetryMs = 1_000;
+
+    private readonly CutOverEnding _ending = new(target, store, source.Login, log);
+    private int _pauses;
+
+    public void Run()
+    {
+        // The terminal may be gone before the source is reopened.
+        log.Console.OutlivesOutput = true;
+        for (int number = 1; ; number++)
+        {
+            try
+            {
+                if (_pauses == 0 && FinishInterrupted()) log.Good("[OK] All shards accept writes now.");
+                else Attempt();
+                return;
+            }
+            catch (ImportException e) when (e.Fault == ImportFault.Stale && number < MaxAttempts && _pauses < MaxPauses)
+            {
+                log.Note($"*** {e.Message} Trying again.");
+                request.Import.Progress.Setback = e.Message.Split('\n')[0];
+                Ambient.Sleep(RetryMs);
+            }
+        }
+    }
+
+    private bool FinishInterrupted()
+    {
+        CutOverOutcome outcome = _ending.Settle();
+        if (outcome == CutOverOutcome.Finished) return true;
+        if (outcome == CutOverOutcome.Undone) log.Note("*** An interrupted cut-over is undone, and begins anew.");
+        target.Observe();
+        if (!target.IsOpening) return false;
+        // Neither a cancelled import, a copy without a stream, nor a tool of version 0.6.0 leaves a record.
+        var copy = SourceCopy.Of(Array.FindAll(target.Shards, static shard => shard.IsImporting));
+        SourceView? view = copy.HasAllSlots ? source.Observe(copy) : null;
+        bool isSource = view is not null && copy.LossIn(view) is null;
+        var record = new CutOverRecord(CutOverPhase.Opening, source.Typed, isSource ? CutOverAttempt.MembersOf(view!) : []);
+        if (view is not null && record.Members.Count == 0) log.Warn("*** The clients of the source have not been disconnected.");
+        if (!store.TryReplace(expected: null, record)) throw CutOverLease.TakenOver();
+        return _ending.TakeOver(record) == CutOverOutcome.Finished;
+    }
+
+    private void Attempt()
+    {
+        // An attempt may give up in the middle of a request, so it has its own connection.
+        using var watched = new ImportTarget(entrance, request);
+        using var attempt = new CutOverAttempt(watched, source, advice, request, log);
+        SourceView view = attempt.Prepare();
+        log.Step(">>> Closing the source");
+        long pauseMs = Pause(attempt, view);
+        foreach (AbsentMember member in view.Shards.SelectMany(static shard => shard.Absent))
+            log.Warn($"*** The replica {member.Address} would accept writes after a failover, so stop it: {member.Problem}");
+        attempt.Report();
+        long keyCount = target.Shards.Sum(static shard => shard.KeyCount);
+        log.Report.Results.Add([("keys", keyCount), ("pause_ms", pauseMs)]);
+        log.Good($"[OK] The cluster has {keyCount} keys, and accepts writes after a pause of {pauseMs} ms. Give the clients its address.");
+    }
+
+    // Returns its length. Nothing is printed while both sides refuse writes, since a terminal can block.
+    private long Pause(CutOverAttempt attempt, SourceView view)
+    {
+        using IDisposable? interrupt = OnSignal(PosixSignal.SIGINT), terminate = OnSignal(PosixSignal.SIGTERM);
+        using IDisposable? hangUp = OnSignal(PosixSignal.SIGHUP);
+        CutOverRecord? rest = store.Read().Record;
+        if (rest?.Phase is CutOverPhase.Closing or CutOverPhase.Opening) throw CutOverLease.TakenOver();
+        Endpoint[] members = [.. CutOverAttempt.MembersOf(view).Union(rest?.Members ?? [])];
+        using var lease = new CutOverLease(store, rest, new CutOverRecord(CutOverPhase.Closing, source.Typed, members));
+        using var fence = new SourceFence(source, members);
+        fence.Connect(lease);
+        _pauses++;
+        long run;
+        try
+        {
+            run = attempt.CloseSource(fence);
+        }
+        catch (Exception e) when (e is ImportException or IOException or UnauthorizedAccessException)
+        {
+            throw CallOff(e.Message, (e as ImportException)?.Fault ?? ImportFault.Fatal);
+        }
+
+        lease.DecideToOpen(run);
+        if (!_ending.TryFinish(lease, fence)) throw CallOff("The follower has begun anew.", ImportFault.Stale);
+        return _ending.OpenedAtMs - attempt.ClosedAtMs;
+
+        ImportException CallOff(string reason, ImportFault fault)
+        {
+            if (!attempt.HasSeenClusterOpen) _ending.Undo(lease, fence);
+            else if (_ending.Settle() != CutOverOutcome.Undone) return CutOverLease.EndedByAnother();
+            if (attempt.IsInterrupted) (reason, fault) = ("Interrupted.", ImportFault.Fatal);
+            return new($"{reason}\nThe cut-over is called off, and the source stays in service.", fault);
+        }
+
+        // The service is stopped by signals, and recovers by itself.
+        IDisposable? OnSignal(PosixSignal signal) => request.Import.ChoosesWay ? null : Ambient.OnSignal(signal, attempt.Interrupt);
+    }
+}

@@ -1,0 +1,269 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Transfer;
+
+/// <summary>
+/// Brings the cluster to the last write of a closed source, for one set of primaries and one run of the follower. If either changes, it
+/// throws an <see cref="ImportException"/> with <see cref="ImportFault.Stale"/>.
+/// </summary>
+internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, ImportAdvice advice, ClusterRequest request, ClusterLog log)
+    : IDisposable
+{
+    // The rest of the three seconds is for opening one side.
+    private const int PauseLimitMs = 2_400, ComparesUntilMs = 1_900, PauseTimeoutMs = 700;
+    private const int KeepsUpMs = 300, MaxCatchUps = 10, DrainedMs = 6_000, PollMs = 10, ObserveMs = 500;
+
+    // Meanwhile the follower finds out whether a primary has restarted with its data.
+    private const int LossPolls = 12;
+
+    private readonly List<string> _risks = [];
+    private readonly RivalCheck _rivals = new(source, request, log);
+    private SourceView _view = new(SourceKind.Server, []);
+    private Comparison? _comparison;
+    private bool _isSourceLost;
+    private long _run, _answeredAtMs = Ambient.NowMs, _callOffAtMs = long.MaxValue;
+    private volatile bool _isInterrupted;
+
+    public long ClosedAtMs { get; private set; }
+
+    public bool IsInterrupted => _isInterrupted;
+
+    public bool HasSeenClusterOpen => !target.Shards[0].IsImporting;
+
+    // The flags of cli --cluster pause for as long as it takes.
+    private bool LimitsPause => request.Import.ChoosesWay && !_isSourceLost;
+
+    private int TimeoutMs => LimitsPause ? PauseTimeoutMs : SourceFence.TimeoutMs;
+
+    private long PatienceMs => request.PatienceSeconds * 1000L;
+
+    // An idle follower writes marks too, so batches count only during a copy.
+    private long Progress => target.Copy is { HasAllSlots: true } copy ? copy.Progress : target.Shards.Sum(static it => it.Mark.Batches);
+
+    /// <summary>All that have answered and could ever take writes, also the nodes of a cluster that have no slots.</summary>
+    public static Endpoint[] MembersOf(SourceView view) =>
+    [
+        .. view.Primaries.Concat(view.Shards.SelectMany(static shard => shard.Replicas.Concat(shard.Rivals)))
+            .Concat(view.Servers.Where(server => view.Primaries.Any(it => it.Nodes.Any(node => node.Id == server.Myself?.Id))))
+            .DistinctBy(static member => member.RunId).Select(static member => member.Address),
+    ];
+
+    public void Interrupt() => _isInterrupted = true;
+
+    /// <summary>Does all that can be done while the source serves.</summary>
+    public SourceView Prepare()
+    {
+        log.Step(">>> Waiting until the cluster has caught up");
+        AwaitSettledSource();
+        if (_isSourceLost)
+        {
+            AwaitFollowedShards(_view);
+            return _view;
+        }
+
+        _run = target.Shards[0].Mark.Run;
+        if (request.Import.Compares)
+        {
+            log.Step(">>> Comparing all data");
+            _comparison = new Comparison(source, _view, target, request, log);
+            _comparison.Mark(AwaitOffsets);
+        }
+
+        request.Import.Progress.Step = "waiting until the cluster has caught up";
+        CatchUp();
+        // This comes last, since a look waits for silent members, and all that changes from here on is left for the pause.
+        _comparison?.Narrow(AwaitOffsets, LimitsPause ? ComparesUntilMs : long.MaxValue);
+        return _view;
+    }
+
+    /// <summary>Returns the run that has the last write.</summary>
+    public long CloseSource(SourceFence fence)
+    {
+        // Another cut-over may have ended before this one took the record.
+        target.Observe();
+        if (HasSeenClusterOpen) throw CutOverLease.EndedByAnother();
+        MemberFence[] primaries = [.. _view.Primaries.Select(primary => fence.At(primary.Address)!)];
+        RequireConnected(primaries);
+        _answeredAtMs = ClosedAtMs = Ambient.NowMs;
+        if (LimitsPause) _callOffAtMs = ClosedAtMs + PauseLimitMs;
+        target.Waiting = CheckPause;
+        SourceFence.Try(fence.Members, static member => member.Close(), TimeoutMs);
+        RequireConnected(primaries);
+        foreach (MemberFence open in primaries.Where(static primary => primary.Failure is not null))
+        {
+            Accept($"{open.Address} cannot be made to refuse writes ({open.Failure!.Message}). "
+                + "Stop its writers, since later writes are lost.");
+        }
+
+        if (_isSourceLost) return Drain(ReadClosed(primaries));
+        AwaitOffsets(ReadClosed(primaries));
+        _comparison?.Repair(() => ReadClosed(primaries), AwaitOffsets, LimitsPause ? ClosedAtMs + ComparesUntilMs : long.MaxValue);
+        // A replica may have taken over, and taken writes, before it was closed.
+        if (Array.Find(MembersOf(Observe(TimeoutMs)), member => fence.At(member) is not { IsConnected: true }) is { } unclosed)
+            throw Changed($"{unclosed} has joined it, or is back");
+        ReadClosed(primaries);
+        CheckPause(problem: null);
+        return _run;
+    }
+
+    public void Report()
+    {
+        _risks.ForEach(risk => log.Warn($"*** {risk}"));
+        _comparison?.Report();
+    }
+
+    public void Dispose() => _comparison?.Dispose();
+
+    private static ImportException Changed(string how) => new($"The source has changed: {how}.", ImportFault.Stale);
+
+    private static void RequireConnected(MemberFence[] primaries)
+    {
+        if (Array.Find(primaries, static primary => !primary.IsConnected) is { } lost)
+            throw new ImportException($"The primary {lost.Address} does not answer: {lost.Failure!.Message}.", ImportFault.Stale);
+    }
+
+    private void CatchUp()
+    {
+        for (int count = 0; count < MaxCatchUps; count++)
+        {
+            _view = Observe(SourceFence.TimeoutMs);
+            long beganMs = Ambient.NowMs;
+            AwaitOffsets(_view);
+            if (Ambient.NowMs - beganMs < KeepsUpMs) return;
+        }
+
+        log.Warn("*** The cluster stays behind, so writes will pause for longer.");
+    }
+
+    // Waits for the first copy, and for the end of a failover or a slot move.
+    private void AwaitSettledSource()
+    {
+        int losses = 0;
+        for ((string? Text, long SinceMs) problem = (null, Ambient.NowMs); ; Ambient.Sleep(ObserveMs))
+        {
+            long beganMs = Ambient.NowMs;
+            if (problem.Text is null) request.Import.Progress.Step = "waiting until the cluster follows the source";
+            Await(() => target.Copy.HasAllSlots);
+            if (Ambient.NowMs - beganMs > ObserveMs) problem.SinceMs = Ambient.NowMs;
+            _view = _rivals.Review(source.Observe(target.Copy), target.Copy);
+            string? loss = target.Copy.LossIn(_view);
+            if (target.Copy.Matches(_view)) break;
+            if ((loss ?? _view.Problem) is { } text && text != problem.Text)
+            {
+                log.Note($"*** Waiting for the source: {text}.");
+                request.Import.Progress.Step = $"waiting for the source: {text}";
+            }
+
+            problem.Text = loss ?? _view.Problem;
+            bool isLate = Ambient.NowMs - problem.SinceMs > PatienceMs && !_rivals.IsWatching;
+            bool isGone = !_view.Primaries.Any() && (request.AcceptLoss || _view.Servers.Count == 0);
+            // A follower in a terminal may be asking its operator, and one of version 0.6.0 first waits for a snapshot.
+            losses = loss is null || request is { Import.ChoosesWay: false, AcceptLoss: false } ? 0 : losses + 1;
+            if (losses < LossPolls && !isGone && !isLate) continue;
+            if (problem.Text is not { } reason) throw NoProgress();
+            Accept($"The source {(isGone ? "does not answer" : "cannot be followed")} ({reason.TrimEnd('.')}). "
+                + "If it is lost, the cluster may lack its last writes, or parts of them.");
+            _isSourceLost = true;
+            break;
+        }
+
+        source.CheckTyped(_view, log);
+    }
+
+    private void Accept(string risk)
+    {
+        if (!request.AcceptLoss) throw new ImportException($"{risk} To go on, add {log.Option("accept-loss")}.");
+        _risks.Add(risk);
+    }
+
+    // Asks all members.
+    private SourceView Observe(int timeoutMs)
+    {
+        SourceView view = source.Observe(target.Copy, timeoutMs);
+        foreach (SourceInfo rival in _rivals.NewlyWritten(view))
+            Accept($"Clients now write to {rival.Address}, which is a primary too. The cluster lacks those writes.");
+        view = _rivals.WithoutIgnored(view);
+        return target.Copy.Matches(view) ? view : throw Changed(view.Problem ?? "it has had a failover or a restart, or slots have moved");
+    }
+
+    // The offsets of primaries that have refused writes all the time. They still grow, since keys expire.
+    private SourceView ReadClosed(MemberFence[] primaries)
+    {
+        IReadOnlyDictionary<Endpoint, SourceInfo?> answers = SourceFence.Ask(primaries,
+            static member => member.FormerCount is null || member.IsClosed() ? member.Describe() : null, TimeoutMs);
+        RequireConnected(primaries);
+        return _view with { Shards = [.. _view.Shards.Select(it => it.Primary is null ? it : it with { Primary = Now(it.Primary) })] };
+
+        SourceInfo Now(SourceInfo before) =>
+            answers.GetValueOrDefault(before.Address) is { IsPrimary: true } now && now.ReplicationId == before.ReplicationId ? now
+            : throw Changed($"{before.Address} is no longer a primary that refuses writes");
+    }
+
+    private void AwaitOffsets(SourceView view) => Await(() =>
+    {
+        _comparison?.NoteChanges();
+        if (target.Shards[0].Mark.Run != _run || !target.Copy.Matches(view)) throw Changed("the follower has had to connect anew");
+        return target.Copy.HasReached(view);
+    });
+
+    // The accepted loss does not cover the primaries that are healthy.
+    private void AwaitFollowedShards(SourceView view)
+    {
+        foreach (SourceShard shard in view.Shards.Where(target.Copy.CanCatchUpWith).ToArray())
+            Await(() => target.Copy.PositionIn(shard)?.Offset >= shard.Primary!.Offset, shard);
+    }
+
+    // The follower may still have writes of lost primaries in its files.
+    private long Drain(SourceView view)
+    {
+        AwaitFollowedShards(view);
+        for ((long Offsets, long AtMs) last = (-1, Ambient.NowMs); Ambient.NowMs - last.AtMs < DrainedMs; Ambient.Sleep(ObserveMs))
+        {
+            Await(() => target.Copy.HasAllSlots);
+            // What a closed primary sends after its last write does not count.
+            long offsets = target.Copy.Progress
+                - view.Shards.Sum(shard => target.Copy.PositionIn(shard) is { } it ? Math.Max(0, it.Offset - shard.Primary!.Offset) : 0);
+            if (offsets != last.Offsets) last = (offsets, Ambient.NowMs);
+        }
+
+        return target.Shards[0].Mark.Run;
+    }
+
+    private void Await(Func<bool> isDone, SourceShard? awaited = null)
+    {
+        (long Progress, long AtMs) last = (-1, Ambient.NowMs);
+        for (long beganMs = Ambient.NowMs; ; Ambient.Sleep(Ambient.NowMs - beganMs < PauseLimitMs ? PollMs : 10 * PollMs))
+        {
+            target.Observe();
+            _answeredAtMs = Ambient.NowMs;
+            if (HasSeenClusterOpen && target.Shards.Any(static shard => !shard.IsImporting && shard.KeyCount > 0))
+                throw CutOverLease.EndedByAnother();
+            if (isDone()) return;
+            long progress = awaited is not null && target.Copy.HasAllSlots ? target.Copy.PositionIn(awaited)?.Offset ?? 0 : Progress;
+            if (progress != last.Progress) last = (progress, Ambient.NowMs);
+            if (Ambient.NowMs - last.AtMs > PatienceMs) throw awaited is null ? NoProgress() : StaysBehind(awaited.Primary!);
+        }
+    }
+
+    private ImportException NoProgress() =>
+        new($"The cluster does not catch up. This must be running, and shows the reason: {advice.Follow}");
+
+    private ImportException StaysBehind(SourceInfo primary) =>
+        new($"The cluster lacks writes of {primary.Address}, which still answers. To go on without them, stop that server. "
+            + $"To get them, this must be running, and not waiting for an answer: {advice.Follow}");
+
+    // Runs with each request to the cluster in the pause, and while one waits.
+    private void CheckPause(string? problem)
+    {
+        if (_isInterrupted) throw new ImportException("Interrupted.");
+        if (problem is not null && Ambient.NowMs - _answeredAtMs > PatienceMs) throw new ImportException($"{problem}.");
+        if (Ambient.NowMs < _callOffAtMs) return;
+        throw new ImportException($"Writes would pause for more than 3 seconds. {problem ?? "Cut over when the source has fewer writes"}.",
+            ImportFault.Stale);
+    }
+}

@@ -1,0 +1,122 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.Transfer;
+
+/// <summary>Reads the keys of a source, each from the primary that has its slot.</summary>
+internal sealed class PrimaryReader(SourceView view) : IDisposable
+{
+    private const int ScanKeys = 1000, HoldMs = 500;
+
+    private readonly List<Connection> _connections = [];
+    private readonly int[] _selected = new int[view.Shards.Count], _shardOfSlot = new int[SlotIndex.Count];
+
+    /// <summary>Redis 6.2 has no PEXPIRETIME, and propagates relative times. Only whether a key expires can be compared there.</summary>
+    public bool HasDeadlines { get; private set; }
+
+    /// <summary>The keys that the scan has found on a primary without their slot. No client can read them.</summary>
+    public long StrayKeys { get; private set; }
+
+    public void Connect(SourceServer source)
+    {
+        foreach (SourceShard shard in view.Shards)
+        {
+            foreach ((int first, int last, _) in shard.Slots.Ranges) _shardOfSlot.AsSpan(first..(last + 1)).Fill(_connections.Count);
+            _connections.Add(source.Connect(shard.Primary!.Address));
+        }
+
+        HasDeadlines = _connections.TrueForAll(static it => it.Call("COMMAND", "INFO", "PEXPIRETIME").Elements is not [{ IsNull: true }]);
+    }
+
+    public void SetTimeout(int timeoutMs) => _connections.ForEach(connection => connection.ReplyTimeoutMs = timeoutMs);
+
+    /// <summary>The same primaries with their present offsets.</summary>
+    public SourceView Describe() => view with
+    {
+        Shards = [.. view.Shards.Zip(_connections, static (shard, it) => shard with { Primary = SourceServer.Describe(it) })],
+    };
+
+    public IEnumerable<SourceKey> Scan()
+    {
+        foreach ((int shard, Connection connection) in _connections.Index())
+        {
+            foreach (int database in InfoText.Databases(Checked(connection.Call("INFO", "keyspace")).Text))
+            {
+                for (string? cursor = null; cursor != "0";)
+                {
+                    if (Select(shard, database)) Checked(connection.Read());
+                    IReadOnlyList<Reply> page = Checked(connection.Call("SCAN", cursor ?? "0", "COUNT", $"{ScanKeys}")).Elements;
+                    cursor = page[0].Text;
+                    foreach (SourceKey key in page[1].Elements.Select(name => new SourceKey(database, name.Bytes)))
+                    {
+                        if (ShardOf(key) == shard) yield return key;
+                        else StrayKeys++;
+                    }
+                }
+            }
+        }
+    }
+
+    public IEnumerable<SourceKey> Missing(SourceKey[] keys) =>
+        keys.Zip(Ask(keys, "EXISTS")).Where(static it => it.Second[0].Integer == 0).Select(static it => it.First);
+
+    public DumpedValue[] Read(SourceKey[] keys) => Array.ConvertAll(Ask(keys, "DUMP", HasDeadlines ? "PEXPIRETIME" : "PTTL"),
+        it => new DumpedValue(it[0], HasDeadlines || it[1].Integer < 0 ? it[1] : Reply.Number(Ambient.UnixMs + it[1].Integer)));
+
+    /// <summary>The elements of FUNCTION LIST, from all primaries.</summary>
+    public IEnumerable<Reply> Libraries(SourceView now) => _connections.Zip(now.Primaries)
+        .Where(static it => InfoText.Number(it.Second.Text, "number_of_libraries") > 0)
+        .SelectMany(static it => Checked(it.First.Call("FUNCTION", "LIST", "WITHCODE")).Elements);
+
+    /// <summary>Delays expirations and messages, so that the follower rests. If a primary refuses, a repair takes longer.</summary>
+    public void HoldStreams() => _connections.ForEach(static connection => connection.Call("CLIENT", "PAUSE", $"{HoldMs}", "WRITE"));
+
+    public void ReleaseStreams() => _connections.ForEach(static connection => connection.Call("CLIENT", "UNPAUSE"));
+
+    public void Dispose() => _connections.ForEach(static connection => connection.Dispose());
+
+    // Any other error, such as a redirection, may pass.
+    private static Reply Checked(Reply reply)
+    {
+        if (!reply.IsError) return reply;
+        ImportFault fault = reply.StartsWith("ERR "u8) || reply.StartsWith("NOPERM "u8) ? ImportFault.Fatal : ImportFault.Stale;
+        throw new ImportException($"The source replies: {reply.Text}.", fault) { IsReplyOfSource = true };
+    }
+
+    private int ShardOf(SourceKey key) => _shardOfSlot[SlotIndex.Of(key.Name).Value];
+
+    // Returns whether a reply is due.
+    private bool Select(int shard, int database)
+    {
+        if (_selected[shard] == database) return false;
+        _selected[shard] = database;
+        _connections[shard].Write("SELECT", $"{database}");
+        return true;
+    }
+
+    // The replies to these commands for each key.
+    private Reply[][] Ask(SourceKey[] keys, params string[] commands)
+    {
+        List<(Connection Connection, bool HasSelected)> asked = [];
+        foreach (SourceKey key in keys)
+        {
+            int shard = ShardOf(key);
+            asked.Add((_connections[shard], Select(shard, key.Database)));
+            foreach (string command in commands) _connections[shard].Write(key.Command(command).Arguments);
+        }
+
+        _connections.ForEach(static connection => connection.Flush());
+        List<Reply[]> replies = [];
+        foreach ((Connection connection, bool hasSelected) in asked)
+        {
+            if (hasSelected) Checked(connection.Read());
+            replies.Add(Array.ConvertAll(commands, _ => Checked(connection.Read())));
+        }
+
+        return [.. replies];
+    }
+}

@@ -1,0 +1,222 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Persistence.Rdb;
+
+namespace Hexad.Transfer;
+
+/// <summary>Names what the target of an export cannot hold, and what it would lose. Each finding has a stable code.</summary>
+internal sealed class ExportCheck(ExportTarget target, ExportContents contents, ClusterRequest request, ClusterLog log)
+{
+    private const int ClockToleranceSeconds = 5;
+    private const string OwnIndexOption = "UNICODEWORDS";
+
+    private bool _hasObstacle;
+
+    /// <summary>The commands for the definitions of search that the target gets.</summary>
+    public List<byte[][]> Definitions { get; } = [.. contents.Definitions];
+
+    /// <summary>Prints the findings. Returns whether the operator has accepted all that need it.</summary>
+    public bool Run(ClusterSnapshot snapshot)
+    {
+        CheckKeys();
+        CheckDefinitions();
+        foreach (string name in contents.AmbiguousLibraries)
+            Warn("ambiguous-library", $"The shards have different libraries named {name}. That of the first shard is exported.");
+        foreach (TargetPrimary primary in target.Server?.Primaries ?? []) CheckMemory(primary, snapshot.MemoryBytes);
+        if (target.Receiver is not { } server) return !_hasObstacle;
+        foreach (TargetPrimary primary in server.Primaries) CheckWritable(primary);
+        CheckOverwrites(server);
+        CheckIndexesOf(server);
+        CheckClock(server);
+        if (server.IsCluster && !server.Software.IsHexad)
+        {
+            Warn("slots", "In the target, commands, scripts and compaction rules with several keys need hash tags"
+                + (snapshot.Groups.IsEmpty ? "." : ", also for the keys of a key group."));
+        }
+
+        return !_hasObstacle;
+    }
+
+    private static string TextOf(byte[] argument) => Encoding.Latin1.GetString(argument);
+
+    private static string? IndexOf(byte[][] command) => TextOf(command[0]) switch
+    {
+        "FT.DICTADD" => null,
+        "FT.ALIASADD" => TextOf(command[2]),
+        _ => TextOf(command[1]),
+    };
+
+    // The position of an option in FT.CREATE, or -1.
+    private static int Find(string option, byte[][] command) => TextOf(command[0]) == "FT.CREATE"
+        && command.Select(TextOf).TakeWhile(static argument => argument != "SCHEMA").ToList().LastIndexOf(option) is > 1 and int position
+            ? position : -1;
+
+    private static string Describe(ValueNeed need) => need.Name switch
+    {
+        "expiring-fields" => "hashes with fields that expire",
+        "streams-8.8" => "streams that have had XNACK or XADD with IDMP",
+        "sketches" => "filters and sketches",
+        "search" => "suggestions",
+        "json" => "JSON",
+        _ => need.Name.Replace('-', ' '),
+    };
+
+    private void CheckKeys()
+    {
+        foreach ((ValueNeed need, KeyTally keys) in contents.UnmetNeeds)
+        {
+            Loss(need.Name, $"{target.Software} cannot hold {Describe(need)}: {keys}. "
+                + $"They need {TargetSoftware.Meeting([need])}{(need == ValueNeed.ExpiringFields ? ", or Valkey 9" : "")}.");
+        }
+
+        if (contents.WithLateFields.Count > 0)
+        {
+            Loss("field-deadlines", $"{target.Software} cannot hold hashes with fields that expire after the year 10888: "
+                + $"{contents.WithLateFields}. They need Valkey 9.");
+        }
+
+        if (contents.InMissingDatabases.Count > 0)
+        {
+            Loss("databases", $"The target lacks the databases of {contents.InMissingDatabases}. " + (target.Server!.IsCluster
+                ? $"A Redis Cluster has only database 0, and others need 'cluster-databases {contents.LastDatabase + 1}'."
+                : $"It needs 'databases {contents.LastDatabase + 1}'."));
+        }
+
+        if (contents.TooLarge.Count > 0)
+        {
+            Loss("large-values", $"The target takes no values as large as those of {contents.TooLarge}. Export to a file, or raise its "
+                + $"proto-max-bulk-len and client-query-buffer-limit to {(contents.LargestValueBytes >> 20) + 2}mb.");
+        }
+    }
+
+    private void CheckDefinitions()
+    {
+        if (Definitions.Count > 0 && !target.Software.Meets(ValueNeed.Search))
+        {
+            IEnumerable<byte[][]> named = Definitions.Where(static command => TextOf(command[0]) is "FT.CREATE" or "FT.DICTADD");
+            Loss("indexes", $"{target.Software} cannot hold the search indexes and dictionaries "
+                + $"{string.Join(", ", named.Select(static command => QuotedText.Quote(command[1])).Distinct())}. "
+                + $"They need {TargetSoftware.Meeting([ValueNeed.Search])}.");
+            Definitions.Clear();
+        }
+
+        for (int i = 0; i < Definitions.Count && !target.Software.IsHexad; i++)
+        {
+            byte[][] command = Definitions[i];
+            if (Find(OwnIndexOption, command) is not (> 0 and int position)) continue;
+            Warn("index-option", $"Only Hexad has {OwnIndexOption}, so the index {QuotedText.Quote(command[1])} will find other words.");
+            Definitions[i] = [.. command[..position], .. command[(position + 1)..]];
+        }
+    }
+
+    // A payload may be compressed, so the primary's share of the cluster's memory counts if that is more.
+    private void CheckMemory(TargetPrimary primary, long clusterBytes)
+    {
+        double factor = Math.Max(1, clusterBytes / Math.Max(1.0, contents.Bytes));
+        long neededBytes = (long)(contents.NewBytes.GetValueOrDefault(primary) * factor);
+        long maxBytes = InfoText.Number(primary.Info, "maxmemory");
+        long limitBytes = maxBytes > 0 ? maxBytes : InfoText.Number(primary.Info, "total_system_memory");
+        long freeBytes = Math.Max(0, limitBytes - (target.File is null ? InfoText.Number(primary.Info, "used_memory") : 0));
+        string need = $"{primary.Address} gets about {HistoryListing.SizeText(neededBytes)}";
+        if (limitBytes == 0) Warn("unknown-memory", $"{need}, and does not report the size of its memory.");
+        else if (neededBytes > freeBytes)
+        {
+            string limit = maxBytes > 0 ? "maxmemory" : "memory";
+            Obstacle("memory", $"{need}, and has {HistoryListing.SizeText(freeBytes)} of its {limit} left.",
+                request.AllowEviction, $"{log.Option("allow-eviction")} tries it, although the target may evict any of its keys.");
+        }
+    }
+
+    private void CheckWritable(TargetPrimary primary)
+    {
+        if (InfoText.Field(primary.Info, "min_slaves_good_slaves") is not { } good
+            || primary.Call("CONFIG GET min-replicas-to-write").Elements is not [_, var needed]
+            || CNumber.Integer(good) >= CNumber.Integer(needed.Text)) return;
+        Obstacle("closed", $"{primary.Address} refuses writes, since it has {good} of {needed.Text} replicas.", isAccepted: false,
+            "If a cut-over has closed it, run CONFIG SET min-replicas-to-write 0 and CONFIG REWRITE there and on its replicas.");
+    }
+
+    private void CheckOverwrites(TargetServer server)
+    {
+        string remedy = $"{log.Option("replace")} overwrites them.";
+        if (contents.Existing.Count > 0)
+            Obstacle("existing-keys", $"The target already has {contents.Existing}.", request.Replace, remedy);
+        if (contents.Libraries.Count == 0) return;
+        HashSet<string> differing = [];
+        foreach (TargetPrimary primary in server.Primaries)
+        {
+            Reply libraries = primary.Call("FUNCTION LIST WITHCODE");
+            if (libraries.IsError)
+            {
+                Loss("functions", $"{primary.Address} cannot take the libraries {string.Join(", ", contents.Libraries.Keys)}: "
+                    + $"{libraries.Text.TrimEnd('.', ' ')}.");
+                contents.Libraries.Clear();
+                return;
+            }
+
+            foreach (Reply library in libraries.Elements)
+            {
+                if (library.Find("library_name")?.Text is { } name && contents.Libraries.TryGetValue(name, out byte[]? code)
+                    && !code.AsSpan().SequenceEqual(library.Find("library_code")?.Bytes)) differing.Add(name);
+            }
+        }
+
+        if (differing.Count == 0) return;
+        Obstacle("existing-libraries", $"The target has other libraries named {string.Join(", ", differing)}.", request.Replace, remedy);
+    }
+
+    private void CheckIndexesOf(TargetServer server)
+    {
+        if (Definitions.Count == 0) return;
+        HashSet<string?> existing = [.. server.Primaries[0].Call("FT._LIST").Elements.Select(static name => TextOf(name.Bytes))];
+        foreach (byte[][] creation in Definitions.FindAll(static command => TextOf(command[0]) == "FT.CREATE"))
+        {
+            string name = QuotedText.Quote(creation[1]);
+            if (existing.Contains(IndexOf(creation)))
+                Warn("existing-index", $"The target has an index named {name}, which stays as it is, with its aliases and synonyms.");
+            else if (Find("TEMPORARY", creation) > 0 && server.KeyCount > contents.Existing.Count)
+                Loss("temporary-index", $"TEMPORARY indexes such as {name} would take the target's own keys along when they expire.");
+            else continue;
+            Definitions.RemoveAll(command => IndexOf(command) == IndexOf(creation));
+        }
+    }
+
+    private void CheckClock(TargetServer server)
+    {
+        foreach (TargetPrimary primary in server.Primaries)
+        {
+            if (primary.Call("TIME").Elements is not [var seconds, _]) continue;
+            long aheadSeconds = CNumber.Integer(seconds.Text) - (Ambient.UnixMs / 1000);
+            if (Math.Abs(aheadSeconds) <= ClockToleranceSeconds) continue;
+            Warn("clock", $"The clock of {primary.Address} differs from this machine's, so keys expire {Math.Abs(aheadSeconds)} s "
+                + $"{(aheadSeconds > 0 ? "earlier" : "later")} there.");
+        }
+    }
+
+    private void Loss(string code, string text) =>
+        Obstacle(code, text, request.AcceptLoss, $"{log.Option("accept-loss")} leaves them out.");
+
+    private void Obstacle(string code, string text, bool isAccepted, string remedy)
+    {
+        if (isAccepted)
+        {
+            Warn(code, $"{text} {remedy}");
+            return;
+        }
+
+        _hasObstacle = true;
+        log.Bad($"[ERR] {text} {remedy}");
+        log.Report.Results.Add([("code", code), ("severity", "obstacle"), ("text", text)]);
+    }
+
+    private void Warn(string code, string text)
+    {
+        log.Warn($"*** {text}");
+        log.Report.Results.Add([("code", code), ("severity", "warning"), ("text", text)]);
+    }
+}

@@ -1,0 +1,167 @@
+// Writes all data of a cluster to another server, or to one dump:
+//
+//   asks the target ─▶ saves a snapshot of all shards ─▶ reads it, and names the obstacles ─▶ reads it again, and writes
+//
+// The report is of the very data that is written. The cluster is needed only for the snapshot.
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+using Hexad.Persistence.Rdb;
+
+namespace Hexad.Transfer;
+
+/// <summary>The command export.</summary>
+public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
+{
+    private const int DefaultDatabases = 16;
+    private const string Unchanged = "Nothing was changed.";
+
+    // What a failure would leave behind.
+    private string _outcome = Unchanged;
+
+    /// <summary>Exports to a server or a file; returns the exit code.</summary>
+    public int Run(Endpoint cluster, string destination)
+    {
+        try
+        {
+            using var target = ExportTarget.Open(destination, request, log);
+            if (target.Receiver is { Software.IsHexad: true } server) RequireOther(cluster, server);
+            using var snapshot = new ClusterSnapshot(cluster, request, log);
+            log.Step(">>> Taking a snapshot of all shards");
+            ManagerGuard.HoldSlots(cluster, request, log, () =>
+            {
+                snapshot.Take();
+                return 0;
+            });
+            return Export(snapshot, target);
+        }
+        catch (ConnectionException e)
+        {
+            return log.Fail($"The connection to the target has failed: {e.Message}\n{_outcome}");
+        }
+        catch (Exception e) when (e is ImportException or IOException or UnauthorizedAccessException)
+        {
+            return log.Fail($"{e.Message}\n{_outcome}");
+        }
+    }
+
+    // Replacing its own keys would undo the writes since the snapshot.
+    private void RequireOther(Endpoint cluster, TargetServer server)
+    {
+        using ClusterNode node = ClusterNode.LoadAny(cluster, log, request.Credentials)
+            ?? throw new ImportException("The cluster cannot be read.");
+        if (server.HasNode(node.Id)) throw new ImportException($"{server.Address} is this cluster itself.");
+    }
+
+    private int Export(ClusterSnapshot snapshot, ExportTarget target)
+    {
+        log.Step($">>> Checking the data for {target}");
+        using var contents = new ExportContents(target);
+        snapshot.CopyTo(contents, static _ => true, withDefinitions: true);
+        contents.Flush();
+        log.Report.Results.Add([("target", $"{target}"), ("keys", contents.KeyCount), ("left_out", contents.LeftOutCount),
+            ("one_moment", request.DryRun ? null : snapshot.IsOfOneMoment)]);
+        var check = new ExportCheck(target, contents, request, log);
+        if (!check.Run(snapshot))
+        {
+            log.Line(Unchanged);
+            return 1;
+        }
+
+        ValueNeed[] needs = [.. contents.MetNeeds.Union(check.Definitions.Count > 0 ? [ValueNeed.Search] : [])];
+        if (target is { File: not null, Server: null }) DescribeFile(needs, contents.LastDatabase);
+        string summary = $"{contents.KeyCount} keys, {contents.Libraries.Count} function libraries and {check.Definitions.Count} search "
+            + $"definitions to {target}{(contents.LeftOutCount > 0 ? $", without {contents.LeftOutCount} other keys" : "")}";
+        if (request.DryRun)
+        {
+            log.Line($"This would export {summary}. {Unchanged}");
+            return 0;
+        }
+
+        log.Step($">>> Writing to {target}");
+        if (target.File is { } file)
+        {
+            byte[] searchItems = check.Definitions.Count > 0 ? snapshot.SearchItems : [];
+            using var writer = new DumpWriter(file, VersionOfFile(target.Software, needs), searchItems, request.Replace);
+            Copy(snapshot, contents, check.Definitions, writer);
+        }
+        else
+        {
+            _outcome = $"The target has a part of the data. To complete it, run this command again with {log.Option("replace")}.";
+            using var writer = new ServerWriter(target.Server!, request.Replace);
+            Copy(snapshot, contents, check.Definitions, writer);
+            if (!HasKeptAll(target.Server!, writer)) return 1;
+        }
+
+        if (snapshot.IsOfOneMoment) log.Line("The data is of one moment. Later writes, users and options are not exported.");
+        else log.Warn("*** The shards' snapshots are of different moments. If clients were writing, stop them and export again.");
+        log.Good($"[OK] Exported {summary}.");
+        return 0;
+    }
+
+    private void DescribeFile(ValueNeed[] needs, int lastDatabase)
+    {
+        if (request.ExportFor is null)
+        {
+            log.Line($"The file needs {TargetSoftware.Meeting(needs)}."
+                + (needs.Length > 0 ? $" For another server, add its name or its URL, as in {log.Option("for")} valkey-9.1." : ""));
+        }
+
+        if (lastDatabase >= DefaultDatabases) log.Warn($"*** The server that loads the file needs 'databases {lastDatabase + 1}'.");
+    }
+
+    // The oldest that holds the data, so that most servers can load it.
+    private static int VersionOfFile(TargetSoftware software, ValueNeed[] needs)
+    {
+        int version = needs.Select(static need => need.OldestRdb).Append(ValueConverter.Redis70).Max();
+        return version > ValueConverter.Redis72 && software.RdbVersion == ValueConverter.Valkey9 ? ValueConverter.Valkey9 : version;
+    }
+
+    // Indexes come last, since a TEMPORARY one could expire meanwhile, and take its keys along.
+    private static void Copy(ClusterSnapshot snapshot, ExportContents contents, List<byte[][]> definitions, ITransferTarget target)
+    {
+        foreach (byte[] code in contents.Libraries.Values) target.AddLibrary(code);
+        snapshot.CopyTo(target, _ => contents.Selection.ReadNext(), withDefinitions: false);
+        Invariant.That(contents.Selection.IsAtEnd);
+        definitions.ForEach(target.AddDefinition);
+        target.Flush();
+    }
+
+    private bool HasKeptAll(TargetServer server, ServerWriter writer)
+    {
+        long evictedCount = 0;
+        foreach (TargetPrimary primary in server.Primaries)
+        {
+            string info = primary.ReadInfo();
+            CheckFailover(primary, info);
+            evictedCount += Math.Max(0, InfoText.Number(info, "evicted_keys") - InfoText.Number(primary.Info, "evicted_keys"));
+        }
+
+        foreach (string definition in writer.RefusedDefinitions)
+            log.Bad($"[ERR] The target has got the keys, but refuses a definition. Adapt it, and create it there: {definition}");
+        if (evictedCount > 0)
+        {
+            string fact = $"The target has evicted {evictedCount} keys during the export.";
+            if (!request.AllowEviction) throw new ImportException($"{fact} Raise its maxmemory.");
+            log.Warn($"*** {fact}");
+        }
+
+        return writer.RefusedDefinitions.Count == 0;
+    }
+
+    private void CheckFailover(TargetPrimary primary, string info)
+    {
+        if (InfoText.Field(info, "role") != InfoText.Field(primary.Info, "role"))
+            throw new ImportException($"{primary.Address} has become a replica, and its successor may lack keys.");
+        // In a failover by Sentinel, the former primary accepts writes for some seconds after its replica has left it.
+        if (InfoText.Number(info, "connected_slaves") >= InfoText.Number(primary.Info, "connected_slaves")) return;
+        string doubt = $"{primary.Address} has lost a replica, so another server may have taken over without the keys.";
+        if (!request.AcceptLoss) throw new ImportException($"{doubt} If the load drops replicas, add {log.Option("accept-loss")}.");
+        log.Warn($"*** {doubt}");
+    }
+}
