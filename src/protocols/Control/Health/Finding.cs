@@ -38,7 +38,7 @@ public enum FindingCode
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,
     ShardDividing, StandbyNotReady,
-    MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
+    MachinePartlyUp, DutyFailing, DutyCrashed, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
     SecretsUnconfirmed, MachineShutOut, BackupNotPruned,
     MemoryFilling, MemoryUnused, StandbyTooSmall, Resizing, ResizeUndone,
     ImportStuck, ImportNeedsConsent, CutOverUnfinished,

@@ -36,6 +36,9 @@ public sealed record ManagerStatus(ManagerPhase Phase, string Code, string Text,
     /// <summary>See <see cref="ManagedReconciler.Failure"/>. It stays while the step is tried again. Release 0.6.0 skips it.</summary>
     public string Failure { get; init; } = "";
 
+    /// <summary>What later releases have appended, each line after a line break. The next status keeps it.</summary>
+    public string UnknownLines { get; init; } = "";
+
     /// <summary>Null unless the manager waits, for a reason that this release knows.</summary>
     public WaitReason? Reason => Phase == ManagerPhase.Waiting ? Codes.Parse<WaitReason>(Code) : null;
 
@@ -62,12 +65,13 @@ public sealed record ManagerStatus(ManagerPhase Phase, string Code, string Text,
         {
             LostIds = lost.Split(',', StringSplitOptions.RemoveEmptyEntries),
             Failure = later.FirstOrDefault(""),
+            UnknownLines = string.Join('\n', later.Skip(1).Prepend("")),
         };
     }
 
     public string Encode() => string.Create(CultureInfo.InvariantCulture,
             $"{Phase}\n{Code}\n{UnixMs}\n{string.Join(',', LostIds)}\n{Text.ReplaceLineEndings(" ")}")
-        + (Failure.Length == 0 ? "" : $"\n{Failure.ReplaceLineEndings(" ")}");
+        + (Failure.Length + UnknownLines.Length == 0 ? "" : $"\n{Failure.ReplaceLineEndings(" ")}{UnknownLines}");
 
     public static ManagerStatus Of(Decision decision, long unixMs) => decision switch
     {

@@ -24,6 +24,9 @@ public sealed record KeyLoss(SlotSet Slots, long UnixMs, string? BackupPosition)
 
     private const string NoPosition = "-";
 
+    // What later releases have appended, each word after a space.
+    private string UnknownWords { get; init; } = "";
+
     public static IEnumerable<KeyLoss> AllIn(string? entry) => LinesOf(entry).Select(Parse).OfType<KeyLoss>();
 
     /// <summary>The entry with further losses.</summary>
@@ -54,8 +57,10 @@ public sealed record KeyLoss(SlotSet Slots, long UnixMs, string? BackupPosition)
     private static string? Join(IEnumerable<string> lines) => string.Join('\n', lines) is [_, ..] entry ? entry : null;
 
     private static KeyLoss? Parse(string line) =>
-        line.Split(' ') is [var ranges, var time, var position, ..] && SlotSet.Parse(ranges, ',') is { } slots
-        && long.TryParse(time, out long unixMs) ? new KeyLoss(slots, unixMs, position == NoPosition ? null : position) : null;
+        line.Split(' ') is [var ranges, var time, var position, .. var unknown] && SlotSet.Parse(ranges, ',') is { } slots
+        && long.TryParse(time, out long unixMs)
+            ? new KeyLoss(slots, unixMs, position == NoPosition ? null : position) { UnknownWords = string.Join(' ', unknown.Prepend("")) }
+            : null;
 
-    private string Encode() => $"{Slots.Describe(',')} {UnixMs} {BackupPosition ?? NoPosition}";
+    private string Encode() => $"{Slots.Describe(',')} {UnixMs} {BackupPosition ?? NoPosition}{UnknownWords}";
 }
