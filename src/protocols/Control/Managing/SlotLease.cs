@@ -11,8 +11,13 @@ public readonly record struct SlotLease(long Id, long LastPeriod)
     /// <summary>Its holder renews it this often.</summary>
     public const int PeriodMs = 30_000;
 
+    /// <summary>A lease stores nothing but its id and its deadline, so the highest ids mark a rebalance.</summary>
+    public const int FirstRebalanceId = PeriodMs - 300;
+
     // Slots move again within three minutes after the holder is killed.
     private const int PeriodCount = 5;
+
+    public OperationKind Kind => Id >= FirstRebalanceId ? OperationKind.Rebalance : OperationKind.SlotHold;
 
     public long UntilUnixMs => (LastPeriod * PeriodMs) + Id;
 

@@ -51,6 +51,9 @@ public sealed record EntryFields(string Text)
         .Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
         .ToDictionary(name => name[prefix.Length..], name => this[name] ?? "");
 
+    /// <summary>The lines that another text lacks.</summary>
+    public EntryFields Beyond(string known) => new(string.Join('\n', Lines.Except(known.Split('\n'))));
+
     public EntryFields Without(string prefix) =>
         new(string.Join('\n', Lines.Where(line => !line.StartsWith(prefix, StringComparison.Ordinal))));
 

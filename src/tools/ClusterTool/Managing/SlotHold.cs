@@ -18,8 +18,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
     private const int StepMs = 60_000, PollEveryMs = 200, ShortPatienceMs = 2000, LongPatienceMs = 15_000, SignalMs = 500;
     private const string NotHeld = "*** The slots could not be held in place. Let no machine join or leave meanwhile.";
 
-    // A lease stores nothing but its id and its deadline, so the highest ids mark the exclusive ones.
-    private const int ExclusiveIdCount = 300, FirstExclusiveId = SlotLease.PeriodMs - ExclusiveIdCount;
+    private const int FirstExclusiveId = SlotLease.FirstRebalanceId, ExclusiveIdCount = SlotLease.PeriodMs - FirstExclusiveId;
 
     private readonly long _id = request.Command == "rebalance" ? FirstExclusiveId + Draw(ExclusiveIdCount) : Draw(FirstExclusiveId);
     private volatile SlotLease[] _earlierHolds = [];
@@ -36,6 +35,8 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
 
     private bool IsExclusive => _id >= FirstExclusiveId;
 
+    private bool IsRefused => _earlierHolds.Any(hold => Conflicts.Between(hold.Kind, new SlotLease(_id, 0).Kind) == Conflict.Refuse);
+
     /// <summary>Unless its hold is exclusive, the command runs in any case, as for a user who may not change the goal.</summary>
     public int Run(Func<int> command)
     {
@@ -47,7 +48,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         try
         {
             Take();
-            if (IsExclusive && _earlierHolds is not [])
+            if (IsRefused)
             {
                 return log.Fail("Another command, such as a restore, holds the slots in place. Try again when it has ended, or three "
                     + "minutes after it was killed.");
@@ -113,7 +114,8 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
 
     private void AwaitRebalance()
     {
-        static bool HasExclusive(IEnumerable<SlotLease> holds) => holds.Any(static hold => hold.Id >= FirstExclusiveId);
+        static bool HasExclusive(IEnumerable<SlotLease> holds) =>
+            holds.Any(static hold => Conflicts.Between(hold.Kind, OperationKind.SlotHold) == Conflict.Wait);
         if (!HasExclusive(_earlierHolds)) return;
         log.Step(">>> Waiting until a rebalance has ended or is interrupted. If it was killed, that takes up to three minutes...");
         ManagedCluster cluster = Cluster(LongPatienceMs);
@@ -154,7 +156,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
     {
         // Before the first request, a hold with the same id is another command's.
         _earlierHolds = [.. goal.WithoutExpiredHolds(unixMs).SlotHolds.Where(hold => hold.Id != _id || _stage == Stage.None)];
-        if (IsExclusive && _earlierHolds is not []) return goal;
+        if (IsRefused) return goal;
         _stage = Stage.Requested;
         return (goal with { SlotHolds = [.. OtherHolds(goal), SlotLease.Beginning(_id, unixMs)] }).WithoutExpiredHolds(unixMs);
     }

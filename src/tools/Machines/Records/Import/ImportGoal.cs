@@ -7,9 +7,9 @@
 //   any of these ─▶ Cancelling ─▶ Cancelled
 //
 // Only Starting may close an open cluster. In any later stage an open cluster means that the import is over, so none begins by itself.
-using Hexad.Backup;
 using Hexad.Control;
 using Hexad.Core;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 
@@ -42,7 +42,7 @@ internal enum ImportStage
 /// <param name="Machine">The address of the machine that runs it.</param>
 internal sealed record ImportGoal(string Id, string Source, ImportMethod Method, ImportStage Stage, string Machine)
 {
-    public const string Entry = "manager-import";
+    public const string Entry = ClusterOperations.ImportEntry;
 
     /// <summary>The only machine that can read the source: a file, or a server at a loopback address. Null if any can.</summary>
     public string? Home { get; init; }
@@ -72,11 +72,14 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
     /// <summary>Identifies the worker process that may act for it.</summary>
     public string Worker => $"{Id}/{Attempt}/{Machine}";
 
+    /// <summary>The lines and choices of later releases.</summary>
+    private EntryFields Unknown { get; init; } = EntryFields.None;
+
     public static ImportGoal? Parse(string? text)
     {
         if (text is null) return null;
         var fields = new EntryFields(text);
-        return new ImportGoal(fields["id"] ?? "", fields["source"] ?? "", fields.Choice<ImportMethod>("method"),
+        var goal = new ImportGoal(fields["id"] ?? "", fields["source"] ?? "", fields.Choice<ImportMethod>("method"),
             fields.Choice<ImportStage>("stage"), fields["machine"] ?? "")
         {
             Home = fields["home"],
@@ -87,9 +90,10 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
             DropsCopy = fields.Has("drop-copy"),
             Outcome = fields["outcome"] ?? "",
         };
+        return goal with { Unknown = fields.Beyond(goal.Encode()) };
     }
 
-    public string Encode() => EntryFields.Encode(("stage", Stage), ("id", Id), ("source", Source), ("method", Method),
+    public string Encode() => Unknown.EncodeWith(("stage", Stage), ("id", Id), ("source", Source), ("method", Method),
         ("machine", Machine), ("home", Home), ("attempt", Attempt), ("accept-loss", AcceptsLoss), ("no-compare", SkipsComparison),
         ("with-settings", CopiesSettings), ("drop-copy", DropsCopy), ("outcome", Outcome));
 

@@ -1,8 +1,9 @@
 using System.Collections.Generic;
+using System.Linq;
 
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 
@@ -32,18 +33,18 @@ internal sealed class ImportObservation(Dictionary<string, string> entries)
     /// <summary>Whether the node has heard that its cluster imports.</summary>
     public static bool IsImporting(NodeSession node) => InfoText.Field(node.KnownInfo("facts"), "facts_role") == "importing";
 
-    /// <summary>False if the goal has changed since it was read.</summary>
-    public bool TryStore(NodeSession node, ImportGoal next)
+    /// <summary>False if the goal has changed since it was read, or another condition does not hold.</summary>
+    public bool TryStore(NodeSession node, ImportGoal next, Dictionary<string, string?>? conditions = null)
     {
         Dictionary<string, string?> values = new() { [ImportGoal.Entry] = next.Encode() };
         // The silence of a new worker counts from now.
         if (next.Worker != Goal?.Worker)
             values[WorkerReport.Entry] = new WorkerReport(next.Worker, Ambient.UnixMs, new ImportReading(ImportPhase.Starting)).Encode();
         if (!next.IsActive) values[WorkerReport.Entry] = null;
-        return node.Facts.TryAmend(values, SameGoal);
+        return node.Facts.TryAmend(values, SameGoal.UnionBy(conditions ?? [], static entry => entry.Key).ToDictionary());
     }
 
-    /// <inheritdoc cref="TryStore(NodeSession, ImportGoal)"/>
+    /// <summary>False if the goal has changed since it was read.</summary>
     public bool TryStore(NodeSession node, WorkerReport report) =>
-        node.Facts.TryAmend(new Dictionary<string, string?> { [WorkerReport.Entry] = report.Encode() }, SameGoal);
+        node.Facts.TryAmend(new Dictionary<string, string?> { [WorkerReport.Entry] = report.Replacing(Report).Encode() }, SameGoal);
 }

@@ -3,6 +3,7 @@ using System.Threading;
 
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Core;
 
 namespace Hexad.Machines;
 
@@ -28,6 +29,9 @@ internal sealed class OperationLease(NodeSession? node, Operation claimed) : IDi
 
     public CancellationToken Cancellation => _cancellation.Token;
 
+    /// <summary>Its holder does not dispose of it while the work may still be running.</summary>
+    public static OperationLease For(MachineDirectory machine, Operation claimed) => new(NodeSession.ToCluster(machine), claimed);
+
     public void Cancel() => _cancellation.Cancel();
 
     public void RequireOwnership()
@@ -47,21 +51,43 @@ internal sealed class OperationLease(NodeSession? node, Operation claimed) : IDi
 
     public bool TryStore(Func<Operation, Operation> change) => Commit(change) is null;
 
+    /// <summary>Looks for a cancellation or a takeover; false if the record cannot be read.</summary>
+    public bool Refresh()
+    {
+        using IDisposable storing = _storing.Enter();
+        try
+        {
+            if (node is not null && Owned(node.Facts.Get(Operation.Entry)).State == OperationState.Cancelling) Cancel();
+            return true;
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return false;
+        }
+    }
+
     public void Dispose()
     {
         using (_storing.Enter()) node?.Dispose();
         _cancellation.Dispose();
     }
 
+    private static string Encode(Operation operation)
+    {
+        string text = operation.Encode();
+        Invariant.That(text.Length <= Operation.MaxBytes);
+        return text;
+    }
+
     // Returns why it has failed, or null.
     private string? Commit(Func<Operation, Operation> change)
     {
-        using var storing = _storing.Enter();
+        using IDisposable storing = _storing.Enter();
         long startMs = Ambient.NowMs;
         Operation next = node is null ? change(Operation) : Operation;
         try
         {
-            node?.Facts.Update(next.Entry, text => (next = change(Owned(text)) with { RenewedUnixMs = Ambient.UnixMs }).Encode());
+            node?.Facts.Update(next.Entry, text => Encode(next = change(Owned(text)) with { RenewedUnixMs = Ambient.UnixMs }));
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
@@ -76,7 +102,8 @@ internal sealed class OperationLease(NodeSession? node, Operation claimed) : IDi
 
     private Operation Owned(string? text)
     {
-        if (text is not null && Operation.Parse(Operation.Id, text) is var stored && stored.Attempt == _attempt) return stored;
+        if (text is not null && Operation.Parse(Operation.Id, text) is { IsActive: true } stored && stored.Attempt == _attempt)
+            return stored;
         Volatile.Write(ref _safeUntilMs, long.MinValue);
         throw new FencedException();
     }

@@ -43,6 +43,8 @@ internal sealed record RebuildPlan
     /// <summary>The lines that <c>init</c> prints, also when it is repeated.</summary>
     public required IReadOnlyList<string> Remarks { get; init; }
 
+    public static bool Exists(MachineDirectory machine) => Files.Exists(machine.PathOf(FileName));
+
     /// <summary>Null if there is none.</summary>
     public static RebuildPlan? Of(MachineDirectory machine)
     {

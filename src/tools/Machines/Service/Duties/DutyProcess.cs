@@ -8,6 +8,7 @@ using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Manager;
 
 
 namespace Hexad.Machines;
@@ -60,18 +61,19 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     {
         var manager = new ManageLoop(machine.Nodes, () => machine.Login, LogTo(ConsoleOf("manager")));
         var regions = new Regions(machine);
+        var runner = new OperationRunner(machine);
         var former = new FormerSpools(machine);
         var backup = new BackupDuty(machine, ConsoleOf("backup"), former);
         return
         [
-            new("service", FailurePauseMs, context => AnswerMachines(context, backup)),
+            new("service", FailurePauseMs, context => AnswerMachines(context, backup, runner)),
             new("set-up", Timeout.Infinite, EnterCluster),
             new("clients", Timeout.Infinite, AnswerEarlyClients),
             new("manager", FailurePauseMs, context => manager.Run(context.Stopping)),
             backup.Duty,
             former.Duty,
             new TakeoverDuty(machine).Duty,
-            new ImportDuty(machine).Duty,
+            runner.Duty,
             new SourceSecrets(machine, _secrets).Duty,
             new RegionNoteDuty(machine).Duty,
             new BlueprintDuty(machine, _secrets).Duty,
@@ -130,10 +132,10 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
         }
     }
 
-    private void AnswerMachines(DutyContext context, BackupDuty backup)
+    private void AnswerMachines(DutyContext context, BackupDuty backup, OperationRunner runner)
     {
         var ofBackup = new BackupRequests(machine, () => backup.Running) { FollowedNumber = () => backup.FollowedNumber };
-        var requests = new ServiceRequests(machine, _membership, _failures) { Secrets = _secrets, Backup = ofBackup };
+        var requests = new ServiceRequests(machine, _membership, _failures) { Secrets = _secrets, Backup = ofBackup, Runner = runner };
         Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
         using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };
         Ambient.SleepUnlessCanceled(Timeout.Infinite, context.Stopping);

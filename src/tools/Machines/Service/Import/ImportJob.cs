@@ -58,15 +58,4 @@ internal sealed class ImportJob
         log.Console.Flush();
         (Error, EndedAtMs) = (Shortened(log.Report.ErrorLine), Ambient.NowMs);
     }
-
-    private sealed class LineStream(Action<string> take) : MemoryStream
-    {
-        public override void Flush()
-        {
-            string[] lines = Encoding.UTF8.GetString(ToArray()).Split('\n');
-            SetLength(0);
-            Write(Encoding.UTF8.GetBytes(lines[^1]));
-            Array.ForEach(lines[..^1], take);
-        }
-    }
 }

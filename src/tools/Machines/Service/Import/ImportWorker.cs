@@ -1,10 +1,9 @@
 using System;
 using System.IO;
 using System.Threading.Tasks;
-
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Transfer;
 
 namespace Hexad.Machines;
 
@@ -25,9 +24,6 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
     // A large snapshot takes minutes to write.
     private const int FollowStallMs = 30_000, CopyStallMs = 600_000;
 
-    // The path of a temporary server's socket has at most 107 bytes.
-    private const int MaxRootLength = 70;
-
     private readonly NodeSession _node = new(machine, NodeSession.AllNodesOf(machine));
     private readonly string? _password = machine.Login.Password;
 
@@ -44,7 +40,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
     public int Run()
     {
         output.OutlivesOutput = true;
-        UseOwnTemporaryFolder();
+        WorkerFolder.Use(machine);
         Task inputEnd = Ambient.Spawn(() => output.Input.CopyTo(Stream.Null));
         using var journal = new DutyLog("import", output);
         string? failure = null;
@@ -66,15 +62,6 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
     }
 
     public void Dispose() => _node.Dispose();
-
-    // The service's /tmp may be in memory.
-    private void UseOwnTemporaryFolder()
-    {
-        if (Ambient.Variable("TMPDIR") is not null || machine.Root.Length > MaxRootLength) return;
-        string folder = Files.CreateFolder(machine.PathOf("tmp"), isPrivate: true);
-        Array.ForEach(Files.ListFiles(folder), Files.Delete);
-        Ambient.SetVariable("TMPDIR", folder);
-    }
 
     // False if this worker has nothing more to do.
     private bool Advance(ImportObservation observation)
@@ -169,7 +156,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
                 : _endProgress.Setback is { } setback ? $"{_endProgress.Step}. An attempt has failed: {setback.TrimEnd('.')}"
                 : _endProgress.Step,
             HasFailed = _copy is { HasEnded: true, Reached: null },
-            IsCutOff = reading.Phase == ImportPhase.Waiting && !ImportDuty.ReachesSource(machine, goal),
+            IsCutOff = reading.Phase == ImportPhase.Waiting && !ImportAssignment.ReachesSource(machine, goal),
         };
         if (observation.TryStore(_node, report)) _reported = (reading.Phase, Ambient.NowMs);
     }

@@ -1,3 +1,6 @@
+using System;
+using System.Linq;
+
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -5,6 +8,10 @@ namespace Hexad.Machines;
 /// <summary>The work of each kind that has an <see cref="Operation"/> as its record.</summary>
 internal static class OperationWorks
 {
+    /// <summary>The reply to <see cref="RunnerRequests.Kinds"/>.</summary>
+    public static string[] Kinds =>
+        [.. Enum.GetValues<OperationKind>().Where(static it => Of(it) is not null).Select(static it => $"{it}")];
+
     /// <summary>Null if this release cannot run the kind.</summary>
     public static OperationWork? Of(OperationKind kind) => kind switch
     {

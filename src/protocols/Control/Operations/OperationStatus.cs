@@ -1,0 +1,75 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>What <c>hexad status</c>, INFO and the dashboard report about an operation at one time.</summary>
+public sealed record OperationStatus(Operation Operation, long UnixMs)
+{
+    /// <summary>The verb that lists, cancels and dismisses operations.</summary>
+    public const string Verb = "operations";
+
+    public string State => Operation.IsAbandoned(UnixMs) ? "abandoned" : Codes.Of(Operation.State);
+
+    /// <summary>Such as <c>restore 5f3a9c01 on 10.0.0.1: running, 1200 keys</c>.</summary>
+    public string Summary => $"{Operation.Title}: {State}{(Detail == "" ? "" : $", {Detail}")}";
+
+    /// <summary>For a command that conflicts with it.</summary>
+    public string Warning => Operation.NeedsOperator(UnixMs)
+        ? $"The {Operation.Title} is unfinished, and does not go on by itself."
+        : $"The {Operation.Title} is under way.";
+
+    public (string, object?)[] Result =>
+    [
+        ("kind", "operation"), ("operation", Codes.Of(Operation.Kind)), ("id", OrNull(Operation.Id)), ("state", State),
+        ("stage", OrNull(Operation.Stage)), ("machine", OrNull(Operation.Owner)), ("progress", OrNull(Operation.Progress)),
+        ("error", OrNull(Operation.Error)), ("holds_up", HeldUp.Select(Codes.Of)),
+    ];
+
+    private string Detail => Operation.Progress == "" ? Operation.Stage : Operation.Progress;
+
+    private IEnumerable<OperationKind> HeldUp =>
+        Enum.GetValues<OperationKind>().Where(kind => Conflicts.With(Operation, kind, UnixMs) >= Conflict.Wait);
+
+    /// <summary>Leaves out holds on the slots, which are a part of other work.</summary>
+    public static List<OperationStatus> Of(IEnumerable<Operation> operations, long unixMs) =>
+        [.. operations.Where(static it => it.Kind != OperationKind.SlotHold).Select(it => new OperationStatus(it, unixMs))];
+
+    /// <summary>Null for the older kinds, which have findings of their own.</summary>
+    public Finding? ToFinding(CommandText commands)
+    {
+        if (Operation.Id == "" || Operation.HasEnded) return null;
+        if (!Operation.NeedsOperator(UnixMs))
+        {
+            // Until a restore ends, keys are missing.
+            Severity severity = Operation.Kind == OperationKind.Restore ? Severity.Risk : Severity.Note;
+            return new Finding(severity, FindingCode.OperationRunning, Operation.Id, Warning, "",
+                "To wait for it: " + commands.ForMachine(Verb, Operation.Id).If(Precondition.Chosen));
+        }
+
+        Remedy dismiss = "To leave things as they are: " + commands.ForMachine(Verb, Operation.Id, "--dismiss").If(Precondition.Chosen);
+        return Finding.Risk(FindingCode.OperationFailed, Operation.Id, Warning, Cause(), WayOn(commands) + dismiss);
+    }
+
+    private static string? OrNull(string text) => text == "" ? null : text;
+
+    private string Cause() => Operation switch
+    {
+        { State: OperationState.Unknown } => "Its record is damaged, or of a later release.",
+        { State: OperationState.Failed } => Operation.Error,
+        { Place: OperationPlace.Terminal } => "Its command has ended, and no service can continue it.",
+        { Place: OperationPlace.OneMachine } => $"Only {Operation.Owner} can run it, and its service does not report.",
+        _ => "No machine has taken it over. That needs the shard of slot 0.",
+    };
+
+    private Remedy WayOn(CommandText commands)
+    {
+        if (Operation.Command.Count == 0) return "";
+        AdvisedCommand again = commands.ForMachine(Operation.Command[0], [.. Operation.Command.Skip(1).Select(commands.Quoted)])
+            .If(Precondition.Chosen);
+        return Operation.Place == OperationPlace.AnyMachine
+            ? "To go on: " + again + "\n    "
+            : $"To go on, on {Operation.Owner}: " + (again with { Machine = Operation.Owner }) + "\n    ";
+    }
+}

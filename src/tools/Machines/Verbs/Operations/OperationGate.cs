@@ -1,0 +1,78 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Applies the <see cref="Conflicts"/> for a verb: it waits, asks or refuses. The session may be with another region.</summary>
+internal sealed class OperationGate(CommandLine line, NodeSession node, OperationKind wanted)
+{
+    private const int PollMs = 500, OutageMs = 60_000;
+
+    private readonly HashSet<(Conflict, OperationKind, string Id)> _announced = [];
+
+    /// <summary>The text of a refusal.</summary>
+    public string Refusal { get; init; } = "The cluster is busy with another change.";
+
+    /// <summary>The operations that count.</summary>
+    public Func<OperationObservation, IEnumerable<Operation>> Others { get; init; } = static observation => observation.Unfinished;
+
+    /// <summary>Admits a change of the goal, and ties it to that check. The verb compares the goal itself, within its change.</summary>
+    public static void Guard(CommandLine line, NodeSession node, OperationKind wanted, ManagedCluster cluster)
+    {
+        var gate = new OperationGate(line, node, wanted) { Others = static observation => observation.BesideGoal };
+        // Without a quorum the change fails too, and explains that.
+        if (gate.Pass() is not null) cluster.Conditions = () => gate.Pass()?.NoneBegun ?? [];
+    }
+
+    /// <summary>Returns an observation in which nothing is in the way, or null if the committed operations cannot be read.</summary>
+    public OperationObservation? Pass()
+    {
+        for (long deadlineMs = long.MinValue; ; Ambient.Sleep(PollMs))
+        {
+            if (TryRead() is not { } observation)
+            {
+                if (Ambient.NowMs > deadlineMs) return null;
+                continue;
+            }
+
+            if (Admits(Others(observation))) return observation;
+            // The awaited operation may itself close connections.
+            deadlineMs = Ambient.NowMs + OutageMs;
+        }
+    }
+
+    public void RequireNoRefusal(IEnumerable<Operation> others)
+    {
+        if (Conflicts.Refusing(others, wanted) is not null)
+            throw new MachineException($"{Refusal} To wait for that: {line.Typed("status --wait")}");
+    }
+
+    private OperationObservation? TryRead()
+    {
+        try
+        {
+            return OperationObservation.Read(line.Machine, node);
+        }
+        catch (Exception e) when (e is MachineException or FactsException)
+        {
+            return null;
+        }
+    }
+
+    private bool Admits(IEnumerable<Operation> others)
+    {
+        ILookup<Conflict, Operation> conflicts = others.ToLookup(other => Conflicts.With(other, wanted, Ambient.UnixMs));
+        RequireNoRefusal(conflicts[Conflict.Refuse]);
+        foreach (Operation awaited in Unannounced(Conflict.Wait)) line.Print($">>> Waiting until the {awaited.Title} has ended...");
+        if (conflicts.Contains(Conflict.Wait)) return false;
+        Consent.Require(line, [.. Unannounced(Conflict.Warn).Select(static other => new OperationStatus(other, Ambient.UnixMs).Warning)]);
+        return true;
+
+        List<Operation> Unannounced(Conflict conflict) => [.. conflicts[conflict].Where(it => _announced.Add((conflict, it.Kind, it.Id)))];
+    }
+}

@@ -1,0 +1,101 @@
+using System;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+internal enum SubmissionOutcome
+{
+    Stored,
+
+    /// <summary>The same command is running already.</summary>
+    Attached,
+
+    /// <summary>Another change has come first, so the conflicts have to be checked again.</summary>
+    Overtaken,
+
+    /// <summary>The cluster refuses the record, or has no room for it.</summary>
+    Unstorable,
+}
+
+/// <summary>Stores an operation on the condition that no other has begun since the check for conflicts.</summary>
+internal sealed class OperationSubmission(CommandLine line, NodeSession node, Operation wanted)
+{
+    private const int RetryMs = 250, FailoverMs = 5000, ConfirmationMs = 60_000, MaxRefusals = 3;
+
+    private OperationObservation? _observation;
+    private int _refusalCount;
+
+    private OperationGate Gate => field ??= new OperationGate(line, node, wanted.Kind)
+    {
+        Others = seen => seen.Recorded.Exists(it => it.IsRepeatedBy(wanted) && !it.NeedsOperator(Ambient.UnixMs)) ? []
+            : seen.Unfinished.Where(it => !it.IsRepeatedBy(wanted)),
+    };
+
+    /// <summary>Waits or asks until nothing is in the way; false if the cluster commits nothing.</summary>
+    public bool AwaitTurn()
+    {
+        if (Polling.Until(() => (_observation = Gate.Pass()) is not null, FailoverMs, RetryMs)) return true;
+        // An unrecorded run could not fence the worker of a recorded one.
+        Operation? running = Operation.AllIn(node.Facts.ReadCopy(Operation.EntryPrefix))
+            .Find(it => it is { IsActive: true, Place: not OperationPlace.Terminal } && it.IsRepeatedBy(wanted));
+        return running is null ? false
+            : throw new MachineException($"The {running.Title} goes on when the shard of slot 0 serves. See: {line.Typed("status")}");
+    }
+
+    /// <summary>Follows <see cref="AwaitTurn"/>.</summary>
+    /// <param name="abandoned">A record that this command has watched, and whose worker has stayed silent.</param>
+    public (SubmissionOutcome, Operation) Submit(Operation? abandoned)
+    {
+        OperationObservation observation = _observation!;
+        Operation? former = observation.Recorded.FindLast(it => it.Id == wanted.Id || it.IsRepeatedBy(wanted));
+        if (former is not null && !former.NeedsOperator(Ambient.UnixMs) && former.RenewedUnixMs != abandoned?.RenewedUnixMs)
+            return (SubmissionOutcome.Attached, former);
+
+        Operation next = OperatorShell.NoteIn(Resuming(former), line.Commands).Submitted(Ambient.UnixMs);
+        if (_refusalCount == MaxRefusals || !observation.HasRoomFor(next)) return (SubmissionOutcome.Unstorable, next);
+        return (TryStore(observation, next) ? SubmissionOutcome.Stored : SubmissionOutcome.Overtaken, next);
+    }
+
+    // What the verb has made of the record counts, unless a worker has stored more since.
+    private Operation Resuming(Operation? former) =>
+        former is null || (former.Id, former.Attempt, former.RenewedUnixMs) == (wanted.Id, wanted.Attempt, wanted.RenewedUnixMs)
+            ? wanted
+            : former with { Place = wanted.Place, Owner = wanted.Owner };
+
+    private bool TryStore(OperationObservation observation, Operation next)
+    {
+        try
+        {
+            return observation.TrySubmit(node.Facts, next);
+        }
+        catch (Exception e) when (e is MachineException or FactsException)
+        {
+            _refusalCount++;
+            return HasTakenEffect(next);
+        }
+    }
+
+    // The reply may have been lost.
+    private bool HasTakenEffect(Operation next)
+    {
+        for (long startMs = Ambient.NowMs; ;)
+        {
+            Ambient.Sleep(RetryMs);
+            try
+            {
+                if (node.Facts.Get(next.Entry) is not { } text) return false;
+                // A service may have claimed it since. Two terminals must not both take it for theirs.
+                return next.Place == OperationPlace.Terminal ? text == next.Encode()
+                    : Operation.Parse(next.Id, text).Attempt >= next.Attempt;
+            }
+            catch (Exception e) when (e is MachineException or FactsException)
+            {
+                if (Ambient.NowMs - startMs < ConfirmationMs) continue;
+                throw new MachineException($"The {next.Title} may or may not begin. {e.Message} See: {line.Typed("status")}");
+            }
+        }
+    }
+}
