@@ -69,7 +69,7 @@ public static class ClusterOperations
 
     private static IEnumerable<OperationKind> KindsOn(InfoFields node)
     {
-        if (node["standby_state"] == "importing" || node["facts_role"] == "importing") yield return OperationKind.Import;
+        if (node["standby_state"] == "importing") yield return OperationKind.Import;
         if (node["standby_state"] == "copying") yield return OperationKind.StandbyCopy;
         if (node["cluster_key_groups_move"] is not null) yield return OperationKind.KeyMove;
     }

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading.Tasks;
 
 using Hexad.Client;
 using Hexad.Control;
@@ -43,10 +44,30 @@ internal sealed class OperationObservation(Dictionary<string, string> entries)
         Recorded.Where(static it => it.HasEnded).OrderBy(static it => it.RenewedUnixMs).SkipLast(MaxEnded - 1);
 
     /// <summary>With the committed entries.</summary>
-    public static OperationObservation Read(MachineDirectory machine, NodeSession node) => Take(machine, node, node.Facts.Read);
+    public static OperationObservation Read(MachineDirectory machine, NodeSession node) =>
+        Of(machine, EntriesFrom(node.Facts.Read), [InfoOf(node)]);
 
-    /// <summary>See <see cref="NodeSession.KnownEntries"/>.</summary>
-    public static OperationObservation Known(MachineDirectory machine, NodeSession node) => Take(machine, node, node.KnownEntries);
+    /// <summary>It needs no quorum. The nodes are asked unless the caller has observed them.</summary>
+    public static OperationObservation Known(MachineDirectory machine, NodeSession node, ObservedCluster? cluster = null) =>
+        Of(machine, EntriesFrom(node.KnownEntries), cluster?.Nodes.Select(static each => each.Info) ?? [InfoOf(node)]);
+
+    /// <summary>Like <see cref="Known"/>, for a check that has to end in time. Null if no node has answered by then.</summary>
+    public static OperationObservation? Within(int timeoutMs, MachineDirectory machine)
+    {
+        Task<OperationObservation> reading = Ambient.Start(() =>
+        {
+            using NodeSession node = NodeSession.ToCluster(machine);
+            return Of(machine, EntriesFrom(node.KnownEntries), []);
+        });
+        try
+        {
+            return Ambient.Wait(reading, timeoutMs) ? Ambient.ResultOf(reading) : null;
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return null;
+        }
+    }
 
     /// <summary>Commits a function of a record, which may run several times. Returns the result, or null if there is no record.</summary>
     public static Operation? Amend(NodeSession node, string id, Func<Operation, Operation> change)
@@ -73,12 +94,17 @@ internal sealed class OperationObservation(Dictionary<string, string> entries)
         return facts.TryAmend(values, conditions);
     }
 
-    private static OperationObservation Take(MachineDirectory machine, NodeSession node, Func<string, Dictionary<string, string>> read) =>
-        new(read(MachineFacts.Prefix).Concat(read(Prefix)).ToDictionary())
+    private static Dictionary<string, string> EntriesFrom(Func<string, Dictionary<string, string>> read) =>
+        read(MachineFacts.Prefix).Concat(read(Prefix)).ToDictionary();
+
+    private static InfoFields InfoOf(NodeSession node) => new(node.KnownInfo("cluster", "facts", "standby"));
+
+    private static OperationObservation Of(MachineDirectory machine, Dictionary<string, string> entries, IEnumerable<InfoFields> nodes) =>
+        new(entries)
         {
             Elsewhere =
             [
-                .. ClusterOperations.OnNodes([new InfoFields(node.KnownInfo("cluster", "facts", "standby"))]),
+                .. ClusterOperations.OnNodes(nodes),
                 .. ClusterOperations.OnMachine(machine.Settings.Address, RebuildPlan.Exists(machine), TheftMark.IsOn(machine)),
             ],
         };

@@ -17,15 +17,27 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
 
     private const int AnswerMs = 4000;
 
+    /// <summary>The running operations that a stop would interrupt or hold up.</summary>
+    public IReadOnlyList<OperationStatus> Disturbed { get; init; } = [];
+
     public static StopCheck Of(MachineDirectory machine, CommandText commands)
     {
         Task<string?> need = Ambient.Start(() => FindNeed(machine));
         Task<List<string>> obstacles = Ambient.Start(() => new ReturnCheck(machine, commands).Obstacles());
-        Ambient.Wait(Task.WhenAll(need, obstacles), LongestMs);
+        Task<List<OperationStatus>> disturbed = Ambient.Start(() => FindDisturbed(machine));
+        Ambient.Wait(Task.WhenAll(need, obstacles, disturbed), LongestMs);
         string late = $"{machine.Root} has not been examined within {LongestMs / 1000} s. See to its disk.";
         return new StopCheck(
-            need.IsCompleted ? Ambient.ResultOf(need) : Unknown(late), obstacles.IsCompleted ? Ambient.ResultOf(obstacles) : [late]);
+            need.IsCompleted ? Ambient.ResultOf(need) : Unknown(late), obstacles.IsCompleted ? Ambient.ResultOf(obstacles) : [late])
+        {
+            Disturbed = Ambient.ResultOf(disturbed),
+        };
     }
+
+    private static List<OperationStatus> FindDisturbed(MachineDirectory machine) => OperationStatus.Of(
+        from operation in OperationObservation.Within(AnswerMs, machine)?.Unfinished ?? []
+        where !operation.NeedsOperator(Ambient.UnixMs) && Conflicts.Between(operation.Kind, OperationKind.Stop) != Conflict.None
+        select operation, Ambient.UnixMs);
 
     private static string Unknown(string cause) => $"It is unknown whether the cluster can do without this machine. {cause}";
 

@@ -20,7 +20,7 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
 
     public IEnumerable<Finding> Refusals()
     {
-        if (ImportObservation.Read(node).Goal is { IsActive: true } || ImportObservation.IsImporting(node))
+        if (Conflicts.Refusing(observation.Operations, OperationKind.Division) is { Kind: OperationKind.Import })
             return [observation.Busy("An import has yet to be cut over or canceled.")];
         if (StandbyStatus.Of(observation.State.Cluster) is { IsWritable: false })
         {
@@ -47,12 +47,13 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
     private static string? WhyNotReady(ManagedState state)
     {
         if (state.Goal.Machines.FirstOrDefault(each => !state.NodesOf(each).Any()) is { } silent) return $"{silent.Name} does not respond";
-        if (state.Goal.Machines.FirstOrDefault(static each => !each.Stays) is { } leaving) return $"{leaving.Name} is being taken out";
+        Operation? obstacle = Conflicts.Refusing(ClusterOperations.InGoal(state.Goal, Ambient.UnixMs), OperationKind.Division);
+        if (obstacle is { Kind: OperationKind.Drain }) return $"{obstacle.Owner} is being taken out";
         if (state.Cluster.Nodes.FirstOrDefault(static each => each.Version != Versions.Hexad) is { } other)
             return $"{other.Host} has Hexad {other.Version}, and this is {Versions.Hexad}";
         if (state.Status.Phase is ManagerPhase.Paused or ManagerPhase.Absent) return $"its manager is {Codes.Of(state.Status.Phase)}";
-        if (state.Goal.IsResizing) return "its size is changing";
-        return state.Goal.IsDividing ? "an earlier division has yet to end" : null;
+        if (obstacle is null) return null;
+        return obstacle.Kind == OperationKind.Division ? "an earlier division has yet to end" : "its size is changing";
     }
 
     private Finding? RefusalOf(KnownRegion region)

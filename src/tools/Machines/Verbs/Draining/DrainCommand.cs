@@ -52,6 +52,8 @@ internal static class DrainCommand
         }
 
         line.ShowProgress($"Draining {name}");
+        // Other work may be waiting for the lost machine.
+        if (!isLost) OperationGate.Guard(line, node, OperationKind.Drain, cluster);
         bool mayHaveBacklog = !isLost && machine.FindSecret(BackupTarget.KeySecret) is not null && node.KnownGoal()?.Find(name) is not null;
         string? rescue = mayHaveBacklog ? UploadBacklog.Await(line, name) : null;
         bool uploads = BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsBucket: true } own && own.Machine == name;

@@ -1,9 +1,11 @@
 using System;
 using System.IO;
 using System.Linq;
+
 using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Transfer;
 
 namespace Hexad.Machines;
@@ -11,6 +13,8 @@ namespace Hexad.Machines;
 /// <summary><c>hexad import URL</c>: the report, the secrets, the goal. Run again, it gives an import a new address or login.</summary>
 internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog log)
 {
+    private readonly OperationGate _gate = new(line, node, OperationKind.Import) { Refusal = "The cluster is changing its shards." };
+
     private MachineDirectory Machine => line.Machine;
 
     /// <summary>Returns the exit code.</summary>
@@ -18,7 +22,8 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
     {
         (ClusterRequest request, SourceAccess access) = ReadSource();
         SourceSecrets.RequireFit(access);
-        RequireReadyCluster();
+        _gate.RequireNoRefusal();
+        ImportRequests.RequireKnownToAll(Machine);
         ImportObservation observation = ImportObservation.Read(node);
         ImportGoal? present = observation.Goal is { IsActive: true } active ? active : null;
         var shards = ImportShards.Of(node.Node, Machine.Login);
@@ -35,6 +40,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         if (line.Has("--dry-run")) return 0;
         bool replacesCopy = isImporting && present is null && !shards.IsOpening;
         if (method != ImportMethod.Stream && !IsSingleCopyAccepted(method, replacesCopy)) return 1;
+        _gate.Pass();
         if (method == ImportMethod.File && !ImportRequests.CanServiceRead(Machine, access.Location)) return CopyHere(request, present);
 
         ImportStage stage = present is { IsEnding: true } ? present.Stage : isImporting ? ImportStage.Running : ImportStage.Starting;
@@ -43,7 +49,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
             CopiesSettings = request.WithSettings,
             AcceptsLoss = request.AcceptLoss && method == ImportMethod.Scan,
         };
-        ImportVerb.Order(node, observation, goal);
+        Submit(observation, goal);
         log.Step($">>> The service imports from {goal.Source}. It goes on if this command is ended.");
         if (goal.Home is not null) log.Note("*** Only this machine can read that source, so no other can take the import over.");
         return new ImportWait(line, node, log).Run(goal);
@@ -82,11 +88,14 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
     private string? ReadPassword() =>
         PasswordOption.Read(line) ?? (line.Has("--askpass") ? CliProgram.AskPassword(log.Console, "Password of the source: ") : null);
 
-    private void RequireReadyCluster()
+    // A change of the cluster's goal, such as the renewal of a hold, only calls for another check.
+    private void Submit(ImportObservation observation, ImportGoal goal)
     {
-        if (node.KnownGoal() is { IsDividing: true } or { Resize: { IsUnderWay: true, ChangesShards: true } })
-            throw new MachineException($"The cluster is changing its shards. To wait for that: {line.Typed("status --wait")}");
-        ImportRequests.RequireKnownToAll(Machine);
+        while (!observation.TryStore(node, goal, _gate.Pass()?.NoneBegun))
+        {
+            if (ImportObservation.Read(node).Goal?.Encode() != observation.Goal?.Encode())
+                throw new MachineException("The import has changed meanwhile. Run this command again.");
+        }
     }
 
     // Null if the import cannot begin.

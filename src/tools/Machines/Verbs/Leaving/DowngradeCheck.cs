@@ -22,7 +22,16 @@ internal sealed class DowngradeCheck(MachineDirectory machine, CommandText comma
             let option = ConfigText.OptionOf(line.Text)
             where option is not null && RecentOptions.Has(option)
             select $"Release {RecentOptions.LastRelease} lacks the option {option.Name}. Comment out {NodeConfiguration.PlaceOf(line)}.";
-        return ofLines.Distinct().Append(ObstacleInCluster()).OfType<string>();
+        return ofLines.Distinct().Append(ObstacleInCluster() ?? ObstacleInOperations()).OfType<string>();
+    }
+
+    private string? ObstacleInOperations()
+    {
+        if (OperationObservation.Within(AnswerMs, machine) is not { } observation)
+            return "The cluster has not listed its operations. Repeat this check in a few seconds.";
+        if (Conflicts.Refusing(observation.Unfinished, OperationKind.Downgrade) is not { } operation) return null;
+        return $"Release {RecentOptions.LastRelease} would neither continue nor report the {operation.Title}. "
+            + new OperationStatus(operation, Ambient.UnixMs).ToFinding(commands)?.Remedy;
     }
 
     private string? ObstacleInCluster()

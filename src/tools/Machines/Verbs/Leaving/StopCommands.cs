@@ -24,6 +24,7 @@ internal sealed class StopCommands(CommandLine line)
         string release = isDowngrade ? $", also with release {RecentOptions.LastRelease}" : "";
         line.Report.Findings = [.. FindingsOf(check)];
         string[] objections = [.. Objections(check)];
+        foreach (string text in check.Disturbed.Select(DisturbanceOf)) line.Print($"Note: {text}");
         foreach (string text in objections.DefaultIfEmpty($"OK: the cluster can do without this machine, and it can start again{release}."))
             line.Print(text);
         return objections.Length == 0 ? 0 : 1;
@@ -97,6 +98,8 @@ internal sealed class StopCommands(CommandLine line)
         check.Obstacles.Select(static obstacle => $"This machine would not start again. {obstacle}").Prepend(check.WhyNeeded)
             .OfType<string>();
 
+    private static string DisturbanceOf(OperationStatus status) => $"{status.Warning} A stop can interrupt it.";
+
     private IEnumerable<Finding> FindingsOf(StopCheck check)
     {
         string address = Machine.Settings.Address;
@@ -104,6 +107,8 @@ internal sealed class StopCommands(CommandLine line)
             yield return Finding.Risk(FindingCode.MachineNeeded, address, "The cluster may need this machine.", reason, "");
         foreach (string obstacle in check.Obstacles)
             yield return Finding.Risk(FindingCode.CannotRestart, address, "This machine would not start again.", obstacle, "");
+        foreach (OperationStatus status in check.Disturbed)
+            yield return Finding.Note(FindingCode.OperationRunning, status.Operation.Id, DisturbanceOf(status), "", "");
     }
 
     private void StopAfter(Action confirm)
@@ -122,7 +127,7 @@ internal sealed class StopCommands(CommandLine line)
 
     private void Confirm(StopCheck check)
     {
-        string[] objections = [.. Objections(check)];
+        string[] objections = [.. Objections(check), .. check.Disturbed.Select(DisturbanceOf)];
         foreach (string objection in objections) line.Warn(objection);
         if (objections.Length == 0 || line.Has(Yes.Name) || !line.Console.IsInteractive) return;
         line.Console.Write("Stop it anyway? (type 'yes' to accept): ");

@@ -24,6 +24,12 @@ internal static class KeyGroupsVerb
             throw MachineException.Usage("Name what to do: add NAME=PREFIX, or remove NAME.");
         if (line.Machine.IsSingleShard) line.Print("A single shard keeps all keys together. Key groups matter only once it is divided.");
         if (line.Arguments is not []) line.ShowProgress("Changing the key groups");
+        if (line.Arguments is not [] && !line.Has(ToolCall.DryRun.Name))
+        {
+            using NodeSession node = NodeSession.ToCluster(line.Machine);
+            new OperationGate(line, node, OperationKind.KeyMove).Pass();
+        }
+
         return ToolCall.Of(line, ToolFlags).Run("key-groups", ToolCall.AnyMember(line), line.Arguments);
     }
 }

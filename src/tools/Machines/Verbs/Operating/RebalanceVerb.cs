@@ -1,3 +1,5 @@
+using System.Linq;
+
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -23,20 +25,19 @@ internal static class RebalanceVerb
         (ClusterRequest request, ClusterLog log) = ToolCall.Of(line, []);
         using var member = new NodeSession(line.Machine, [ToolCall.AnyMember(line)]);
         request = request with { Command = "rebalance", Arguments = [$"{member.Node}"], By = measure };
-        RequireSlotsAtRest(line, member);
+        var gate = new OperationGate(line, member, OperationKind.Rebalance)
+        {
+            Refusal = "The cluster is changing its machines or shards.",
+            // The hold itself is refused if there is another.
+            Others = static seen => seen.Unfinished.Where(static it => it.Kind is not (OperationKind.SlotHold or OperationKind.Rebalance)),
+        };
+        gate.RequireNoRefusal();
+        if (!request.DryRun) gate.Pass();
         // The hold makes the manager and commands such as restore wait, and expires if this command is killed.
         return ManagerGuard.HoldSlots(member.Node, request, log, () =>
         {
-            RequireSlotsAtRest(line, member);
+            gate.RequireNoRefusal();
             return new ReshardCommands(request, log).Rebalance(member.Node);
         });
-    }
-
-    private static void RequireSlotsAtRest(CommandLine line, NodeSession member)
-    {
-        if (ClusterGoal.Parse(member.Facts.Get(ClusterGoal.Entry)) is not { } goal) return;
-        // A shard that a recovery has dropped returns only when machines join.
-        if ((goal with { FormerShards = 0 }).IsMoveDue || goal.ToolPauseUntilUnixMs > Ambient.UnixMs)
-            throw new MachineException($"The cluster is changing its machines or shards. To wait for that: {line.Typed("status --wait")}");
     }
 }

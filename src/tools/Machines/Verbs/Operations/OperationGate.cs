@@ -46,7 +46,10 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
         }
     }
 
-    public void RequireNoRefusal(IEnumerable<Operation> others)
+    /// <summary>Neither waits nor asks.</summary>
+    public void RequireNoRefusal() => RequireNoRefusal(Others(OperationObservation.Read(line.Machine, node)));
+
+    private void RequireNoRefusal(IEnumerable<Operation> others)
     {
         if (Conflicts.Refusing(others, wanted) is not null)
             throw new MachineException($"{Refusal} To wait for that: {line.Typed("status --wait")}");

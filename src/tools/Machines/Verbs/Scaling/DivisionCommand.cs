@@ -43,6 +43,7 @@ internal static class DivisionCommand
         };
         ClusterLog log = ScaleOutput.LogOf(line);
         ManagedCluster cluster = node.Manage(log);
+        OperationGate.Guard(line, node, OperationKind.Division, cluster);
         if (cluster.Amend(goal => Begin(goal, observation.State.Goal, division, log))) Await(cluster, division.Id, DivisionStage.Done, log);
         return ScaleOutput.ExitCodeOf(log);
     }

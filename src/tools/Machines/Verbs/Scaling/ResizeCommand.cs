@@ -44,6 +44,8 @@ internal sealed class ResizeCommand(CommandLine line, ScaleObservation observati
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         ManagedCluster cluster = node.Manage(_log);
+        if (change is { State: ResizeState.Applying } && change != observation.State.Goal.Resize)
+            OperationGate.Guard(line, node, ClusterOperations.KindOf(observation.Size, change.AppliedTo(observation.Size)), cluster);
         if (cluster.Amend(goal => Amended(goal, change)))
         {
             if (change is null) _log.Line("There is nothing to change.");

@@ -42,8 +42,14 @@ internal sealed record ScaleObservation(
     /// <summary>The value of that option.</summary>
     public long WriteQuorum { get; init; }
 
-    /// <summary>Whether <c>hexad import</c> has begun, of which the nodes may know nothing yet.</summary>
-    public bool HasImport { get; init; }
+    /// <summary>Those with an entry of their own, of which the nodes may know nothing yet.</summary>
+    public IReadOnlyList<Operation> StoredOperations { get; init; } = [];
+
+    public IEnumerable<Operation> Operations =>
+    [
+        .. ClusterOperations.InGoal(State.Goal, Ambient.UnixMs), .. StoredOperations,
+        .. ClusterOperations.OnNodes(State.Cluster.Nodes.Select(static node => node.Info)),
+    ];
 
     public ClusterSize Size => ClusterSize.Of(State.Goal, State.Cluster);
 
@@ -76,7 +82,7 @@ internal sealed record ScaleObservation(
             RegionObservation.IfAny(machine, node)?.Sizes() ?? [], line.Commands)
         {
             WriteQuorum = InfoFields.NumberIn(node.Call("CONFIG", "GET", QuorumOption).Find(QuorumOption)?.Text) ?? 0,
-            HasImport = ImportObservation.Known(node).Goal is { IsActive: true },
+            StoredOperations = [.. OperationObservation.Known(machine, node, state.Cluster).BesideGoal],
         };
     }
 

@@ -112,12 +112,13 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
                 "To switch them on: " + commands.ForCluster("shared-settings", Cluster.Any, "on").If(Precondition.Chosen));
         }
 
-        if (State.Goal.IsDividing)
+        Operation? obstacle = RefusingOperation();
+        if (obstacle?.Kind == OperationKind.Division)
         {
             Finding busy = observation.Busy("Its shard is being divided.");
             yield return busy with { Remedy = busy.Remedy + byHand };
         }
-        else if (OtherWork() is { } work)
+        else if (OtherWork(obstacle) is { } work)
         {
             yield return observation.Busy(work);
         }
@@ -133,19 +134,19 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
                 + ConfigSet("maxmemory", $"{wanted.NodeMemoryBytes}", "repl-backlog-size", $"{wanted.BacklogBytes}");
     }
 
-    // More memory disturbs nothing, and may be what the other work lacks.
-    private string? OtherWork()
+    // A join waits for the running change, which may wait for this command.
+    private Operation? RefusingOperation() => Conflicts.Refusing(
+        observation.Operations.Where(other => !State.Goal.IsResizing || other.Kind is not (OperationKind.Join or OperationKind.Drain)),
+        ClusterOperations.KindOf(_present, wanted));
+
+    private string? OtherWork(Operation? obstacle) => obstacle switch
     {
-        // A join waits for the running change, which may wait for this command.
-        if (!State.Goal.IsResizing && (TakesRoom || !wanted.HasLayoutOf(_present))
-            && State.Goal.Machines.FirstOrDefault(static machine => machine.State != MachineState.Active) is { } unsettled)
-            return $"The machine {unsettled.Name} is {(unsettled.Stays ? "joining" : "leaving")}.";
-        if (!TakesRoom && wanted.Shards == _present.Shards) return null;
-        if (!KnowsAllData) return "Not all shards have their data at hand.";
-        bool isFilled = observation.HasImport || Cluster.Nodes.Any(static node => node.Info["standby_state"] is "importing" or "copying");
-        return isFilled || (TakesRoom && State.Goal.WithoutExpiredHolds(Ambient.UnixMs).SlotHolds.Count > 0)
-            ? "An import, a restore, a backup or the first copy of a standby is under way." : null;
-    }
+        { Kind: OperationKind.Join } => $"The machine {obstacle.Owner} is joining.",
+        { Kind: OperationKind.Drain } => $"The machine {obstacle.Owner} is leaving.",
+        _ when (TakesRoom || wanted.Shards != _present.Shards) && !KnowsAllData => "Not all shards have their data at hand.",
+        null => null,
+        _ => "An import, a restore, a backup or the first copy of a standby is under way.",
+    };
 
     private IEnumerable<Finding> OfMachineMemory()
     {

@@ -79,7 +79,7 @@ internal static class Succession
         }
 
         if (state.Cluster.Nodes.DistinctBy(static node => node.Version).Count() > 1) return "Finish the upgrade of all machines first.";
-        bool isBusy = machines.Any(static machine => machine.State != MachineState.Active) || state.Goal.IsDividing;
+        bool isBusy = Conflicts.Refusing(ClusterOperations.InGoal(state.Goal, Ambient.UnixMs), OperationKind.Succession) is not null;
         return isBusy ? "The cluster is busy with another change. Run 'hexad status --wait' on one of its machines first." : null;
     }
 }

@@ -91,7 +91,7 @@ internal static class StatusCommand
             ofCluster = ofCluster.Select(size.WithNextStep).Concat(size.All());
             var import = new ImportStatus(ImportObservation.Known(node), commands, Ambient.UnixMs);
             ofCluster = import.Amend(ofCluster);
-            List<OperationStatus> operations = OperationsOf(machine, node);
+            List<OperationStatus> operations = Listed(OperationObservation.Known(machine, node, report.State.Cluster));
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToFinding(commands)).OfType<Finding>());
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets];
@@ -122,8 +122,8 @@ internal static class StatusCommand
     }
 
     // An import has a line and a result of its own.
-    private static List<OperationStatus> OperationsOf(MachineDirectory machine, NodeSession node) => OperationStatus.Of(
-        OperationObservation.Known(machine, node).Unfinished.Where(static it => it.Kind != OperationKind.Import), Ambient.UnixMs);
+    private static List<OperationStatus> Listed(OperationObservation operations) =>
+        OperationStatus.Of(operations.Unfinished.Where(static it => it.Kind != OperationKind.Import), Ambient.UnixMs);
 
     // A node's copy may lack the last command, so it cannot prove that all is well. Usually another finding names the cause.
     private static Observation Unconfirmed(Observation observation, string reason, CommandText commands)
