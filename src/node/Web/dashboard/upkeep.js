@@ -1,4 +1,4 @@
-// What the cluster does for itself: its continuous backup, and the repair of lost copies.
+// What the cluster does for itself: its continuous backup, the repair of lost copies, and long operations.
 import { cluster, servesSlots, withNames } from './cluster.js';
 import { byId, show } from './dom.js';
 import { backupText, isBackupBehind, lacksBackup, logFigures, reachOf } from './log-findings.js';
@@ -17,6 +17,12 @@ export function showUpkeep() {
   byId('repair').parentElement.hidden = !manager;
   if (log) show(byId('backup'), ...backup(log));
   if (manager) show(byId('repair'), ...repair(manager));
+  byId('long-operations').parentElement.hidden = !manager?.facts_operations;
+  if (manager?.facts_operations) show(byId('long-operations'), ...operations(manager));
+}
+
+function operations({ facts_operations: text, facts_operations_failed: failedCount }) {
+  return Number(failedCount) > 0 ? [`${text}. For the next step, run: hexad status`, 'warn'] : [text, ''];
 }
 
 function backup(log) {
