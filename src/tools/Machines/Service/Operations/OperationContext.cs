@@ -1,5 +1,6 @@
 using System.Threading;
 
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 
