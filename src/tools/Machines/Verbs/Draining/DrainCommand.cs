@@ -3,6 +3,7 @@ using System.Net;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Machines;
 
