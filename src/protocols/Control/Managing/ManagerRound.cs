@@ -146,46 +146,59 @@ internal sealed class ManagerRound(
 
     private Decision Reshape()
     {
-        ManagedMachine[] staying = [.. _goal.Machines.Where(static machine => machine.Stays)];
-        (bool drains, bool joins) = (_goal.Has(MachineState.Draining), _goal.Has(MachineState.Joining));
-        bool shrinks = _goal.Machines.Any(machine => machine.State == MachineState.Draining
-            && !staying.Any(other => other.Name == machine.Successor));
-        int shards = shrinks ? Math.Min(ShardCount, _goal.ShardsFor(staying)) : ShardCount;
-        if (joins && !_cluster.IsSingleShard) shards = Math.Max(shards, _goal.ShardsFor(staying.Where(IsWhole)));
-        // The empty nodes of a draining machine go last, since its clients are connected to all of them.
-        // Among equal places, the plan takes the first.
-        Copy[] copies = [.. _placed.Where(node => !IsLeftOver(node) && (observation.Stays(node) || node.Serves || node.Self.IsSlave))
-            .OrderByDescending(node => _goal.IsSuccessor(_goal.MachineOf(node)))
-            .Select(node => Copy.Of(node) with { Stays = observation.Stays(node) })];
-        bool regrows = _goal.FormerShards > 0 && _goal.FormerShards <= copies.Count(static copy => copy.Stays) / ShardSize;
-        if (regrows) shards = Math.Max(shards, (int)_goal.FormerShards);
-        bool divides = _goal.Division?.Stage == DivisionStage.Spreading;
+        Copy[] copies = CopiesToPlace();
+        var target = new TargetShape(_goal, copies, [.. _goal.Machines.Where(machine => machine.Stays && IsWhole(machine))]);
+        int shards = _resize?.ShardCount ?? target.ShardCount(ShardCount, _cluster.IsSingleShard);
+        var plan = new ScalePlan(copies, shards, ShardSize)
+        {
+            EvensSlots = target.EvensSlots || _resize is { MovesSlots: true },
+            KeepsCopies = true,
+        };
+        return MissingNodes(plan, shards)
+            ?? NextMove(plan, copies)
+            ?? (_resize is { ShardCount: not null } ? _resize.Conclusion() : target.Conclusion(shards))
+            ?? AtRest(copies, shards);
+    }
 
-        // Machines that have been taken out meanwhile may leave room for fewer.
-        if (divides && !drains) shards = Math.Max(shards, Math.Min(_goal.Division!.Shards, staying.Length / ShardSize));
-        shards = _resize?.ShardCount ?? shards;
-        bool evensSlots = shrinks || joins || regrows || divides || _resize is { MovesSlots: true };
-        var plan = new ScalePlan(copies, shards, ShardSize) { EvensSlots = evensSlots, KeepsCopies = true };
-        if (plan.MissingNodes > 0)
-            return new Wait(WaitReason.NoSpare, $"{shards} shards need {plan.MissingNodes} more nodes. Let another machine join");
+    // The empty nodes of a draining machine are left out: they go last, since its clients are connected to all of them.
+    // Successors come first, since the plan takes the first of equal places.
+    private Copy[] CopiesToPlace() =>
+    [
+        .. _placed.Where(node => !IsLeftOver(node) && (observation.Stays(node) || node.Serves || node.Self.IsSlave))
+            .OrderByDescending(node => _goal.IsSuccessor(_goal.MachineOf(node)))
+            .Select(node => Copy.Of(node) with { Stays = observation.Stays(node) }),
+    ];
+
+    private static Wait? MissingNodes(ScalePlan plan, int shards) => plan.MissingNodes > 0
+        ? new Wait(WaitReason.NoSpare, $"{shards} shards need {plan.MissingNodes} more nodes. Let another machine join")
+        : null;
+
+    /// <summary>The next step of a plan, or why it must wait; null if the plan is complete.</summary>
+    private Decision? NextMove(ScalePlan plan, Copy[] copies)
+    {
         Move? move = plan.Next();
-        // The holder is connected to the spares too, so these neither begin a shard nor leave.
-        if ((move is not null || drains) && Hold() is { } hold) return hold;
-        string[] kept = [.. plan.Primaries.Select(static primary => primary.Id)];
-        // Slots move only between shards of the same mode.
-        if (Array.Find(_placed, node => (node.Serves || (move?.Kind == MoveKind.Balance && kept.Contains(node.Id)))
-            && node.Durability is not { IsOn: true }) is { } plain)
-            return unlessBackingOff(NodeSteps.Durability(plain, "on", timeoutMs: 0));
-        if (move?.Kind is MoveKind.Balance or MoveKind.Promote && Snapshot() is { } busy) return busy;
-        if (move?.Kind == MoveKind.Balance) return Transfer() ?? Balance(kept);
-        if (copies.All(static copy => copy.Stays) && Departure() is { } departure) return departure;
-        if (move is not null) return Begin(move);
-        if (_resize is { ShardCount: not null }) return _resize.Conclusion();
-        if (divides && !drains)
-            return new GoalChange(_goal with { Division = _goal.Division!.Advance() }, $"The division has ended. Shards: {shards}");
-        if (regrows) return new GoalChange(_goal with { FormerShards = 0 }, $"The cluster has {shards} shards again");
-        if (Array.Find(staying, machine => machine.State == MachineState.Joining && IsWhole(machine)) is { } joined)
-            return new GoalChange(_goal.With(joined with { State = MachineState.Active }), $"Machine {joined.Name} has its share");
+        // A command that holds the slots is connected to the spares too, so these neither begin a shard nor leave.
+        if ((move is not null || _goal.Has(MachineState.Draining)) && Hold() is { } hold) return hold;
+        if (move?.Kind == MoveKind.Balance)
+        {
+            string[] kept = [.. plan.Primaries.Select(static primary => primary.Id)];
+            return MakeDurable(kept) ?? Snapshot() ?? Transfer() ?? Balance(kept);
+        }
+
+        return MakeDurable([])
+            ?? (move?.Kind == MoveKind.Promote ? Snapshot() : null)
+            ?? (copies.All(static copy => copy.Stays) ? Departure() : null)
+            ?? (move is null ? null : Begin(move));
+    }
+
+    // Slots move only between shards of the same mode, so this includes the primaries that are about to get some.
+    private Decision? MakeDurable(string[] receiverIds) =>
+        Array.Find(_placed, node => (node.Serves || receiverIds.Contains(node.Id)) && node.Durability is not { IsOn: true }) is { } plain
+            ? unlessBackingOff(NodeSteps.Durability(plain, "on", timeoutMs: 0))
+            : null;
+
+    private Decision AtRest(Copy[] copies, int shards)
+    {
         int spares = copies.Length - (shards * ShardSize);
         return (spares == 0 ? Exchange(new Placement(copies)) : null)
             ?? new Done($"Each shard has all its copies. Shards: {shards}, spares: {spares}");
@@ -218,9 +231,9 @@ internal sealed class ManagerRound(
     /// <summary>Removes a node of a machine that has no copy left. A replica among them is a lost one, which no plan has.</summary>
     private Decision? Departure()
     {
-        if (_cluster.Nodes.FirstOrDefault(node =>
-            !observation.Stays(node) && observation.IsPlaced(node) && !_cluster.Replicas[node.Id].Any())
-            is not { } leaving) return null;
+        ObservedNode? leaving = _cluster.Nodes.FirstOrDefault(node =>
+            !observation.Stays(node) && observation.IsPlaced(node) && !_cluster.Replicas[node.Id].Any());
+        if (leaving is null) return null;
         // A drain can take hours, and other machines may have died since it was accepted. It can be taken back until this step.
         if (_goal.MachineOf(leaving) is { State: MachineState.Draining } machine
             && new DepartureCheck(_cluster, machine).WhyNeededForGood(_goal) is { } need)
