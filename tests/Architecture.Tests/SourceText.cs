@@ -44,5 +44,23 @@ internal static class SourceText
         Parse(text).DescendantNodes().OfType<TypeDeclarationSyntax>()
             .Select(type => (type.Identifier.Text, type.Modifiers.Any(SyntaxKind.PartialKeyword)));
 
+    /// <summary>The types of a file that are not nested in others, with its enums and delegates.</summary>
+    public static IEnumerable<string> OuterTypes(string text) =>
+        Parse(text).DescendantNodes(static node => node is not BaseTypeDeclarationSyntax)
+            .Select(static node => node switch
+            {
+                BaseTypeDeclarationSyntax type => type.Identifier.Text,
+                DelegateDeclarationSyntax type => type.Identifier.Text,
+                _ => null,
+            }).OfType<string>();
+
+    /// <summary>The names that a file uses where a type is possible.</summary>
+    public static IEnumerable<string> PossibleTypeNames(string text) =>
+        Parse(text).DescendantNodes().OfType<SimpleNameSyntax>()
+            .Where(static name => SyntaxFacts.IsInNamespaceOrTypeContext(name)
+                || name.Parent is ConstantPatternSyntax
+                || (name.Parent is MemberAccessExpressionSyntax access && access.Expression == name))
+            .Select(static name => name.Identifier.Text).Distinct();
+
     private static SyntaxNode Parse(string text) => Parsed.GetOrAdd(text, static t => CSharpSyntaxTree.ParseText(t, Options).GetRoot());
 }

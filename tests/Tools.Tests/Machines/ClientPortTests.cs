@@ -81,7 +81,7 @@ public sealed class ClientPortTests
         FormSingleShard(machines, "");
         machines.Type(3, "service stop");
         RunOn(machines, 3, static () => new RequestListener(new Endpoint("10.1.0.3", 16_379), new MachineDirectory(Root).Certificates.Files,
-            static _ => Reply.Scalar(ReplyKind.Error, $"10.1.0.3 runs Hexad 0.6.0, {ServiceRequests.UnknownRequest}")));
+            static _ => Reply.Scalar(ReplyKind.Error, $"10.1.0.3 runs Hexad 0.6.0, {ServiceProtocol.UnknownRequest}")));
         foreach (string command in (string[])["clients --plain on", "connect haproxy", "connect rq"])
             Assert.Matches("10.1.0.3 runs Hexad 0.6.0.* Upgrade all", machines.Type(1, command, exitCode: 1));
         Assert.Contains("keeps its ports", machines.Type(1, "clients --sentinel off"));

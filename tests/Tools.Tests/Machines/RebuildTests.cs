@@ -139,7 +139,7 @@ public sealed class RebuildTests
         Form(machines);
         // As after an upgrade.
         foreach (string name in machines[1].Disk.List($"{Root}/secrets"))
-            if (name.Contains(SavedSecrets.Consent, StringComparison.Ordinal)) machines[1].Disk.Delete($"{Root}/secrets/{name}");
+            if (name.Contains(SavedSecrets.ConsentSecret, StringComparison.Ordinal)) machines[1].Disk.Delete($"{Root}/secrets/{name}");
         SaveKey(machines);
         Assert.Contains($"hexad backup {Url}", machines.Type(1, "status --wait"));
         Assert.Contains("Not restored: the certificate authority", machines.Type(4, Init));

@@ -106,7 +106,7 @@ public sealed class SetupTests : SetupScene
         Init(1);
         File.Delete(Machine(1).SettingsFile);
         AssertRefused("not an empty directory", () => Init(1));
-        File.WriteAllText(Machine(1).PathOf(NewMachine.IncompleteMark), "");
+        File.WriteAllText(Machine(1).PathOf(SetupMarks.IncompleteMark), "");
         Init(1, "--cache");
         Assert.Contains("allkeys-lru", File.ReadAllText(Machine(1).PathOf(ReleaseOptions.FileName)), StringComparison.Ordinal);
     }
@@ -177,9 +177,9 @@ public sealed class SetupTests : SetupScene
     {
         Join(2, $"{Found()}");
         MachineDirectory second = Machine(2);
-        Assert.True(RetirementDuty.IsInSameCluster(second, Address(1)));
+        Assert.True(Retirement.IsInSameCluster(second, Address(1)));
         second.Settings = second.Settings with { Cluster = "standby" };
-        Assert.False(RetirementDuty.IsInSameCluster(second, Address(1)));
+        Assert.False(Retirement.IsInSameCluster(second, Address(1)));
     }
 
     [Fact]
@@ -188,7 +188,7 @@ public sealed class SetupTests : SetupScene
         JoinToken token = Found();
         Join(2, $"{token}");
         string settings = File.ReadAllText(Machine(2).SettingsFile);
-        RetirementDuty.DeleteSecrets(Machine(2));
+        Retirement.DeleteSecrets(Machine(2));
         File.WriteAllText(Machine(2).SettingsFile, settings);
         var service = new MachineService(Machine(2), static _ => throw new InvalidOperationException("No node may start."));
         Assert.Contains("taken out", Assert.Throws<MachineException>(() => service.Run()).Message, StringComparison.Ordinal);

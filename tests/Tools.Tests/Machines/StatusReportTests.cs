@@ -110,9 +110,9 @@ public sealed class StatusReportTests
         (ClusterGoal goal, _, ObservedCluster cluster) = Report().State;
         IReadOnlyList<NodeView> all = cluster.Nodes[0].Views, others = [.. all.Where(static view => view.Host != "m3")];
         ClusterGoal without = goal.Without(goal.Find("m3")!.Addresses);
-        Assert.True(RetirementDuty.IsOut("m3", without, others));
-        Assert.False(RetirementDuty.IsOut("m3", without, all));
-        Assert.False(RetirementDuty.IsOut("m3", goal, others));
+        Assert.True(Retirement.IsOut("m3", without, others));
+        Assert.False(Retirement.IsOut("m3", without, all));
+        Assert.False(Retirement.IsOut("m3", goal, others));
     }
 
     [Theory]

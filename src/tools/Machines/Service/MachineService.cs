@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Options;
 
-
 namespace Hexad.Machines;
 
 /// <summary>
@@ -34,19 +33,14 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
     // One for the whole run: a console on a pipe that is left to the garbage collector keeps the process from ending.
     private readonly ToolConsole _output = MachineSystem.Current.OpenConsole();
 
-    /// <summary>Whether the service of a directory runs. Unlike a pid file, its lock cannot outlive it.</summary>
-    public static bool IsRunning(MachineDirectory machine) => LockFile.Excludes(LockFileOf(machine), FileShare.Read);
-
-    public static bool HasRun(MachineDirectory machine) => Files.Exists(LockFileOf(machine));
-
     /// <summary>The arguments of <c>hexad</c> for a verb of the service.</summary>
     public static string[] ArgumentsFor(MachineDirectory machine, string verb) => ["service", verb, "--dir", machine.Root];
 
     /// <summary>Runs until a signal; returns the exit code. <paramref name="whenStarted"/> runs on another thread.</summary>
     public int Run(Action? whenStarted = null)
     {
-        using Stream held = Lock();
-        RetirementDuty.RequireNotRetired(machine);
+        using Stream held = ServiceLock.Acquire(machine);
+        Retirement.RequireNotRetired(machine);
         // Meanwhile a stop must not find the id that a crash has left.
         Files.Delete(machine.PidFile);
         MakeRoom();
@@ -73,11 +67,6 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         Files.Delete(machine.PidFile);
         return code;
     }
-
-    private static string LockFileOf(MachineDirectory machine) => machine.PathOf("lock");
-
-    private Stream Lock() => LockFile.Acquire(LockFileOf(machine), FileMode.OpenOrCreate, FileShare.None)
-        ?? throw new MachineException($"The service of {machine.Root} is running already.");
 
     private void Log(string line)
     {

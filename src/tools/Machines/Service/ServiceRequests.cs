@@ -6,7 +6,6 @@ using Hexad.Client;
 using Hexad.Core;
 using Hexad.Transfer;
 
-
 namespace Hexad.Machines;
 
 /// <summary>
@@ -16,9 +15,6 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, IReadOnlyDictionary<string, string> failures)
 {
-    /// <summary>Ends the refusal of a request that a later release has added. It is the same in all releases.</summary>
-    public const string UnknownRequest = "which does not know this request.";
-
     private readonly ToolLock _unsealed = new(), _stopIntent = new();
 
     /// <summary>The one of this process.</summary>
@@ -28,13 +24,6 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 
     private SealedRequests Sealed => field ??= new(machine, Secrets);
 
-    /// <summary>Reads alternating names and values.</summary>
-    public static List<KeyValuePair<string, string>> SecretsIn(string[] arguments) =>
-    [
-        .. arguments.Chunk(2).Select(static pair => pair is [var name, var text] && MachineSecrets.IsName(name)
-            ? KeyValuePair.Create(name, text) : throw new MachineException("A secret has no value, or an invalid name.")),
-    ];
-
     /// <summary><paramref name="origin"/> is the address of the caller, for the <see cref="AuditLog"/>.</summary>
     public Reply Answer(string[] request, string origin = "an unknown address")
     {
@@ -42,9 +31,9 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         {
             string[] reply = request switch
             {
-                [SealedRequests.Key, var key] => Sealed.AnswerKey(key),
-                [SealedRequests.Introduce, var pin, var proof] => Sealed.AnswerIntroduction(Pin.Parse(pin), proof),
-                [SealedRequests.Sealed, var key, var message] => Sealed.AnswerSealed(key, message),
+                [SealedProtocol.Key, var key] => Sealed.AnswerKey(key),
+                [SealedProtocol.Introduce, var pin, var proof] => Sealed.AnswerIntroduction(Pin.Parse(pin), proof),
+                [SealedProtocol.Sealed, var key, var message] => Sealed.AnswerSealed(key, message),
                 ["HELLO", ..] => [Files.ReadAllText(machine.Certificates.Files.AuthorityFile), Versions.Hexad, $"{Ambient.UnixMs}"],
                 ["JOIN", var token] => Invite(JoinToken.Parse(token), origin),
                 [RemovalNotice.Request, var id, var members, var removed, var signature] =>
@@ -69,7 +58,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     {
         ("PING", []) => [],
         (AuditLog.Request, [var action]) => AuditLog.Answer(machine, action, origin),
-        (OldClients.Request, [var action]) => OldClients.Answer(machine, action),
+        (OldClientRequests.Request, [var action]) => OldClientRequests.Answer(machine, action),
         ("CLUSTER", []) => [machine.Settings.Cluster],
         (BlueprintWriter.HostNamesRequest, []) => [.. machine.Settings.HostNames],
         ("STATE", []) => membership.State.Encode(),
@@ -79,7 +68,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("REGION", [var cluster, var services]) => membership.State is { Phase: not MembershipPhase.Member } state
             ? throw new MachineException($"The other region is not set up: {state.Text}") : AnswerRegion(cluster, services),
         ("FAILURES", []) => Failures(),
-        ("REPORT", []) => MachineReport.Measure(machine, Failures()).Encode(),
+        ("REPORT", []) => OwnReport.Measure(machine, Failures()).Encode(),
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
         (BackupRequests.Snapshot, [var work]) => Backup.AnswerSnapshot(work),
         (BackupRequests.Check, [var work]) => Backup.AnswerCheck(work),
@@ -87,12 +76,12 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         (BackupRequests.Followed, []) => [$"{Backup.FollowedNumber()}"],
         (StopIntent.Request, []) => AnswerStopIntent(),
         (Succession.Request, [var address]) when JoinToken.IsAddress(address) => Succession.Answer(machine, address),
-        (PortCheck.Request, _) => PortCheck.Answer(machine, arguments),
+        (PortRequests.Request, _) => PortRequests.Answer(machine, arguments),
         (ImportRequests.Check, _) => ImportRequests.AnswerCheck(arguments),
         (SourceAccess.WatchRequest, [var url, var authority, var certificate, var key]) =>
             ImportRequests.AnswerWatch(machine, new SourceAccess(url, authority, certificate, key)),
-        ("STORE", _) => Store(SecretsIn(arguments)),
-        _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {UnknownRequest}"),
+        ("STORE", _) => Store(ServiceProtocol.SecretsIn(arguments)),
+        _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {ServiceProtocol.UnknownRequest}"),
     };
 
     private string[] Failures() => [.. failures.Select(static duty => $"{duty.Key}: {duty.Value}").Order(StringComparer.Ordinal)];

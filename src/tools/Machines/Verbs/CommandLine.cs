@@ -88,8 +88,8 @@ internal sealed class CommandLine
             }
             catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
             {
-                if (RetirementDuty.HasRetired(Directory))
-                    throw new MachineException(RetirementDuty.Explanation(Directory), ErrorCode.NoMachine);
+                if (Retirement.HasRetired(Directory))
+                    throw new MachineException(Retirement.Explanation(Directory), ErrorCode.NoMachine);
                 throw new MachineException($"{Directory.Root} is not the directory of a machine. Run 'hexad create' or 'hexad join', or "
                     + $"name the directory with --dir or {MachineDirectory.Variable}.", ErrorCode.NoMachine);
             }

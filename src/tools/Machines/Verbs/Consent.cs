@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
@@ -20,9 +21,13 @@ internal static class Consent
     {
         line.Report.Warnings.AddRange(warnings);
         foreach (string warning in warnings) line.Print($"*** {warning}");
-        if (warnings.Count == 0 || !Asks(line)) return true;
-        line.Console.Write("Go on? (type 'yes' to accept): ");
-        line.Console.Flush();
-        return line.Console.ReadLine()?.Trim() == "yes";
+        return warnings.Count == 0 || Accepts(line, "Go on?");
     }
+
+    /// <summary>Asks for "yes" at a terminal. A script and <c>--yes</c> accept without the question.</summary>
+    public static bool Accepts(CommandLine line, string question) =>
+        !Asks(line) || Ask(line, $"{question} (type 'yes' to accept): ") == "yes";
+
+    /// <summary>Returns the answer to a prompt, or null at the end of the input.</summary>
+    public static string? Ask(CommandLine line, string prompt) => Question.Ask(line.Log(line.Commands), prompt);
 }

@@ -124,10 +124,10 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             control.Start();
             report(control.AwaitMembership(line.Print, line.Console.Progress));
         }
-        catch (Exception e) when (MachineException.IsExpected(e) && RetirementDuty.HasRetired(line.Directory))
+        catch (Exception e) when (MachineException.IsExpected(e) && Retirement.HasRetired(line.Directory))
         {
             // A former member learns of its removal once it runs, and its secrets vanish under this command.
-            throw new MachineException(RetirementDuty.Explanation(line.Directory));
+            throw new MachineException(Retirement.Explanation(line.Directory));
         }
 
         if (!control.UsesSystemd)

@@ -53,7 +53,7 @@ internal static class BackupTarget
         if (first is { IsOn: true, IsBucket: false })
         {
             // The service has fewer rights than this command, and cannot be asked yet.
-            if (new ServiceControl(machine).UsesSystemd && !IsInPackageFolder(first.Target))
+            if (SystemdUnit.Manages(machine) && !IsInPackageFolder(first.Target))
             {
                 throw new MachineException($"The service can write below {PackageFolder}. For another directory, add it to the unit's "
                     + "ReadWritePaths, and use 'hexad backup' once the cluster is set up.");
@@ -105,7 +105,7 @@ internal static class BackupTarget
     {
         Dictionary<string, string> secrets = LoginInEnvironment(usesInstanceRole);
         secrets[KeySecret] = KeysOf(machine, keyFile);
-        secrets[SavedSecrets.Consent] = machine.Settings.Cluster;
+        secrets[SavedSecrets.ConsentSecret] = machine.Settings.Cluster;
         BucketOptions options = GivenOrStored(machine, secrets);
         using IObjectStore store = S3Store.Open(address, options.Variables!, options.UsesInstanceRole);
         try

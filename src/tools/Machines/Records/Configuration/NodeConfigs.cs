@@ -20,10 +20,10 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     /// <summary>The arguments of each node. The secrets come last, so that they win over old ones that CONFIG REWRITE has saved.</summary>
     public string[] ServerArguments =>
     [
-        .. ClientPorts.Of(machine).NodeOptions().Concat(CertificateDuty.NodeOptions(machine))
+        .. ClientPorts.Of(machine).NodeOptions().Concat(CertificateOptions.Of(machine))
             .SelectMany(static option => new[] { $"--{option.Name}", option.Value }),
         "--client-ports-managed", "yes",
-        "--primary-port-closed", Membership.IsPending(machine) ? "yes" : "no", "--include", SecretsFile,
+        "--primary-port-closed", SetupMarks.IsPending(machine) ? "yes" : "no", "--include", SecretsFile,
     ];
 
     /// <summary>The options that follow from the secrets. Regions share those, and so the bus's has the name of the cluster.</summary>

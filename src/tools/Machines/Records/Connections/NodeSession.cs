@@ -47,7 +47,7 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         string own = machine.Settings.Address;
         string[] others = [.. MachineAccess.MembersOf(machine).Except([own])];
         // The records of all its nodes may be damaged.
-        if (others.Length == 0) others = RetirementDuty.LastMembers(machine);
+        if (others.Length == 0) others = MemberList.Read(machine);
         return [.. others.Prepend(own).Distinct().SelectMany(machine.Settings.NodesAt)];
     }
 

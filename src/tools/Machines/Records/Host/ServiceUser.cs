@@ -20,7 +20,7 @@ internal static class ServiceUser
         Array.Find(HiddenFolders, folder => path.StartsWith(folder, StringComparison.Ordinal));
 
     public static bool IsNeededFor(MachineDirectory machine) =>
-        MachineSystem.Current.UserName == "root" && new ServiceControl(machine).UsesSystemd;
+        MachineSystem.Current.UserName == "root" && SystemdUnit.Manages(machine);
 
     /// <summary>A secret belongs in the input, since all users can see the arguments.</summary>
     public static bool TryRunHexad(string[] arguments, string input = "") =>

@@ -1,6 +1,6 @@
+using System;
 using System.Collections.Generic;
 using System.Text.Json;
-
 using Hexad.Backup;
 using Hexad.Client;
 using Hexad.Core;
@@ -22,6 +22,9 @@ internal enum RebuildStage
 /// <summary>What <c>init --from-backup</c> leaves to the service of the first machine. The file exists until that is done.</summary>
 internal sealed record RebuildPlan
 {
+    public const string WayOut = "To begin anew, as with another --until or more memory, stop the services of the new machines, and move "
+        + "their directories away. 'hexad restore' in an ordinary new cluster also takes parts of a backup.";
+
     private const string FileName = "rebuild";
 
     public RebuildStage Stage { get; init; }
@@ -48,7 +51,7 @@ internal sealed record RebuildPlan
     {
         string file = machine.PathOf(FileName);
         if (GeneratedFile.Read(file) is { } text) return JsonSerializer.Deserialize(text, RebuildJson.Default.RebuildPlan);
-        return Files.Exists(file) ? throw new MachineException($"{file} is damaged. {Rebuilder.WayOut}") : null;
+        return Files.Exists(file) ? throw new MachineException($"{file} is damaged. {WayOut}") : null;
     }
 
     public void Save(MachineDirectory machine) =>

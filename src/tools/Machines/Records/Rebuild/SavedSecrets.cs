@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 internal static class SavedSecrets
 {
     /// <summary>The secret with the id of the cluster whose operator has been told that the backup's key opens them.</summary>
-    public const string Consent = "backup-has-secrets";
+    public const string ConsentSecret = "backup-has-secrets";
 
     public const string Notice = "The backup's key also opens the applications' password and the certificate authority, which "
         + "'hexad create --from-backup' restores.";
@@ -20,7 +20,7 @@ internal static class SavedSecrets
     private static readonly string[] Confidential = [.. Passwords, .. WithRotation(MachineSecrets.Authority), MachineSecrets.OwnAuthority];
 
     /// <summary>A standby has the secrets of its source, but not its consent.</summary>
-    public static bool HaveConsent(MachineDirectory machine) => machine.FindSecret(Consent) == machine.Settings.Cluster;
+    public static bool HaveConsent(MachineDirectory machine) => machine.FindSecret(ConsentSecret) == machine.Settings.Cluster;
 
     /// <summary>Those that may be saved now. Until the command after a theft ends, new ones may be stolen too.</summary>
     public static Dictionary<string, string> Of(MachineDirectory machine)

@@ -33,7 +33,7 @@ internal sealed record AsideFolder(string Path, string Reason)
     public string MeasureSize()
     {
         long bytes = CountBytes();
-        return bytes < 1 << 20 ? $"{(bytes + 1023) >> 10} KB" : NewMachine.Size(bytes);
+        return bytes < 1 << 20 ? $"{(bytes + 1023) >> 10} KB" : SizeText.Of(bytes);
     }
 
     /// <summary>How to get keys from the files, and how to delete them.</summary>

@@ -12,7 +12,6 @@ using System.Globalization;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
-
 using Hexad.Client;
 
 namespace Hexad.Machines;
@@ -20,6 +19,8 @@ namespace Hexad.Machines;
 /// <summary>The versioned credentials. It is immutable; <see cref="SecretStore"/> keeps a machine's copy.</summary>
 internal sealed record Ledger
 {
+    public const string Overtaken = "Another command changes the secrets too. Let it end, and run this one again.";
+
     public static readonly Ledger Empty = new();
 
     private const int DigestBytes = 8, GenerationBytes = 16;

@@ -154,7 +154,7 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
         string[] Ask(string[] request) =>
             WordsOf(Patience == Patience.OfCommand ? Peers.CallPatiently(connection, AnyCertificate, request) : connection.Call(request));
 
-        Reply greeting = connection.Call(SealedRequests.Key, _key.Public);
+        Reply greeting = connection.Call(SealedProtocol.Key, _key.Public);
         if (greeting.IsError && IsOfOldRelease(greeting.Text))
             return new Contact(service, ContactState.OldRelease, $"{service.Host} runs an earlier release.");
         if (WordsOf(greeting) is not [var theirKey, var ownStanding, ..] || !MachineKey.IsPublicKey(theirKey)) throw Strange(service);
@@ -170,7 +170,7 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
             return new Contact(service, pin is null ? ContactState.Stranger : ContactState.Refused, e.Message);
         }
 
-        return CallSealed(Ask, service, theirKey, [SealedRequests.Merge, ledger.For(pin.Cluster).Encode()]) is [var theirs, ..]
+        return CallSealed(Ask, service, theirKey, [SealedProtocol.Merge, ledger.For(pin.Cluster).Encode()]) is [var theirs, ..]
             ? new Contact(service, ContactState.Reached) { Pin = pin, Ledger = Ledger.ParseReceived(theirs) } : throw Strange(service);
     }
 
@@ -178,7 +178,7 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
     {
         Pin own = ledger.PinOf(_key.Public) ?? throw new MachineException("The key of this machine is not pinned.");
         string proof = own.ProofFor(theirKey, machine.Secret(MachineSecrets.ServiceKey));
-        if (ask([SealedRequests.Introduce, own.Encode(), proof]) is not [var text, var theirProof, ..]) throw Strange(service);
+        if (ask([SealedProtocol.Introduce, own.Encode(), proof]) is not [var text, var theirProof, ..]) throw Strange(service);
         var theirs = Pin.Parse(text);
         theirs.RequireProof(machine, ledger, _key.Public, theirProof);
         return ledger.Introduce(theirs).PinOf(theirKey) ?? throw Strange(service);
@@ -187,11 +187,11 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
     private string[] CallSealed(Func<string[], string[]> ask, Endpoint service, string theirKey, string[] request)
     {
         string message = _key.Seal(theirKey, [service.Host, .. request]);
-        if (ask([SealedRequests.Sealed, _key.Public, message]) is not [var reply, ..]) throw Strange(service);
+        if (ask([SealedProtocol.Sealed, _key.Public, message]) is not [var reply, ..]) throw Strange(service);
         return _key.Open(theirKey, reply, inReplyTo: message) switch
         {
-            [SealedRequests.Success, .. var words] => words,
-            [SealedRequests.Failure, var error] => throw new MachineException(error),
+            [SealedProtocol.Success, .. var words] => words,
+            [SealedProtocol.Failure, var error] => throw new MachineException(error),
             _ => throw Strange(service),
         };
     }

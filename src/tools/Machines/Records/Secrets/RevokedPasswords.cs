@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
 
 namespace Hexad.Machines;
@@ -12,8 +11,7 @@ namespace Hexad.Machines;
 /// </summary>
 internal static class RevokedPasswords
 {
-    private const string Name = "revoked-passwords";
-    private const int RefreshMs = 5000;
+    public const string Name = "revoked-passwords";
 
     public static bool Contains(MachineDirectory machine, string password) =>
         machine.FindSecret(Name)?.Split(' ').Contains(UserPasswords.HashOf(password)) == true;
@@ -31,29 +29,10 @@ internal static class RevokedPasswords
         else secrets.Remove(Name);
     }
 
-    /// <summary>Does the same in this machine's files.</summary>
-    public static Duty DutyOf(MachineDirectory machine, SecretStore store)
+    /// <summary>Returns the revoked hashes, or null if no node has compared its users with the others.</summary>
+    public static string? Find(MachineDirectory machine, LocalNodes nodes, Func<string, string?> secretOf)
     {
-        var nodes = new LocalNodes(machine);
-        return new Duty("passwords", RefreshMs, _ => Refresh(machine, nodes, store)) { Resources = nodes };
-    }
-
-    private static void Refresh(MachineDirectory machine, LocalNodes nodes, SecretStore store)
-    {
-        if (Find(machine, nodes, machine.FindSecret) is not { } revoked) return;
-        if (revoked.Length == 0 && machine.FindSecret(Name) is null) return;
-        using (store.Writing.Enter())
-        {
-            if (RetirementDuty.HasRetired(machine) || DamagedSecrets.NamesOn(machine).Length > 0) return;
-            machine.WriteSecret(Name, revoked);
-            new NodeConfigs(machine).WriteSecrets();
-        }
-    }
-
-    // Null if no node has compared its users with the others.
-    private static string? Find(MachineDirectory machine, LocalNodes nodes, Func<string, string?> secretOf)
-    {
-        if (Membership.IsPending(machine)) return null;
+        if (SetupMarks.IsPending(machine)) return null;
         // The next one is added to the users only before its first use.
         string?[] stored = [secretOf(MachineSecrets.Password), secretOf(MachineSecrets.Former(MachineSecrets.Password))];
         foreach (Endpoint node in machine.Nodes)

@@ -89,7 +89,7 @@ internal sealed class UserPasswords(LocalNodes nodes, Func<bool>? mayGoOn = null
         string[]? Command()
         {
             string[] rules = [.. rulesFor(HashesIn(nodes.Call(node, "ACL", "GETUSER", user)))];
-            if (mayGoOn?.Invoke() == false) throw new MachineException(SecretChange.Overtaken);
+            if (mayGoOn?.Invoke() == false) throw new MachineException(Ledger.Overtaken);
             return rules.Length == 0 ? null : ["ACL", "SETUSER", user, .. rules];
         }
 

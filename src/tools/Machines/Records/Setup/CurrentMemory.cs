@@ -9,6 +9,8 @@ namespace Hexad.Machines;
 /// </summary>
 internal static class CurrentMemory
 {
+    public const long MinNodeBytes = 32L << 20, MaxNodeBytes = 1L << 50;
+
     private const string Name = "current-node-memory";
 
     /// <summary>The text of the settings that a member passes on.</summary>
@@ -19,12 +21,12 @@ internal static class CurrentMemory
         bool isScaled = InfoFields.NumberIn(node.Known(Resize.MemoryEntry)) == bytes;
         if (node.KnownGoal()?.Resize is { IsUnderWay: true, ChangesMemory: true } resize && resize.Target.NodeMemoryBytes > bytes)
             (bytes, isScaled) = (resize.Target.NodeMemoryBytes, true);
-        return isScaled && bytes is >= InitCommand.MinNodeBytes and <= InitCommand.MaxNodeBytes
+        return isScaled && bytes is >= MinNodeBytes and <= MaxNodeBytes
             ? (settings with { NodeMemoryBytes = bytes }).Format()
             : $"{settings.Format()}{Name} {bytes}\n";
     }
 
     /// <summary>Null if the text has no such line, or no size of a node in it.</summary>
     public static long? In(string settings) => InfoFields.NumberIn(new SettingLines(settings, "").Find(Name)?.Value)
-        is >= InitCommand.MinNodeBytes and <= InitCommand.MaxNodeBytes and long bytes ? bytes : null;
+        is >= MinNodeBytes and <= MaxNodeBytes and long bytes ? bytes : null;
 }

@@ -57,7 +57,7 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
             var tls = new ClientTls(new TlsContextOptions { AuthorityFile = file }, null);
             if (Peers.Send(service, tls, "JOIN", $"{token}") is not [var settings, var services, .. var secrets]) throw Strange(service);
             Dictionary<string, string> named = [];
-            foreach ((string name, string text) in ServiceRequests.SecretsIn(secrets))
+            foreach ((string name, string text) in ServiceProtocol.SecretsIn(secrets))
                 if (!named.TryAdd(name, text)) throw Strange(service);
             if (!named.ContainsKey(MachineSecrets.ServiceKey)) throw Strange(service);
             return new Invitation(MachineSettings.Parse(settings, $"The settings of {service.Host}"), Peers.Endpoints(services.Split(' ')),

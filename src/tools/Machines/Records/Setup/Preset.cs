@@ -1,8 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Options;
 
 namespace Hexad.Machines;
@@ -56,13 +56,13 @@ internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<Pre
     }
 
     /// <summary>The other verb must not succeed, since its caller would rely on defaults that the cluster may lack.</summary>
-    public void RequireSame(CommandLine line)
+    public void RequireSame(MachineDirectory machine, CommandText commands)
     {
-        if (Of(line.Directory) == this) return;
-        IEnumerable<string> values = Create.OptionsFor(line.Directory)
+        if (Of(machine) == this) return;
+        IEnumerable<string> values = Create.OptionsFor(machine)
             .Select(option => $"{option.Name} {(this == Create ? option.Value : NodeOptions.Find(option.Name)!.DefaultText)}");
         throw new MachineException($"This machine is set up already, and not by 'hexad {Verb}'. To give its cluster the options of that "
-            + $"command, run: {line.Commands.Program("cli")} config set {string.Join(' ', values)}");
+            + $"command, run: {commands.Program("cli")} config set {string.Join(' ', values)}");
     }
 
     private PresetOption[] OptionsFor(MachineDirectory machine)

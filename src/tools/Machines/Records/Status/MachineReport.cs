@@ -4,7 +4,6 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using System.Text.Json;
-
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -15,17 +14,9 @@ namespace Hexad.Machines;
 /// <param name="MemoryBytes">What the service's processes may use together.</param>
 /// <param name="Disk">The file system of the nodes' directories; the fullest one, if there are several.</param>
 /// <param name="Failures">The duties whose last run has failed, each with the reason.</param>
-/// <param name="Findings">Those of <see cref="OwnFindings"/>.</param>
+/// <param name="Findings">The findings that only the machine itself can make.</param>
 internal sealed record MachineReport(long MemoryBytes, DiskSpace Disk, IReadOnlyList<string> Failures, IReadOnlyList<Finding> Findings)
 {
-    public static MachineReport Measure(MachineDirectory machine, IReadOnlyList<string> failures)
-    {
-        IMachineSystem system = MachineSystem.Current;
-        DiskSpace disk = Enumerable.Range(0, machine.Settings.NodeCount).Select(machine.DataFolder).Where(Files.FolderExists)
-            .DefaultIfEmpty(machine.Root).Select(system.SpaceOf).MinBy(static space => space.FreeBytes);
-        return new MachineReport(system.MemoryLimitBytes, disk, failures, OwnFindings.Of(machine, CommandText.Verbs));
-    }
-
     /// <param name="reply">What <see cref="Encode"/> has returned.</param>
     /// <param name="commands">Writes the commands of the findings.</param>
     /// <param name="otherMachine">The address of the machine that has replied; null if it is this one.</param>

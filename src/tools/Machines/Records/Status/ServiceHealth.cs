@@ -40,7 +40,7 @@ internal sealed record ServiceHealth(string? Silence, IReadOnlyList<string> Fail
         {
             return Peers.Call(machine, service, "REPORT");
         }
-        catch (MachineException e) when (e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal))
+        catch (MachineException e) when (e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal))
         {
             return null;
         }

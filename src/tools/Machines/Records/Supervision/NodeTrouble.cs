@@ -90,7 +90,7 @@ internal sealed record NodeTrouble(TroubleKind Kind, int FailureCount, string Er
     /// <summary>Has the nodes started that are down, and deletes what an earlier run of the service has left.</summary>
     public static void RequestStarts(MachineDirectory machine)
     {
-        bool isRunning = MachineService.IsRunning(machine);
+        bool isRunning = ServiceLock.IsRunning(machine);
         for (int index = 0; index < machine.Nodes.Count; index++)
         {
             if (Of(machine, index) is { } trouble && (trouble.Kind != TroubleKind.DamagedData || !isRunning)) Store(machine, index, null);

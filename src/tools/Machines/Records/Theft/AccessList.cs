@@ -46,7 +46,7 @@ internal sealed record AccessList(IReadOnlyList<AccessEntry> Entries)
     /// <summary>Identifies the contents.</summary>
     public string Code => Digest(Encode());
 
-    public IEnumerable<AccessEntry> Regions => Of(AccessKind.Region);
+    public IEnumerable<AccessEntry> RegionEntries => Of(AccessKind.Region);
 
     public static string Digest(string text) => Convert.ToHexStringLower(SHA256.HashData(LosslessUtf8.GetBytes(text)), 0, DigestBytes);
 
@@ -68,7 +68,7 @@ internal sealed record AccessList(IReadOnlyList<AccessEntry> Entries)
     /// <summary>Strikes entries in all regions. A region takes its entries along.</summary>
     public AccessList Without(IReadOnlyCollection<string> labels)
     {
-        string[] regions = [.. Regions.Where(region => labels.Contains(region.Label)).Select(static region => region.Region)];
+        string[] regions = [.. RegionEntries.Where(region => labels.Contains(region.Label)).Select(static region => region.Region)];
         return new AccessList([.. Entries.Where(entry => !labels.Contains(entry.Label) && !regions.Contains(entry.Region))]);
     }
 

@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
 using Hexad.Control;
 
@@ -9,9 +8,12 @@ namespace Hexad.Machines;
 /// <summary>Says on all machines that a <see cref="Lockout"/> is unfinished. It is among the secrets, which no client reaches.</summary>
 internal static class TheftMark
 {
+    /// <summary>In place of an address, if the secrets have leaked from no present machine.</summary>
+    public const string None = "none";
+
     public const string Name = "theft";
 
-    public static SecretEntry For(IEnumerable<string> stolen) => new(Name, "", string.Join(' ', stolen.DefaultIfEmpty(TheftCommand.None)));
+    public static SecretEntry For(IEnumerable<string> stolen) => new(Name, "", string.Join(' ', stolen.DefaultIfEmpty(None)));
 
     public static bool IsOn(MachineDirectory machine) => machine.FindSecret(Name) is not null;
 
@@ -26,7 +28,7 @@ internal static class TheftMark
     public static IEnumerable<Finding> Findings(MachineDirectory machine, CommandText commands)
     {
         if (machine.FindSecret(Name) is not { } mark) yield break;
-        string stolen = string.Join(',', mark.Split(' ').Where(JoinToken.IsAddress).DefaultIfEmpty(TheftCommand.None));
+        string stolen = string.Join(',', mark.Split(' ').Where(JoinToken.IsAddress).DefaultIfEmpty(None));
         yield return Finding.Risk(FindingCode.TheftUnfinished, "", "The change of secrets after a theft is not finished.",
             "The stolen secrets may still give access.",
             "Unless it is still running, repeat it: " + commands.ForMachine("rotate", "--stolen", stolen).If(Precondition.Chosen));

@@ -45,7 +45,7 @@ internal static class TheftRecord
             string place = node.IsStandby() ? ", on the source if the users follow it" : "";
             yield return Finding.Risk(FindingCode.OldSecretAccepted, $"user:{user}",
                 $"The user {user} still has a password from before the theft.", "The stolen disk has its hash.",
-                $"To replace it{place}: " + commands.ForMachine("add-user", commands.Quoted(user), UserCommand.NewPassword)
+                $"To replace it{place}: " + commands.ForMachine("add-user", commands.Quoted(user), AdvisedFlags.NewPassword)
                     .If(Precondition.Chosen));
         }
 

@@ -96,9 +96,9 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
         using var node = NodeSession.ForVerb(machine, machine.Nodes);
         try
         {
-            BackupAssignment own = BackupActions.OwnBackup(node);
+            BackupAssignment own = OwnBackup.Require(node);
             var log = new ClusterLog(console, CommandText.Verbs);
-            RestoreRehearsal rehearsal = BackupActions.RehearsalOf(own, node, log);
+            RestoreRehearsal rehearsal = OwnBackup.RehearsalOf(own, node, log);
             string[] result = rehearsal.Run(own.Target, new()) == 0
                 ? ["0", $"{rehearsal.Restored.KeyCount}", $"{rehearsal.Restored.UnixMs}"] : ["1", log.Report.ErrorLine];
             console.Flush();

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
 using Hexad.Control;
 
@@ -11,7 +10,7 @@ namespace Hexad.Machines;
 internal sealed class CertificateDuty(MachineDirectory machine) : IDisposable
 {
     private const int PauseMs = 2000;
-    private const string SniOption = "tls-sni-cert-file", TrustOption = "tls-ca-cert-file";
+    private const string TrustOption = "tls-ca-cert-file";
 
     private readonly LocalNodes _nodes = new(machine);
 
@@ -23,17 +22,6 @@ internal sealed class CertificateDuty(MachineDirectory machine) : IDisposable
     public Duty Duty => new("own certificate", PauseMs, Run) { Resources = this };
 
     private OwnCertificate Own => machine.Certificates.Own;
-
-    /// <summary>The options that follow from the certificate in use.</summary>
-    public static (string Name, string Value)[] NodeOptions(MachineDirectory machine)
-    {
-        OwnCertificate own = machine.Certificates.Own;
-        // A public certificate that is damaged must not keep the nodes from starting.
-        if (own.IsPublic) return own.CanBeLoaded() ? [(SniOption, own.AcceptedFile)] : [];
-        TlsFiles ofCluster = machine.Certificates.Files;
-        return CertificateFacts.Of(own.Accepted) is { IsForClients: false }
-            ? [("tls-client-cert-file", ofCluster.CertificateFile), ("tls-client-key-file", ofCluster.KeyFile)] : [];
-    }
 
     public static IEnumerable<Finding> Findings(MachineDirectory machine)
     {
@@ -76,10 +64,10 @@ internal sealed class CertificateDuty(MachineDirectory machine) : IDisposable
     // Setting a file to its own value reloads all.
     private bool TryReload(Endpoint node)
     {
-        if (_nodes.TryCall(node, "CONFIG", "GET", TrustOption, SniOption) is not { } running) return false;
-        Dictionary<string, string> options = NodeOptions(machine).ToDictionary();
+        if (_nodes.TryCall(node, "CONFIG", "GET", TrustOption, CertificateOptions.Sni) is not { } running) return false;
+        Dictionary<string, string> options = CertificateOptions.Of(machine).ToDictionary();
         options[TrustOption] = running.Find(TrustOption)?.Text ?? machine.TrustFile;
-        if (running.Find(SniOption)?.Text == Own.AcceptedFile) options.TryAdd(SniOption, "");
+        if (running.Find(CertificateOptions.Sni)?.Text == Own.AcceptedFile) options.TryAdd(CertificateOptions.Sni, "");
         _nodes.Call(node, ["CONFIG", "SET", .. options.SelectMany(static option => new[] { option.Key, option.Value })]);
         return true;
     }

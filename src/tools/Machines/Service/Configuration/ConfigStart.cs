@@ -46,7 +46,7 @@ internal static class ConfigStart
     private static MachineSettings InEffect(MachineDirectory machine)
     {
         MachineSettings next = machine.Settings;
-        if (Membership.IsPending(machine) || machine.AcceptedSettings is not { } former) return next;
+        if (SetupMarks.IsPending(machine) || machine.AcceptedSettings is not { } former) return next;
         return former with
         {
             Address = next.Address,

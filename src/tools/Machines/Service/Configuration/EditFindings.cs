@@ -70,7 +70,7 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
         return name switch
         {
             "replicas" => (_running.Goal?.Replicas == wanted.ReplicaCount,
-                commands.ForMachine("scale", ScaleVerb.Replicas, $"{wanted.ReplicaCount}").If(Precondition.Chosen)),
+                commands.ForMachine("scale", AdvisedFlags.Replicas, $"{wanted.ReplicaCount}").If(Precondition.Chosen)),
             "spares" => (_running.Goal?.KeepsSpares == wanted.HasSpares, Manage(MachineVerbs.Spares, wanted.HasSpares ? "yes" : "no")),
             "lost-after" => (_running.Goal?.DelayMs == wanted.LostAfterMs,
                 Manage(MachineVerbs.LostAfter, $"{wanted.LostAfterMs / 1000}s")),

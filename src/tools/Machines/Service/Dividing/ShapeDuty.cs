@@ -28,7 +28,7 @@ internal sealed class ShapeDuty(MachineDirectory machine, Membership membership,
 
     private void Run(DutyContext context)
     {
-        if (!machine.Settings.IsUndivided || Membership.IsFounding(machine) || RetirementDuty.HasRetired(machine)) return;
+        if (!machine.Settings.IsUndivided || SetupMarks.IsFounding(machine) || Retirement.HasRetired(machine)) return;
         Reply? copy = _nodes.TryCall(Node, "CLUSTER", "FACTS", "COPY", ClusterGoal.Entry);
         if (copy?.Find(ClusterGoal.Entry) is null) FollowOthers(context);
         else if (DivisionIn(copy) is { } division) TakeTurn(division, context);
@@ -74,7 +74,7 @@ internal sealed class ShapeDuty(MachineDirectory machine, Membership membership,
 
     private IEnumerable<Endpoint> OtherNodes()
     {
-        IEnumerable<Endpoint> nodes = Membership.IsPending(machine)
+        IEnumerable<Endpoint> nodes = SetupMarks.IsPending(machine)
             ? membership.Services().SelectMany(service => machine.Settings.NodesAt(service.Host))
             : NodeSession.AllNodesOf(machine);
         return nodes.Except([Node]);

@@ -79,7 +79,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new RetirementDuty(machine).Duty,
             RetirementDuty.Ending,
             new SecretsDuty(machine, _secrets).DutyWith(restartNodes: () => _exit.TrySetResult(MachineService.RestartNodesCode)),
-            RevokedPasswords.DutyOf(machine, _secrets),
+            RevocationDuty.DutyOf(machine, _secrets),
             new DutyPause(machine).DutyWith(endDuties: () => _exit.TrySetResult(MachineService.PauseCode)),
             Registration.DutyOf(machine),
             new PeerSearch(machine).Duty,

@@ -14,7 +14,7 @@ internal static class IdentityFindings
         if (OwnAddress.Absence(machine, commands) is { } absence) return absence;
         var identity = new MachineIdentity(machine);
         string address = machine.Settings.Address;
-        if (identity.Roster.FindMember(identity.Id) is not { } known || known.Address == address || !MachineService.IsRunning(machine))
+        if (identity.Roster.FindMember(identity.Id) is not { } known || known.Address == address || !ServiceLock.IsRunning(machine))
             return null;
         return Finding.Fault(FindingCode.AddressChanging, address, $"The cluster still has this machine at {known.Address}.",
             "It has yet to reach a majority of the machines.", "Start them. If all have new addresses, name one of these: "

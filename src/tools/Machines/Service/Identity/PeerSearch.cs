@@ -32,12 +32,12 @@ internal sealed class PeerSearch(MachineDirectory machine) : IDisposable
     {
         string[] named = Named(machine);
         bool isRegistered = _identity.IsRegistered;
-        if (named.Length == 0 && (isRegistered || Membership.IsPending(machine))) return;
-        IEnumerable<string> former = isRegistered ? [] : RetirementDuty.LastMembers(machine);
+        if (named.Length == 0 && (isRegistered || SetupMarks.IsPending(machine))) return;
+        IEnumerable<string> former = isRegistered ? [] : MemberList.Read(machine);
         string[] addresses = [.. named.Union(former).Union([machine.Settings.Address])];
         var searches = addresses.ToDictionary(static address => address, address => Ambient.Start(() => Introduce(address)));
         string[] found = Array.FindAll(addresses, address => Ambient.ResultOf(searches[address]));
-        if (isRegistered && !Membership.IsPending(machine)) Name(machine, named.Except(found).Where(address => !MeetsRegion(address)));
+        if (isRegistered && !SetupMarks.IsPending(machine)) Name(machine, named.Except(found).Where(address => !MeetsRegion(address)));
     }
 
     // True if a node of this machine knows a node there under that address already.

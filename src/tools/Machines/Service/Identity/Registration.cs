@@ -45,7 +45,7 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
 
     private void Maintain(DutyContext context)
     {
-        if (Membership.IsPending(machine) || RetirementDuty.HasRetired(machine)) return;
+        if (SetupMarks.IsPending(machine) || Retirement.HasRetired(machine)) return;
         if (MachineFacts.TryRead(node.Facts.ReadCopy) is not { } copy)
         {
             if (!_identity.IsRegistered && machine.Nodes.All(machine.IsUnsound)) ReportThroughOthers();
@@ -65,7 +65,7 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
     // Nodes that have lost their records know no cluster, and the manager looks for them at the former address.
     private void ReportThroughOthers()
     {
-        foreach (string address in PeerSearch.Named(machine).Union(RetirementDuty.LastMembers(machine)).Except([Address]))
+        foreach (string address in PeerSearch.Named(machine).Union(MemberList.Read(machine)).Except([Address]))
         {
             using var other = new NodeSession(machine, machine.Settings.NodesAt(address));
             if (MachineFacts.TryRead(other.Facts.Read)?.Roster.FindMember(_identity.Id) is not { } known) continue;

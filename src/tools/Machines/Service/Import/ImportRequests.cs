@@ -60,7 +60,7 @@ internal static class ImportRequests
         }
         catch (MachineException e)
         {
-            return e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal);
+            return e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
         }
     }
 

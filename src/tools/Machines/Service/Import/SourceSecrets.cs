@@ -101,7 +101,7 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
 
     private void EraseUnused()
     {
-        if (RetirementDuty.HasRetired(machine)) return;
+        if (Retirement.HasRetired(machine)) return;
         _firstSeenAtMs = NamesOn(machine).ToDictionary(static name => name, name => _firstSeenAtMs.GetValueOrDefault(name, Ambient.NowMs));
         if (_firstSeenAtMs.Count == 0 || _node.KnownGoal() is null) return;
         if (Unused(ImportGoal.Parse(_node.Known(ImportGoal.Entry))) is []) return;

@@ -93,7 +93,7 @@ internal sealed class ReturnCheck(MachineDirectory machine, CommandText commands
     private string? TakenPort(NodeConfiguration node)
     {
         IEnumerable<string?> held = Enumerable.Range(0, machine.Nodes.Count).SelectMany(static _ => PortOptions, _running.ValueOf);
-        if (MachineService.IsRunning(machine) && held.Contains(null)) return null;
+        if (ServiceLock.IsRunning(machine) && held.Contains(null)) return null;
         return PortOptions.Where(option => int.TryParse(node.ValueOf(option), out int port) && port > 0 && !held.Contains($"{port}")
                 && TryListen(Address, port) == SocketError.AddressAlreadyInUse)
             .Select(option => $"{PlaceOf(node, option)}: {option} {node.ValueOf(option)} is in use. Free it, or choose another.")

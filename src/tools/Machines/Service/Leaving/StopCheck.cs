@@ -33,7 +33,7 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
     {
         try
         {
-            if (!MachineService.IsRunning(machine)) return null;
+            if (!ServiceLock.IsRunning(machine)) return null;
             string address = (machine.AcceptedSettings ?? machine.Settings).Address;
             IReadOnlyList<Endpoint> places = machine.Settings.NodesAt(address);
             Task<string[]> intents = Ambient.Start(() => StopIntent.FindAmong(machine, MachineAccess.MembersOf(machine).Except([address])));

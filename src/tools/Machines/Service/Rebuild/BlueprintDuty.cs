@@ -25,7 +25,7 @@ internal sealed class BlueprintDuty(MachineDirectory machine, SecretStore store)
 
     private void Run()
     {
-        if (machine.FindSecret(BackupTarget.LoginSecret) is null || RetirementDuty.HasRetired(machine)) return;
+        if (machine.FindSecret(BackupTarget.LoginSecret) is null || Retirement.HasRetired(machine)) return;
         if (FindDue() is not var (backup, draft, digest)) return;
         // A write that fails may have arrived.
         _writtenDigest = "";

@@ -1,6 +1,5 @@
 using System;
 using System.Linq;
-
 using Hexad.Backup;
 using Hexad.Bucket;
 using Hexad.Client;
@@ -11,9 +10,6 @@ namespace Hexad.Machines;
 /// <summary>Carries a <see cref="RebuildPlan"/> out, between the formation of the cluster and the opening of its ports.</summary>
 internal sealed class Rebuilder(MachineDirectory machine)
 {
-    public const string WayOut = "To begin anew, as with another --until or more memory, stop the services of the new machines, and move "
-        + "their directories away. 'hexad restore' in an ordinary new cluster also takes parts of a backup.";
-
     private const int FirstPauseMs = 2000, LongestPauseMs = 120_000, ImportTimeoutMs = 30_000;
 
     private int _pauseMs = FirstPauseMs;
@@ -37,7 +33,7 @@ internal sealed class Rebuilder(MachineDirectory machine)
         {
             _nextAttemptMs = Ambient.NowMs + _pauseMs;
             _pauseMs = Math.Min(2 * _pauseMs, LongestPauseMs);
-            throw new MachineException($"The backup is not restored yet. {e.Message.TrimEnd('.')}. {WayOut}");
+            throw new MachineException($"The backup is not restored yet. {e.Message.TrimEnd('.')}. {RebuildPlan.WayOut}");
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
 
     /// <summary>The address at which another region follows this machine.</summary>
     public Endpoint ClientPort =>
-        machine.ClientPort with { Host = machine.Certificates.AreOwn ? ClientAccess.HostOf(machine) : machine.Settings.Address };
+        machine.ClientPort with { Host = machine.Certificates.AreOwn ? machine.Certificates.ClientHost : machine.Settings.Address };
 
     public void Dispose()
     {

@@ -1,11 +1,5 @@
-// The requests that rest on the machines' own keys. They need neither the certificate authority nor, once pinned, the service key.
-//
-//   KEY caller's-key              ─▶ the machine's key, and how it knows the caller's
-//   INTRODUCE pin proof           ─▶ its own pin and proof
-//   SEALED caller's-key message   ─▶ a message with "+" and the reply, or "-" and an error
 using System;
 using System.Threading;
-
 using Hexad.Client;
 using Hexad.Control;
 
@@ -14,13 +8,6 @@ namespace Hexad.Machines;
 /// <summary>Answers a <see cref="LedgerExchange"/>.</summary>
 internal sealed class SealedRequests(MachineDirectory machine, SecretStore store)
 {
-    public const string Key = "KEY", Introduce = "INTRODUCE", Sealed = "SEALED";
-
-    /// <summary>The requests within a sealed message.</summary>
-    public const string Merge = "MERGE", Apply = "APPLY", Users = "USERS";
-
-    public const string Success = "+", Failure = "-";
-
     // Peers keep asking while a disk hangs, and must leave connections for "hexad status".
     private const int MaxWaitingMerges = RequestListener.MaxConnections / 2;
 
@@ -50,11 +37,13 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
         try
         {
             // The receiver is named, so a machine that passes the message on cannot count as the one that answers it.
-            reply = request[0] == Address ? [Success, .. Dispatch(caller, request[1..])] : [Failure, $"{Address} has answered instead."];
+            reply = request[0] == Address
+                ? [SealedProtocol.Success, .. Dispatch(caller, request[1..])]
+                : [SealedProtocol.Failure, $"{Address} has answered instead."];
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            reply = [Failure, e.Message];
+            reply = [SealedProtocol.Failure, e.Message];
         }
 
         return [key.Seal(callerKey, reply, inReplyTo: message)];
@@ -62,16 +51,17 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
 
     private string[] Dispatch(Pin caller, string[] request) => request switch
     {
-        [Merge, var ledger] => MergeFrom(caller, Ledger.ParseReceived(ledger)),
-        [Apply] => store.TryApply() ? [] : throw new MachineException($"The nodes of {Address} restart, since they have missed a change."),
-        [Users, var claim, var secret] => ChangeUsers(SecretVersion.Parse(claim), SecretEntry.Parse(secret)),
+        [SealedProtocol.Merge, var ledger] => MergeFrom(caller, Ledger.ParseReceived(ledger)),
+        [SealedProtocol.Apply] =>
+            store.TryApply() ? [] : throw new MachineException($"The nodes of {Address} restart, since they have missed a change."),
+        [SealedProtocol.Users, var claim, var secret] => ChangeUsers(SecretVersion.Parse(claim), SecretEntry.Parse(secret)),
         [TheftRequests.Bucket] => TheftRequests.AnswerBucket(machine),
         [TheftRequests.Nodes] => TheftRequests.AnswerNodes(machine),
         [TheftRequests.Close] => TheftRequests.AnswerClose(machine),
         [TheftRequests.Lines] => TheftRequests.AnswerLines(machine),
         [TheftRequests.RestoreLines, var options, var users] => TheftRequests.AnswerRestoreLines(machine, options, users),
         [TheftRequests.PrepareRestart] => TheftRequests.AnswerPrepareRestart(machine),
-        _ => throw new MachineException($"{Address} runs another release, {ServiceRequests.UnknownRequest}"),
+        _ => throw new MachineException($"{Address} runs another release, {ServiceProtocol.UnknownRequest}"),
     };
 
     private Pin RequirePin(Ledger ledger, string key) =>

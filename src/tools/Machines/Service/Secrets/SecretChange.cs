@@ -7,7 +7,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
 using Hexad.Core;
 
@@ -19,8 +18,6 @@ namespace Hexad.Machines;
 /// <param name="region">See <see cref="SecretEntry.Region"/>.</param>
 internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>> services, string region = "")
 {
-    public const string Overtaken = "Another command changes the secrets too. Let it end, and run this one again.";
-
     private const int PatienceMs = 10_000, RetryMs = 1000, NodeTimeoutMs = 700;
 
     private List<Contact> _contacts = [];
@@ -56,7 +53,7 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
         if (region.Length > 0) return;
         // The last round may have been interrupted, or have missed a machine that is back now.
         foreach (Contact behind in Reached.Where(contact => contact.Pin!.SharedDigest != Exchange.Ledger.DigestOf("")))
-            Exchange.Call(behind.Service, SealedRequests.Apply);
+            Exchange.Call(behind.Service, SealedProtocol.Apply);
     }
 
     /// <summary>One step with secrets that are not rotated. An empty text deletes one.</summary>
@@ -95,11 +92,11 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
         try
         {
             foreach (SecretEntry password in secrets.Where(static secret => UserPasswords.Names.Contains(secret.Name)))
-                CallReached(SealedRequests.Users, $"{_claim}", password.Encode());
+                CallReached(SealedProtocol.Users, $"{_claim}", password.Encode());
             // The list is younger than all pins, so it has each machine that is joining.
             List<Endpoint> listed = services();
             Publish(Exchange.Ledger.Revoke(pin => IsLeftOut(pin, listed)).With(secrets));
-            CallReached(SealedRequests.Apply);
+            CallReached(SealedProtocol.Apply);
             // That tells all who has confirmed.
             Exchange.Spread(Reached.Select(static contact => contact.Service));
         }
@@ -120,7 +117,8 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
         (Exchange.Ledger, _claim) = (ledger, ledger.Claim);
         _contacts = Exchange.Spread(_contacts.Select(static contact => contact.Service));
         RequireMajority();
-        if (Exchange.Ledger.Claim != _claim || Exchange.Ledger.Generation != ledger.Generation) throw new MachineException(Overtaken);
+        if (Exchange.Ledger.Claim != _claim || Exchange.Ledger.Generation != ledger.Generation)
+            throw new MachineException(Ledger.Overtaken);
     }
 
     private void CallReached(params string[] request)

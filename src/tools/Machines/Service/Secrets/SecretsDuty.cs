@@ -42,11 +42,11 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
 
     private void Run(Action restartNodes)
     {
-        if (RetirementDuty.HasRetired(machine)) return;
+        if (Retirement.HasRetired(machine)) return;
         Roster roster = new MachineIdentity(machine).Roster;
         Ledger ledger = store.Update(present => present.Revoke(pin => roster.Find(pin.Id) is { State: RosterState.Removed }));
         // A change revokes the keys of machines that are not listed, so a new one waits until it is.
-        if (!Membership.IsPending(machine) && (Ambient.NowMs >= _nextExchangeMs || ledger.Encode() != _exchanged))
+        if (!SetupMarks.IsPending(machine) && (Ambient.NowMs >= _nextExchangeMs || ledger.Encode() != _exchanged))
         {
             (IEnumerable<Endpoint> listed, string[] forgotten) = AskNodes();
             ledger = store.Update(present => present.Revoke(pin => forgotten.Contains(pin.Cluster)));
@@ -69,7 +69,7 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
         catch (Exception e) when (e is MachineException or FactsException)
         {
             // The nodes may be waiting for the very secrets that this fetches. Other duties report them.
-            return (RetirementDuty.LastMembers(machine).Select(machine.Settings.ServiceAt), Array.Empty<string>());
+            return (MemberList.Read(machine).Select(machine.Settings.ServiceAt), Array.Empty<string>());
         }
     }
 
@@ -83,8 +83,8 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
         store.Update(present => ledger.Pins.All(pin => present.PinOf(pin.Key) is not null) ? present.Merge(exchange.Ledger) : present);
         _exchanged = exchange.Ledger.Encode();
         // Another region may have forgotten this one, which no token mends.
-        Endpoint[] members = Array.ConvertAll(RetirementDuty.LastMembers(machine), settings.ServiceAt);
-        Readmission.Note(machine, contacts.FindAll(contact => members.Contains(contact.Service)));
+        Endpoint[] members = Array.ConvertAll(MemberList.Read(machine), settings.ServiceAt);
+        PeerRefusal.Note(machine, contacts.FindAll(contact => members.Contains(contact.Service)));
         return contacts;
     }
 }

@@ -43,7 +43,7 @@ internal static class UnsealedStore
     private static void RequireNeeded(MachineDirectory machine, SecretStore store)
     {
         // A machine that is still joining has no list of the others.
-        if (Membership.IsPending(machine) && !store.Read().IsInUseEverywhere) return;
+        if (SetupMarks.IsPending(machine) && !store.Read().IsInUseEverywhere) return;
         using var node = new NodeSession(machine, machine.Nodes);
         var exchange = new LedgerExchange(machine, store.EnsureKey());
         List<Contact> contacts = exchange.Spread(SecretsDuty.Listed(machine, node));

@@ -9,53 +9,15 @@ using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
 
-internal enum MembershipPhase
-{
-    Starting,
-
-    /// <summary>There are fewer than three machines.</summary>
-    Waiting,
-    Forming,
-
-    /// <summary>The cluster has accepted the machine, and its manager has yet to meet the nodes.</summary>
-    Joining,
-
-    /// <summary>The last attempt has failed, and another follows.</summary>
-    Failing,
-    Member,
-}
-
-/// <summary>A phase, with a sentence for operators and clients.</summary>
-internal sealed record MembershipState(MembershipPhase Phase, string Text)
-{
-    public static readonly MembershipState Member = new(MembershipPhase.Member, "The cluster is set up.");
-
-    /// <summary>How far the copy of a backup or of a source has come; null if that is unknown.</summary>
-    public string? Figures { get; init; }
-
-    /// <summary>Asks the service of this machine.</summary>
-    public static MembershipState Of(MachineDirectory machine) => Parse(Peers.CallOwn(machine, "STATE"));
-
-    public static MembershipState Parse(string[] reply) =>
-        reply is [var word, var text, ..] && Enum.TryParse(word, out MembershipPhase phase) && Enum.IsDefined(phase)
-            ? new MembershipState(phase, text) { Figures = reply.ElementAtOrDefault(2) }
-            : throw new MachineException("A machine of another version has an unknown state.");
-
-    public string[] Encode() => Figures is null ? [$"{Phase}", Text] : [$"{Phase}", Text, Figures];
-}
-
 /// <summary>Takes a machine into its cluster. One thread calls <see cref="Advance"/>; all other members are for any thread.</summary>
 internal sealed class Membership(MachineDirectory machine) : IDisposable
 {
-    // The services of: the first three machines, once they are known; those that a joining machine asks; the source of a standby.
-    private const string FoundingFile = "founding", JoiningFile = "joining", SourceFile = "source";
     private const int AnnouncementMs = 3000;
 
     private readonly LocalNodes _nodes = new(machine);
@@ -63,7 +25,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     private readonly SetupFailures _failures = new();
     private readonly Rebuilder _rebuilder = new(machine);
     private volatile MembershipState _state =
-        IsPending(machine) ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
+        SetupMarks.IsPending(machine) ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
 
     // The cluster that has accepted this machine.
     private ManagedCluster? _cluster;
@@ -80,18 +42,6 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     private IEnumerable<Endpoint> JoiningMachines =>
         _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key)
             .OrderBy(static service => service.Host, StringComparer.Ordinal);
-
-    public static bool IsPending(MachineDirectory machine) => IsFounding(machine) || Files.Exists(machine.PathOf(JoiningFile));
-
-    public static bool IsFounding(MachineDirectory machine) => Files.Exists(machine.PathOf(FoundingFile));
-
-    public static void MarkFounder(MachineDirectory machine, IEnumerable<Endpoint> source)
-    {
-        Write(machine, SourceFile, source);
-        Write(machine, FoundingFile, []);
-    }
-
-    public static void MarkJoining(MachineDirectory machine, IEnumerable<Endpoint> contacts) => Write(machine, JoiningFile, contacts);
 
     public static ClusterGoal GoalOf(MachineSettings settings, IEnumerable<string> addresses) =>
         new([.. addresses.Select(address => MachineAt(settings, address))])
@@ -112,7 +62,8 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
 
     /// <summary>The services of all machines that this one knows, with its own first.</summary>
     public List<Endpoint> Services() => State.Phase == MembershipPhase.Member
-        ? ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry)) : [.. JoiningMachines.Prepend(Self).Union(Read(JoiningFile))];
+        ? ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry))
+        : [.. JoiningMachines.Prepend(Self).Union(Read(SetupMarks.JoiningFile))];
 
     /// <summary>The settings that a new machine inherits.</summary>
     public MachineSettings SettingsToInherit() => DividedSettings.Of(machine, State.Phase != MembershipPhase.Member ? null
@@ -121,7 +72,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     /// <summary>Notes a joining machine, and returns the state of the cluster.</summary>
     public MembershipState Announce(string address)
     {
-        if (Files.Exists(machine.PathOf(JoiningFile))) throw new MachineException($"{Self.Host} is still joining too.");
+        if (Files.Exists(machine.PathOf(SetupMarks.JoiningFile))) throw new MachineException($"{Self.Host} is still joining too.");
         if (State.Phase != MembershipPhase.Member) _announcedAtMs[machine.Settings.ServiceAt(address)] = Ambient.NowMs;
         return State.Phase == MembershipPhase.Waiting ? StateWith(1 + JoiningMachines.Count()) : State;
     }
@@ -132,7 +83,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         if (State.Phase == MembershipPhase.Member || _rebuilder.IsPausing) return;
         try
         {
-            if (IsFounding(machine)) Found(log);
+            if (SetupMarks.IsFounding(machine)) Found(log);
             else Join(log);
             _failures.Succeed();
         }
@@ -158,7 +109,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     private void Found(ClusterLog log)
     {
         // Until the nodes have met, a machine that has died can be replaced.
-        List<Endpoint> founders = Read(FoundingFile) is [_, ..] chosen && _nodes.HaveMet
+        List<Endpoint> founders = Read(SetupMarks.FoundingFile) is [_, ..] chosen && _nodes.HaveMet
             ? chosen : [.. JoiningMachines.Prepend(Self).Take(FounderCount)];
         if (founders.Count < FounderCount)
         {
@@ -168,10 +119,10 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
 
         _foundingLog = log;
         _state = _failures.Begin(StateWith(founders.Count));
-        Write(machine, FoundingFile, founders);
+        SetupMarks.Write(machine, SetupMarks.FoundingFile, founders);
         MachineSettings settings = machine.Settings;
         ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal));
-        List<Endpoint> source = Read(SourceFile);
+        List<Endpoint> source = Read(SetupMarks.SourceFile);
         DividedSettings.RequireShapeOfSource(machine, source);
         if (new ManagedCluster(machine.Nodes[0], machine.Login, log).Form(goal, !settings.IsCache && source.Count == 0) is { } error)
             throw new MachineException(error);
@@ -199,16 +150,17 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
 
         // The others would open theirs soon, but all must serve when the last "hexad join" returns.
         OpenClientPort(RunningNodes());
-        MachineDirectory.Delete(machine.PathOf(FoundingFile));
+        MachineDirectory.Delete(machine.PathOf(SetupMarks.FoundingFile));
         _state = MembershipState.Member;
-        MachineDirectory.Delete(machine.PathOf(SourceFile));
+        MachineDirectory.Delete(machine.PathOf(SetupMarks.SourceFile));
     }
 
     private void Join(ClusterLog log)
     {
         if (_cluster is null)
         {
-            IEnumerable<Endpoint> contacts = PeerSearch.Named(machine).Select(machine.Settings.ServiceAt).Union(Read(JoiningFile));
+            IEnumerable<Endpoint> contacts =
+                PeerSearch.Named(machine).Select(machine.Settings.ServiceAt).Union(Read(SetupMarks.JoiningFile));
             (Endpoint contact, string[] reply) = Peers.CallAny(machine, contacts.Except([Self]), "ANNOUNCE", Self.Host);
             if (MembershipState.Parse(reply) is { Phase: not MembershipPhase.Member } unformed)
             {
@@ -231,7 +183,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         var exchange = new LedgerExchange(machine) { Patience = Patience.OfStart };
         exchange.Spread(ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry)));
         OpenClientPort(machine.Nodes);
-        MachineDirectory.Delete(machine.PathOf(JoiningFile));
+        MachineDirectory.Delete(machine.PathOf(SetupMarks.JoiningFile));
         _state = MembershipState.Member;
     }
 
@@ -240,8 +192,8 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     {
         using var member = new NodeSession(machine, machine.Settings.NodesAt(memberAddress));
         if (new Registration(machine, member).Enter(nodes)) return member.Node;
-        RetirementDuty.Begin(machine);
-        throw new MachineException(RetirementDuty.Explanation(machine));
+        Retirement.Begin(machine);
+        throw new MachineException(Retirement.Explanation(machine));
     }
 
     // A small backup is restored before each machine's ClientPortsDuty has seen them.
@@ -259,9 +211,6 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     {
         if (!hasSucceeded) throw new MachineException(string.Join(' ', log.Report.Errors));
     }
-
-    private static void Write(MachineDirectory machine, string name, IEnumerable<Endpoint> services) =>
-        MachineDirectory.Write(machine.PathOf(name), string.Concat(services.Select(static service => $"{service}\n")));
 
     private List<Endpoint> Read(string name) =>
         Files.Exists(machine.PathOf(name)) ? Peers.Endpoints(Files.ReadAllLines(machine.PathOf(name))) : [];

@@ -86,7 +86,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         // A rotation leaves out a node that is down. So that state ends before the node reads the secrets.
         Publish(_trouble is { Kind: TroubleKind.Failed } failed && _failureCount > 0 ? failed with { Kind = TroubleKind.Restarted } : null);
         _copy.PrepareStart();
-        bool isClientPortClosed = Membership.IsPending(machine);
+        bool isClientPortClosed = SetupMarks.IsPending(machine);
         ILaunchedNode node = Start();
         _damagedFiles = DamagedFiles.Wait;
 
@@ -157,7 +157,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
     private bool TryOpenClientPort()
     {
         using var nodes = new LocalNodes(machine);
-        return !Membership.IsPending(machine) && nodes.TryCall(Address, "CONFIG", "SET", "primary-port-closed", "no") is not null;
+        return !SetupMarks.IsPending(machine) && nodes.TryCall(Address, "CONFIG", "SET", "primary-port-closed", "no") is not null;
     }
 
     private void ForgetFailures()

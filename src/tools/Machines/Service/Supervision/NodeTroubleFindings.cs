@@ -13,7 +13,7 @@ internal static class NodeTroubleFindings
     {
         for (int index = 0; index < machine.Nodes.Count; index++)
         {
-            if (NodeTrouble.Of(machine, index) is { } trouble && MachineService.IsRunning(machine))
+            if (NodeTrouble.Of(machine, index) is { } trouble && ServiceLock.IsRunning(machine))
                 yield return FindingOf(trouble, machine, index, commands);
         }
     }
@@ -59,11 +59,11 @@ internal static class NodeTroubleFindings
     }
 
     private static AdvisedCommand Mend(string folder, Mending mending, CommandText commands) =>
-        commands.ForMachine("mend", Path.GetFileName(folder), MendCommand.FlagOf(mending)).If(Precondition.Chosen);
+        commands.ForMachine("mend", Path.GetFileName(folder), MendAdvice.FlagOf(mending)).If(Precondition.Chosen);
 
     private static Remedy WaysForData(string node, string folder, CommandText commands)
     {
-        Remedy GoOn(Mending mending) => Mend(folder, mending, commands) + ", then " + MendCommand.RecoveryFrom(node, commands);
+        Remedy GoOn(Mending mending) => Mend(folder, mending, commands) + ", then " + MendAdvice.RecoveryFrom(node, commands);
 
         return "choose one way.\n    Only with a backup, whose missing writes are lost: stop the clients, and run "
             + GoOn(Mending.StartEmpty) + ", then " + RestoreOfBackup(commands)

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
 
 namespace Hexad.Machines;
@@ -9,12 +8,9 @@ namespace Hexad.Machines;
 /// <summary>The end of <c>rotate password --finish</c>: the clients that are still connected with the old password.</summary>
 internal static class OldClients
 {
-    public const string Request = "OLD-CLIENTS";
-
     public static readonly Flag Option =
         new("--close-old-clients", "", "With password --finish: closes the connections that the old password has opened");
 
-    private const string Count = "count", Close = "close";
     private const int MaxNamedHosts = 5;
 
     public static void CheckOption(CommandLine line)
@@ -27,16 +23,17 @@ internal static class OldClients
     public static void Report(CommandLine line, IEnumerable<Endpoint> services)
     {
         bool closes = line.Has(Option.Name);
+        string action = closes ? OldClientRequests.Close : OldClientRequests.Count;
         List<string> hosts = [], failures = [];
         foreach (Endpoint service in services)
         {
             try
             {
-                hosts.AddRange(Peers.Call(line.Machine, service, Request, closes ? Close : Count));
+                hosts.AddRange(Peers.Call(line.Machine, service, OldClientRequests.Request, action));
             }
             catch (MachineException e)
             {
-                bool isOlder = e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal);
+                bool isOlder = e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
                 failures.Add($"Clients with the old password may still be connected to {service.Host}. "
                     + (isOlder ? "Its release cannot tell; they are disconnected when you upgrade it." : e.Message));
             }
@@ -47,15 +44,6 @@ internal static class OldClients
         else if (failures.Count == 0) line.Print("No client is connected with the old password.");
         if (closes && failures.Count > 0) throw new MachineException(string.Join('\n', failures));
         foreach (string failure in failures) line.Warn(failure);
-    }
-
-    /// <summary>Answers <see cref="Request"/> with the host of each such connection.</summary>
-    public static string[] Answer(MachineDirectory machine, string action)
-    {
-        var connections = new OldConnections(machine);
-        string[] peers = connections.Clients();
-        if (action == Close) connections.CloseClients();
-        return [.. peers.Select(static peer => peer[..peer.LastIndexOf(':')])];
     }
 
     private static string Describe(CommandLine line, List<string> hosts)

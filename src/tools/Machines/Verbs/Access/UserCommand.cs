@@ -8,7 +8,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad add-user</c> creates a user for an application. Remarks go to standard error, so the password can be saved.</summary>
 internal static class UserCommand
 {
-    public const string NewPassword = "--new-password";
+    public const string NewPassword = AdvisedFlags.NewPassword;
 
     public static readonly MachineCommand Command = new("add-user", "NAME", """
         Creates a user for an application, and prints its password once. It may use all keys, channels and scripts.

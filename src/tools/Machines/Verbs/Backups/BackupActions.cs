@@ -1,5 +1,4 @@
 using System;
-
 using Hexad.Backup;
 using Hexad.Bucket;
 using Hexad.Client;
@@ -16,7 +15,7 @@ internal static class BackupActions
     public static int TakeSnapshot(CommandLine line)
     {
         using NodeSession node = NodeSession.ToCluster(line.Machine);
-        BackupAssignment own = OwnBackup(node);
+        BackupAssignment own = OwnBackup.Require(node);
         if (node.IsStandby()) throw new MachineException("This cluster is a standby. Run this in the region that takes the writes.");
         line.Print($"Taking a snapshot for {own.Place}. It goes on if you interrupt this command.");
         string[] reply = AskWriter(line.Machine, node, BackupRequests.Snapshot, whenSlow: failure => ExplainWait(line, node, failure));
@@ -34,7 +33,7 @@ internal static class BackupActions
         if (line.Argument is { } place) return Rehearse(new RestoreRehearsal(log), place, RestoreVerb.AccessTo(place, line), log);
         MachineDirectory machine = line.Machine;
         using NodeSession node = NodeSession.ToCluster(machine);
-        BackupAssignment own = OwnBackup(node);
+        BackupAssignment own = OwnBackup.Require(node);
         if (!node.IsStandby() && own.ReaderIn(node.Readers())?.IdleMs is > BackupAssignment.SilenceMs and var idleMs)
             log.Warn($"*** The backup on {own.Machine} has been silent for {idleMs / 1000} s. See '{line.Typed("status")}'.");
         if (own.IsBucket)
@@ -43,11 +42,11 @@ internal static class BackupActions
             BucketOptions stored = BackupTarget.StoredOptions(machine)
                 ?? throw new MachineException($"This machine lacks the login of the bucket. Run: {line.Typed($"backup {own.Target}")}");
             BucketOptions options = stored with { Chain = machine.Settings.Cluster, KeyFile = keyFile ?? stored.KeyFile };
-            return Rehearse(RehearsalOf(own, node, log), own.Target, options, log);
+            return Rehearse(OwnBackup.RehearsalOf(own, node, log), own.Target, options, log);
         }
 
         if (keyFile is not null) throw MachineException.Usage("Only a bucket has a key and a login.");
-        if (own.Machine == machine.Settings.Address) return RehearsalOf(own, node, log).Run(own.Target, new());
+        if (own.Machine == machine.Settings.Address) return OwnBackup.RehearsalOf(own, node, log).Run(own.Target, new());
         line.Print($"The backup is in {own.Place}, which checks it now.");
         string[] reply = AskWriter(machine, node, BackupRequests.Check);
         line.Print(reply[^1].TrimEnd());
@@ -62,29 +61,13 @@ internal static class BackupActions
         if (line.Argument is not null)
             throw MachineException.Usage($"{MachineVerbs.PruneUntil} takes no target. It shortens the running backup.");
         using NodeSession node = NodeSession.ToCluster(line.Machine);
-        BackupAssignment own = OwnBackup(node);
+        BackupAssignment own = OwnBackup.Require(node);
         if (own.IsBucket) throw new MachineException("The history in a bucket is shortened with --max-age.");
         if (own.Machine != line.Machine.Settings.Address) throw new MachineException($"The backup is in {own.Place}. Run this there.");
         var tool = ToolCall.Of(line, []);
         var folder = new HistoryFolder(own.Target) { RequiredId = own.RequiredId(node.Readers()) };
         return new PruneCommand(tool.Request with { Until = time }, tool.Log, folder) { IsOfService = true }.Run();
     }
-
-    public static BackupAssignment OwnBackup(NodeSession node)
-    {
-        node.RequireCluster();
-        return BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true } own ? own : throw NoBackup();
-    }
-
-    public static MachineException NoBackup() =>
-        new("This cluster keeps no backup. To begin one: hexad backup s3://BUCKET/PREFIX", ErrorCode.NoBackup);
-
-    /// <summary>The cluster's own backup must also be the right one, and current.</summary>
-    public static RestoreRehearsal RehearsalOf(BackupAssignment own, NodeSession node, ClusterLog log) => new(log)
-    {
-        RequiredId = own.RequiredId(node.Readers()),
-        RequiredUnixMs = node.IsStandby() ? 0 : Ambient.UnixMs - ChangeFindings.UploadToleranceMs,
-    };
 
     private static int Rehearse(RestoreRehearsal rehearsal, string place, BucketOptions options, ClusterLog log)
     {
@@ -96,7 +79,7 @@ internal static class BackupActions
 
     private static void ExplainWait(CommandLine line, NodeSession node, string? failure)
     {
-        BackupAssignment own = OwnBackup(node);
+        BackupAssignment own = OwnBackup.Require(node);
         long? untilMs = own.RestorableUntilMs(node.Readers());
         string end = untilMs is { } ms ? $" The backup has nothing after {TimeText.Of(ms)} so far." : "";
         string work = own.IsBucket ? "The snapshot is being written, or the bucket is slow to take it." : "The snapshot is being written.";
@@ -121,11 +104,11 @@ internal static class BackupActions
                     whenSlow?.Invoke(failure);
                 }
 
-                Endpoint service = machine.Settings.ServiceAt(OwnBackup(node).Machine);
+                Endpoint service = machine.Settings.ServiceAt(OwnBackup.Require(node).Machine);
                 if (Peers.Call(machine, service, request, name) is [_, ..] result) return result;
                 (healthyAtMs, failure) = (Ambient.NowMs, null);
             }
-            catch (MachineException e) when (e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal))
+            catch (MachineException e) when (e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal))
             {
                 throw new MachineException($"{e.Message} It writes the backup, so upgrade it first.");
             }

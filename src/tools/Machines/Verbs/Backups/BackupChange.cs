@@ -29,7 +29,7 @@ internal sealed record BackupChange(string Machine, string? Target, long UnixMs)
     public BackupAssignment ApplyTo(BackupAssignment? present)
     {
         BackupAssignment next = Target is not null ? BackupAssignment.After(present, Machine, Target)
-            : present is { IsOn: true } ? present : throw BackupActions.NoBackup();
+            : present is { IsOn: true } ? present : throw OwnBackup.NoBackup();
         if (Break is not null) next = next.Renewed();
         string wanted = MaxAge ?? next.NextAge?.Age ?? next.MaxAge;
         if (PrunesNow || AgeBefore(present) is not { } before || !IsShorter(wanted, before))

@@ -114,7 +114,7 @@ internal static class BackupCommands
             catch (MachineException e)
             {
                 // A machine of 0.6.0 does not write on beside a successor.
-                bool isOlder = e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal);
+                bool isOlder = e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
                 if (!isOlder || address == ended.Machine) line.Warn($"{warning} {e.Message}");
             }
         }
@@ -140,7 +140,7 @@ internal static class BackupCommands
         try
         {
             using var node = NodeSession.ForVerb(line.Machine, line.Machine.Nodes);
-            BackupAssignment own = BackupActions.OwnBackup(node);
+            BackupAssignment own = OwnBackup.Require(node);
             state = $"The present one goes to {own.Place}, and keeps {BackupChange.InWords(own.MaxAge)} of history. "
                 + $"For its times: {line.Typed($"backup {List.Name}")}";
         }
@@ -175,7 +175,7 @@ internal static class BackupCommands
             throw new MachineException($"A backup needs the log of changes: {line.Commands.Tool($"changes {node.Node} on")}");
         if (next.IsBucket)
         {
-            if (next.Target == present?.Target) change = change with { Break = BucketServer.ChangeBy(line) };
+            if (next.Target == present?.Target) change = change with { Break = BucketSetup.ServerChange(line) };
             bool isOther = next.Target != present?.Target || change.Break is not null;
             return isOther && BucketSetup.FindAgeMs(line, next.Target) is { } ms ? change with { FoundAge = $"{ms / 1000}s" } : change;
         }

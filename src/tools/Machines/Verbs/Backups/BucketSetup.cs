@@ -1,6 +1,5 @@
 using System;
 using System.IO;
-
 using Hexad.Backup;
 using Hexad.Bucket;
 using Hexad.Client;
@@ -55,4 +54,10 @@ internal static class BucketSetup
     public static void PrintNotice(CommandLine line, bool keepsKey) => line.Print(keepsKey
         ? $"This has not changed {line.Machine.SecretFile(BackupTarget.KeySecret)}. Keep its copy outside the cluster."
         : BackupTarget.KeyNotice(line.Machine));
+
+    /// <summary>Says that this command's login names another server than the stored one; null if it does not.</summary>
+    public static string? ServerChange(CommandLine line) =>
+        BackupTarget.LoginInEnvironment(line.Has(InstanceRole.Name)).TryGetValue(BackupTarget.LoginSecret, out string? given)
+        && line.Machine.FindSecret(BackupTarget.LoginSecret) is { } stored && BucketServer.Of(stored) != BucketServer.Of(given)
+            ? $"The bucket has been at {BucketServer.Of(stored)}, and this login is for {BucketServer.Of(given)}." : null;
 }

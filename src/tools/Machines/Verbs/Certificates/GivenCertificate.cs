@@ -63,7 +63,7 @@ internal sealed record GivenCertificate(string Pem, CertificateSource Source, st
         bool actsForService = ServiceUser.IsNeededFor(machine);
         if (actsForService && CertbotHook.FileFor(source) is not null) return RenewalWay.ByHook;
         if ((ServiceUser.HiddenFolderOf(source.CertificateFile) ?? ServiceUser.HiddenFolderOf(source.KeyFile)) is { } hidden
-            && new ServiceControl(machine).UsesSystemd)
+            && SystemdUnit.Manages(machine))
         {
             throw new MachineException($"systemd hides {hidden} from the service. Keep the files elsewhere, such as below /etc, or leave "
                 + "--follow-cert out, and run 'hexad certificate' with them after each renewal.");

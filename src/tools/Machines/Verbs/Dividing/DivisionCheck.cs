@@ -38,7 +38,8 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
         long capacity = ClusterSize.CapacityOf(shardCount, observation.Size.NodeMemoryBytes);
         foreach (RegionSize standby in observation.Standbys.Where(region => region.IsKnown && region.CapacityBytes < capacity))
         {
-            yield return $"The standby {standby.Name} keeps its size, for {ScaleObservation.CapacityText(standby.CapacityBytes)}. This cluster "
+            yield return $"The standby {standby.Name} keeps its size, "
+                + $"for {ScaleObservation.CapacityText(standby.CapacityBytes)}. This cluster "
                 + $"will hold {ScaleObservation.CapacityText(capacity)}, so it can outgrow the standby, which then stops following. "
                 + $"Afterwards, see 'hexad scale' on {standby.Machine}.";
         }
@@ -65,7 +66,7 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
                 + Commands.ForMachine("regions", "--forget", region.Name).If(Precondition.GoneForGood, region.Name));
         }
 
-        ManagedState state = ScaleObservation.StateAt(link.Session, machine, Commands);
+        ManagedState state = ClusterObserver.StateAt(link.Session, machine, Commands);
         bool follows = StandbyStatus.Of(state.Cluster) is { State: StandbyState.Following, NeedsOperator: false };
         if ((follows ? WhyNotReady(state) : "it does not follow this cluster") is not { } reason) return null;
         return Finding.Risk(FindingCode.StandbyNotReady, region.Name, $"The region {region.Name} cannot take part: {reason}.", WhyStandby,

@@ -83,5 +83,5 @@ internal static class DrainCommand
     }
 
     private static bool HasStopped(MachineDirectory machine, string name) =>
-        name == machine.Settings.Address ? !MachineService.IsRunning(machine) : !ServiceHealth.Of(machine, name).Answers;
+        name == machine.Settings.Address ? !ServiceLock.IsRunning(machine) : !ServiceHealth.Of(machine, name).Answers;
 }

@@ -1,7 +1,5 @@
 using System.Linq;
-
 using Hexad.Client;
-using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
@@ -18,13 +16,13 @@ internal static class UploadBacklog
     {
         // What is written from now on, the successor reads from the nodes' logs.
         long startMs = Ambient.NowMs, endMs = startMs + PatienceMs;
-        (string Folder, string Failure)[] backlog = Ask(line.Machine, address, startMs);
+        (string Folder, string Failure)[] backlog = PendingUploads.Ask(line.Machine, address, startMs);
         if (backlog.Length > 0) line.Print($"Waiting until {address} has uploaded its part of the backup. The drain begins after that.");
         for (long healthyAtMs = Ambient.NowMs; backlog.Length > 0 && Ambient.NowMs - healthyAtMs <= FailureMs && Ambient.NowMs < endMs;)
         {
             if (backlog.Any(static spool => spool.Failure.Length == 0)) healthyAtMs = Ambient.NowMs;
             Ambient.Sleep(PollEveryMs);
-            backlog = Ask(line.Machine, address, startMs);
+            backlog = PendingUploads.Ask(line.Machine, address, startMs);
         }
 
         if (backlog.Length == 0) return null;
@@ -32,26 +30,5 @@ internal static class UploadBacklog
             $"{spool.Folder} on {address} has history that its bucket lacks, and the drain ends its upload. {spool.Failure}")]);
         return $"First copy {string.Join(" and ", backlog.Select(static spool => spool.Folder))} to another machine, and there move it "
             + "into the directory 'backup' beside machine.conf, with the same owner. That machine then uploads the history.";
-    }
-
-    /// <summary>Whether the bucket gets, within a short wait, all that the machine has now.</summary>
-    public static bool IsUploaded(MachineDirectory machine, string address)
-    {
-        long startMs = Ambient.NowMs;
-        return Polling.Until(() => Ask(machine, address, startMs).Length == 0, 4 * FailureMs, PollEveryMs);
-    }
-
-    private static (string, string)[] Ask(MachineDirectory machine, string address, long startMs)
-    {
-        try
-        {
-            string[] reply = Peers.Call(machine, machine.Settings.ServiceAt(address), BackupRequests.Backlog, $"{Ambient.NowMs - startMs}");
-            return [.. reply.Chunk(2).Select(static pair => (pair[0], pair[^1]))];
-        }
-        catch (MachineException)
-        {
-            // The drain itself deals with a silent machine, and release 0.6.0 cannot tell.
-            return [];
-        }
     }
 }

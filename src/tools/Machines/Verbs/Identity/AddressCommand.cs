@@ -34,7 +34,7 @@ internal static class AddressCommand
         Check(line, address);
 
         var control = new ServiceControl(machine);
-        if (MachineService.IsRunning(machine)) new StopCommands(line).StopForChange();
+        if (ServiceLock.IsRunning(machine)) new StopCommands(line).StopForChange();
         if (ServiceUser.IsNeededFor(machine)) WriteAsService(address, peers);
         else Write(machine, address, peers);
         machine.Settings = machine.Settings with { Address = address };
@@ -72,7 +72,7 @@ internal static class AddressCommand
         string[] faults = [.. check.Faults.Union(check.Nodes.Select(new ReturnCheck(moved, line.Commands).LackOfRoom).OfType<string>())];
         if (faults.Length > 0) throw new MachineException($"{string.Join('\n', faults)}\nNothing was changed.");
         if (address == machine.Settings.Address) return;
-        if (Membership.IsFounding(machine))
+        if (SetupMarks.IsFounding(machine))
         {
             throw new MachineException($"The cluster is not formed yet, and has no data of its own. Run '{line.Typed("service stop")}' on "
                 + "its machines, move their directories away, and begin again with 'hexad create'.");

@@ -11,11 +11,10 @@ internal sealed class ServiceControl(MachineDirectory machine)
 {
     public const string Starting = "Starting the service";
 
-    private const string Unit = "hexad.service";
+    private const string Unit = SystemdUnit.Name;
     private const int PollEveryMs = 100, ReadyMs = 30_000, NodesMs = 10_000, JoinMs = 60_000, StopMs = 600_000;
 
-    public bool UsesSystemd => machine.Root == MachineDirectory.PackagePath && Files.FolderExists("/run/systemd/system")
-        && Execute("systemctl", "cat", Unit) == 0;
+    public bool UsesSystemd => SystemdUnit.Manages(machine);
 
     private string Log => UsesSystemd ? "'journalctl -u hexad'" : machine.LogFile;
 
@@ -45,11 +44,11 @@ internal sealed class ServiceControl(MachineDirectory machine)
     public void Start()
     {
         NodeTrouble.RequestStarts(machine);
-        if (MachineService.IsRunning(machine)) return;
+        if (ServiceLock.IsRunning(machine)) return;
         if (UsesSystemd)
         {
             // Root has written a new directory. Once the service has run, it could lead root to other files.
-            if (!MachineService.HasRun(machine))
+            if (!ServiceLock.HasRun(machine))
                 Require("chown", "-RhP", $"--reference={Path.GetDirectoryName(machine.Root)}", machine.Root);
             Require("systemctl", "enable", "--quiet", Unit);
             Require("systemctl", "restart", Unit);
@@ -58,17 +57,17 @@ internal sealed class ServiceControl(MachineDirectory machine)
 
         if (Files.Exists(machine.LogFile)) Files.Move(machine.LogFile, machine.LogFile + ".1", overwrite: true);
         int pid = MachineSystem.Current.StartDetached(MachineService.ArgumentsFor(machine, "run"), machine.LogFile);
-        while (MachineSystem.Current.IsAlive(pid) && !MachineService.IsRunning(machine)) Ambient.Sleep(PollEveryMs / 5);
+        while (MachineSystem.Current.IsAlive(pid) && !ServiceLock.IsRunning(machine)) Ambient.Sleep(PollEveryMs / 5);
     }
 
     /// <summary>Stops the service, whose primaries hand over first.</summary>
     public void Stop()
     {
         if (UsesSystemd) Require("systemctl", "stop", Unit);
-        if (!MachineService.IsRunning(machine)) return;
+        if (!ServiceLock.IsRunning(machine)) return;
         if (!int.TryParse(Files.ReadAllText(machine.PidFile), out int pid) || pid <= 0 || !MachineSystem.Current.Terminate(pid))
             throw new MachineException($"Cannot stop the process of {machine.PidFile}.");
-        for (long start = Ambient.NowMs; MachineService.IsRunning(machine); Ambient.Sleep(PollEveryMs))
+        for (long start = Ambient.NowMs; ServiceLock.IsRunning(machine); Ambient.Sleep(PollEveryMs))
             if (Ambient.NowMs - start > StopMs) throw new MachineException($"The service has not stopped. See {machine.NodeFolder(0)}.");
     }
 
@@ -151,8 +150,8 @@ internal sealed class ServiceControl(MachineDirectory machine)
 
     public void RequireRunning()
     {
-        if (MachineService.IsRunning(machine)) return;
-        if (RetirementDuty.HasRetired(machine)) throw new MachineException(RetirementDuty.Explanation(machine));
+        if (ServiceLock.IsRunning(machine)) return;
+        if (Retirement.HasRetired(machine)) throw new MachineException(Retirement.Explanation(machine));
         throw new MachineException($"The service has ended. See {Log}."
             + (Files.Exists(machine.LogFile) ? "\n" + string.Join('\n', Files.ReadLines(machine.LogFile).TakeLast(5)) : ""));
     }

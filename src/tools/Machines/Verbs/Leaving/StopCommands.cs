@@ -46,7 +46,7 @@ internal sealed class StopCommands(CommandLine line)
     public void RestartWithSecrets(Action change, bool isCutOff)
     {
         var control = new ServiceControl(Machine);
-        if (MachineService.IsRunning(Machine) && !control.UsesSystemd && !ServiceUser.IsNeededFor(Machine))
+        if (ServiceLock.IsRunning(Machine) && !control.UsesSystemd && !ServiceUser.IsNeededFor(Machine))
         {
             using IDisposable? intent = StopIntent.Declare(Machine);
             Ask();
@@ -72,7 +72,7 @@ internal sealed class StopCommands(CommandLine line)
     /// <summary>The service checks its files too, but only its log would tell.</summary>
     public void CheckFiles()
     {
-        if (MachineService.IsRunning(Machine) || RetirementDuty.HasRetired(Machine)) return;
+        if (ServiceLock.IsRunning(Machine) || Retirement.HasRetired(Machine)) return;
         var check = new ConfigCheck(Machine);
         check.RequireAnyNode();
         foreach (string text in check.Faults.Concat(ConfigStart.Changes(check))) line.Print(text);
@@ -82,7 +82,7 @@ internal sealed class StopCommands(CommandLine line)
     {
         Finding[] findings = [.. EditFindings.Of(Machine, line.Commands)];
         // A machine that was taken out while it was off learns that soon after its start, and gives its files up.
-        if (RetirementDuty.HasRetired(Machine)) throw new MachineException(RetirementDuty.Explanation(Machine));
+        if (Retirement.HasRetired(Machine)) throw new MachineException(Retirement.Explanation(Machine));
         foreach (Finding found in findings) line.Print($"{found.Problem} {found.Reason} {found.Remedy}");
     }
 
@@ -109,7 +109,7 @@ internal sealed class StopCommands(CommandLine line)
     private void StopAfter(Action confirm)
     {
         using IDisposable? intent = StopIntent.Declare(Machine);
-        if (MachineService.IsRunning(Machine)) confirm();
+        if (ServiceLock.IsRunning(Machine)) confirm();
         line.ShowProgress("Stopping the service");
         new ServiceControl(Machine).Stop();
     }
@@ -124,10 +124,7 @@ internal sealed class StopCommands(CommandLine line)
     {
         string[] objections = [.. Objections(check)];
         foreach (string objection in objections) line.Warn(objection);
-        if (objections.Length == 0 || line.Has(Yes.Name) || !line.Console.IsInteractive) return;
-        line.Console.Write("Stop it anyway? (type 'yes' to accept): ");
-        line.Console.Flush();
-        if (line.Console.ReadLine()?.Trim() != "yes")
+        if (objections.Length > 0 && !Consent.Accepts(line, "Stop it anyway?"))
             throw new MachineException($"Nothing was stopped. See '{line.Typed("status")}'.", ErrorCode.NotConfirmed);
     }
 }

@@ -155,7 +155,7 @@ internal sealed class RebuildSource
     {
         if (line.Has(KeyFile) || line.Has(BucketSetup.InstanceRole.Name))
             throw new MachineException("Only a bucket has a key and a login.");
-        if (new ServiceControl(line.Directory).UsesSystemd && !(BackupTarget.IsInPackageFolder(place) && ServiceUser.CanRead(place)))
+        if (SystemdUnit.Manages(line.Directory) && !(BackupTarget.IsInPackageFolder(place) && ServiceUser.CanRead(place)))
             throw new MachineException($"The service restores the backup. Put it below {BackupTarget.PackageFolder}, for the user hexad.");
     }
 
@@ -206,8 +206,8 @@ internal sealed class RebuildSource
             yield return $"Its machines had {NewMachine.Nodes(former)}, which is more. '{_line.Typed("scale")}' will show how to grow.";
         if (CapacityOf(settings, machineCount) is var capacity && capacity < _blueprint.DataBytes)
         {
-            yield return $"Warning: The latest data takes {NewMachine.Size(_blueprint.DataBytes)}, and {machineCount} such machines are "
-                + $"meant for {NewMachine.Size(capacity)}. The restore stops if it does not fit.";
+            yield return $"Warning: The latest data takes {SizeText.Of(_blueprint.DataBytes)}, and {machineCount} such machines are "
+                + $"meant for {SizeText.Of(capacity)}. The restore stops if it does not fit.";
         }
     }
 

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -22,8 +21,8 @@ internal static class MendCommand
           slots     Ends the report of slots that serve without their keys since 'recover'.
         """,
         [
-            new(FlagOf(Mending.StartEmpty), "", "Sets the node's files aside, so that a backup can be restored"),
-            new(FlagOf(Mending.LoadAnyway), "", "Loads what can be read of them. Values may be wrong, and writes missing"),
+            new(MendAdvice.FlagOf(Mending.StartEmpty), "", "Sets the node's files aside, so that a backup can be restored"),
+            new(MendAdvice.FlagOf(Mending.LoadAnyway), "", "Loads what can be read of them. Values may be wrong, and writes missing"),
             new("--token", "TOKEN", "For secrets: what 'hexad token' prints on another machine; - reads it from the input"),
             new("--no-restart", "", "For secrets: leaves the restart to you"),
             new(LostKeys.AcceptFlag, "SLOTS", "For slots: those whose keys you will not restore"),
@@ -37,17 +36,11 @@ internal static class MendCommand
         })
     { Example = "node-1 --start-empty\nsecrets --token TOKEN" };
 
-    public static string FlagOf(Mending mending) => $"--{Codes.Of(mending)}";
-
-    /// <summary>The command that lets a shard go on with a mended node.</summary>
-    public static AdvisedCommand RecoveryFrom(string node, CommandText commands) =>
-        commands.ForMachine(MachineVerbs.Recover, RecoverVerb.From.Name, node).If(Precondition.Chosen);
-
     private static int MendSecrets(CommandLine line)
     {
         MachineDirectory machine = line.Machine;
         string[] damaged = DamagedSecrets.NamesOn(machine);
-        bool isRefused = Readmission.RefusalOf(machine) is not null;
+        bool isRefused = PeerRefusal.RefusalOf(machine) is not null;
         if (damaged.Length == 0 && !isRefused && !line.Has("--token")) throw new MachineException("No secret of this machine is damaged.");
         string typed = line.Value("--token") ?? throw MachineException.Usage($"Add --token. {JoinToken.Advice}");
         JoinToken token = JoinToken.Parse(typed == "-" ? line.Console.ReadLine() ?? "" : typed);
@@ -83,7 +76,7 @@ internal static class MendCommand
         bool isCutOff = !DamagedSecrets.NamesOn(machine).Contains(MachineSecrets.BusSecret)
             && !machine.AcceptedSecrets(MachineSecrets.BusSecret).Intersect(invitation.Secrets.Values).Any();
         if (!line.Has("--no-restart")) new StopCommands(line).RestartWithSecrets(Write, isCutOff);
-        else if (MachineService.IsRunning(machine)) throw new MachineException($"First run '{line.Typed("service stop")}'.");
+        else if (ServiceLock.IsRunning(machine)) throw new MachineException($"First run '{line.Typed("service stop")}'.");
         else Write();
         if (!line.Has("--no-restart")) Readmission.AwaitAdmission(machine, line.Commands);
         line.Print("This machine has the present secrets, and keeps its data.");
@@ -102,8 +95,8 @@ internal static class MendCommand
         string[] names = [.. machine.Nodes.Select((_, each) => Path.GetFileName(machine.NodeFolder(each)))];
         int index = Array.IndexOf(names, line.Argument);
         if (index < 0) throw MachineException.Usage($"Name what to mend: {string.Join(", ", names)}, secrets or slots.");
-        if (Array.FindAll(Enum.GetValues<Mending>(), each => line.Has(FlagOf(each))) is not [var mending])
-            throw MachineException.Usage($"Add either {FlagOf(Mending.StartEmpty)} or {FlagOf(Mending.LoadAnyway)}.");
+        if (Array.FindAll(Enum.GetValues<Mending>(), each => line.Has(MendAdvice.FlagOf(each))) is not [var mending])
+            throw MachineException.Usage($"Add either {MendAdvice.FlagOf(Mending.StartEmpty)} or {MendAdvice.FlagOf(Mending.LoadAnyway)}.");
         RequireService(line);
         if (NodeTrouble.Of(machine, index) is not ({ IsDamage: true } or { HasUnfitData: true }))
             throw new MachineException($"{names[index]} has no damaged files now. See '{line.Typed("status")}'.");
@@ -115,7 +108,8 @@ internal static class MendCommand
             throw new MachineException($"The service has yet to restart {names[index]}. See its log.");
         AwaitLoad(line, index);
         Endpoint? good = GoodCopyBeside(machine, machine.Nodes[index]);
-        line.Print($"{names[index]} runs. If its shard stays stopped: {RecoveryFrom($"{good ?? machine.Nodes[index]}", line.Commands)}");
+        AdvisedCommand recovery = MendAdvice.RecoveryFrom($"{good ?? machine.Nodes[index]}", line.Commands);
+        line.Print($"{names[index]} runs. If its shard stays stopped: {recovery}");
         if (good is not null) line.Print($"That goes on with {good}, whose copy is in sync and not damaged.");
         else if (mending == Mending.StartEmpty)
             line.Print("Stop the clients before that, until you have run the 'hexad restore' that it prints.");
@@ -148,6 +142,6 @@ internal static class MendCommand
 
     private static void RequireService(CommandLine line)
     {
-        if (!MachineService.IsRunning(line.Machine)) throw new MachineException($"First run '{line.Typed("service start")}'.");
+        if (!ServiceLock.IsRunning(line.Machine)) throw new MachineException($"First run '{line.Typed("service start")}'.");
     }
 }

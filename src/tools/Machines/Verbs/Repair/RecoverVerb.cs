@@ -5,7 +5,8 @@ namespace Hexad.Machines;
 /// <summary><c>hexad recover</c></summary>
 internal static class RecoverVerb
 {
-    public static readonly Flag From = new("--from", "HOST:PORT", "The node whose data to go on with (default: the one with the most)");
+    public static readonly Flag From =
+        new(AdvisedFlags.RecoverFrom, "HOST:PORT", "The node whose data to go on with (default: the one with the most)");
 
     public static readonly MachineCommand Command = new(MachineVerbs.Recover, "", """
         Lets shards serve again after the loss of several machines.

@@ -9,8 +9,8 @@ using Hexad.Core;
 namespace Hexad.Machines;
 
 /// <summary>The shape into which a single shard would be divided, and what that would do to the calls that it has observed.</summary>
-internal sealed class DivisionPlan(ScaleObservation observation, ObservedNode primary,
-    DivisionForecast forecast, int shardCount, bool isForced)
+internal sealed class DivisionPlan(
+    ScaleObservation observation, ObservedNode primary, DivisionForecast forecast, int shardCount, bool isForced)
 {
     private const int LabelWidth = 10;
 
@@ -59,7 +59,7 @@ internal sealed class DivisionPlan(ScaleObservation observation, ObservedNode pr
 
     private static string ForCalls(ForecastGroup group) => group.Calls.Length == 0 ? "" : $", for {string.Join(", ", group.Calls)}";
 
-    private string SizeOf(ForecastGroup group) => $"{(group.Bytes < 1 << 20 ? "less than 1 MB" : $"about {NewMachine.Size(group.Bytes)}")} "
+    private string SizeOf(ForecastGroup group) => $"{(group.Bytes < 1 << 20 ? "less than 1 MB" : $"about {SizeText.Of(group.Bytes)}")} "
         + $"({100 * group.Bytes / Math.Max(1, forecast.DataBytes)}% of the data)";
 
     private IEnumerable<string> Lines() =>
@@ -82,7 +82,8 @@ internal sealed class DivisionPlan(ScaleObservation observation, ObservedNode pr
         if (Replicas < _present.Replicas)
         {
             yield return $"The new shape survives fewer losses: {Replicas} instead of {_present.Replicas}. "
-                + $"With {observation.MachinesFor(shardCount, _present.Replicas)} machines, each shard would keep {_present.Copies} copies.";
+                + $"With {observation.MachinesFor(shardCount, _present.Replicas)} machines, "
+                + $"each shard would keep {_present.Copies} copies.";
             yield return ResizePlan.WaitWarning(Replicas);
         }
 

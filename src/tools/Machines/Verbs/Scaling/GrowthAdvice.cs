@@ -14,7 +14,7 @@ internal sealed class GrowthAdvice(ScaleObservation observation)
     private readonly ClusterSize _size = observation.Size;
 
     public static Remedy LargerMachines => "Give each machine more memory, one at a time, or run '"
-        + CommandText.Verbs.ForMachine("join", Placeholder.Token, Succession.Flag.Name, Placeholder.Ip).If(Precondition.Chosen)
+        + CommandText.Verbs.ForMachine("join", Placeholder.Token, SuccessorOption.Flag.Name, Placeholder.Ip).If(Precondition.Chosen)
         + "' on a larger one for each";
 
     public Remedy Join(int machineCount) =>

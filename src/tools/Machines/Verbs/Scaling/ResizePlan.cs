@@ -73,12 +73,13 @@ internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest req
 
     private IEnumerable<string> Lines()
     {
-        yield return $"Now:      {ScaleObservation.Describe(_present)}, for {ScaleObservation.CapacityText(_present.CapacityBytes)} of data";
+        yield return $"Now:      {ScaleObservation.Describe(_present)}, "
+            + $"for {ScaleObservation.CapacityText(_present.CapacityBytes)} of data";
         if (Change is null) yield break;
         yield return $"Then:     {ScaleObservation.Describe(Wanted)}, for {ScaleObservation.CapacityText(Wanted.CapacityBytes)} of data";
-        yield return $"Used:     {NewMachine.Size(observation.State.UsedBytes)}";
-        if (NewMachine.Size(Wanted.BacklogBytes) != NewMachine.Size(_present.BacklogBytes))
-            yield return $"Backlog:  {NewMachine.Size(Wanted.BacklogBytes)} instead of {NewMachine.Size(_present.BacklogBytes)}";
+        yield return $"Used:     {SizeText.Of(observation.State.UsedBytes)}";
+        if (SizeText.Of(Wanted.BacklogBytes) != SizeText.Of(_present.BacklogBytes))
+            yield return $"Backlog:  {SizeText.Of(Wanted.BacklogBytes)} instead of {SizeText.Of(_present.BacklogBytes)}";
         if (Wanted.Shards == 1 && _present.Shards > 1) yield return "It does not become a single shard: scripts keep their limits.";
         if (!Wanted.HasLayoutOf(_present) && observation.MostShards(Wanted.Replicas) > Wanted.Shards)
             yield return $"The machines have nodes for {observation.MostShards(Wanted.Replicas)} shards, and the next join uses them.";

@@ -1,10 +1,7 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
-
 using Hexad.Client;
-using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -69,7 +66,7 @@ internal sealed record ScaleObservation(
         MachineDirectory machine = line.Machine;
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
-        ManagedState state = StateAt(node, machine, line.Commands);
+        ManagedState state = ClusterObserver.StateAt(node, machine, line.Commands);
         var services = state.Goal.Machines.ToDictionary(static it => it.Name,
             it => Ambient.Start(() => ServiceHealth.Of(machine, it.Name, line.Commands)));
         return new ScaleObservation(state, services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)),
@@ -80,21 +77,14 @@ internal sealed record ScaleObservation(
         };
     }
 
-    /// <summary>Observes the cluster of a node that has just answered.</summary>
-    public static ManagedState StateAt(NodeSession node, MachineDirectory machine, CommandText commands)
-    {
-        var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), commands);
-        return new ManagedCluster(node.Node, machine.Login, log).Read() ?? throw new MachineException(log.Report.ErrorLine);
-    }
-
     /// <summary>A value for <c>--node-memory</c>, rounded up.</summary>
     public static string Megabytes(long bytes) => $"{((Math.Max(1, bytes) - 1) >> 20) + 1}mb";
 
     public static string Describe(ClusterSize size) =>
         $"{size.Shards} {(size.Shards == 1 ? "shard" : "shards")} with {size.Copies} copies, "
-        + (size.NodeMemoryBytes == 0 ? "on nodes without a limit" : $"on nodes of {NewMachine.Size(size.NodeMemoryBytes)}");
+        + (size.NodeMemoryBytes == 0 ? "on nodes without a limit" : $"on nodes of {SizeText.Of(size.NodeMemoryBytes)}");
 
-    public static string CapacityText(long bytes) => bytes == long.MaxValue ? "any amount" : NewMachine.Size(bytes);
+    public static string CapacityText(long bytes) => bytes == long.MaxValue ? "any amount" : SizeText.Of(bytes);
 
     public long? MemoryOf(ManagedMachine machine) => Services[machine.Name].Report?.MemoryBytes;
 

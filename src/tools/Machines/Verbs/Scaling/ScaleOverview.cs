@@ -23,13 +23,13 @@ internal static class ScaleOverview
         (ManagedState state, ClusterSize size) = (observation.State, observation.Size);
         yield return $"Size:     {ScaleObservation.Describe(size)}";
         yield return $"Fits:     {ScaleObservation.CapacityText(size.CapacityBytes)}";
-        yield return $"Used:     {NewMachine.Size(state.UsedBytes)}"
+        yield return $"Used:     {SizeText.Of(state.UsedBytes)}"
             + (state.Cluster.Nodes.Count(static node => node.Serves) < size.Shards ? ", without the shards that do not respond"
-                : size.Shards > 1 ? $", and {NewMachine.Size(size.FullestShardBytes(state.Cluster))} of that in the fullest shard" : "");
+                : size.Shards > 1 ? $", and {SizeText.Of(size.FullestShardBytes(state.Cluster))} of that in the fullest shard" : "");
         foreach (ManagedMachine machine in state.Goal.Machines)
         {
             yield return $"Machine:  {machine.Name} " + (observation.MemoryOf(machine) is not { } bytes ? "does not report its memory"
-                : $"has {NewMachine.Size(bytes)} for {machine.Addresses.Count} {(machine.Addresses.Count == 1 ? "node" : "nodes")}");
+                : $"has {SizeText.Of(bytes)} for {machine.Addresses.Count} {(machine.Addresses.Count == 1 ? "node" : "nodes")}");
         }
 
         foreach (RegionSize region in observation.Regions)

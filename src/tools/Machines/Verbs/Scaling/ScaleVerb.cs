@@ -7,7 +7,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad scale</c> shows the size of a cluster, or makes another one its goal.</summary>
 internal static class ScaleVerb
 {
-    public const string NodeMemory = "--node-memory", Replicas = "--replicas", Shards = "--shards";
+    public const string NodeMemory = "--node-memory", Replicas = AdvisedFlags.Replicas, Shards = "--shards";
     public const string DryRun = "--dry-run", Cancel = "--cancel", Force = "--force", AllowEviction = "--allow-eviction";
 
     private const int MaxReplicas = 4;

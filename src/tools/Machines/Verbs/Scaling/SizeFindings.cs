@@ -75,8 +75,8 @@ internal sealed class SizeFindings(ScaleObservation observation)
 
     private Finding TooSmall(string subject, string standby, long standbyBytes, long sourceBytes, Remedy remedy) =>
         Finding.Note(FindingCode.StandbyTooSmall, subject,
-            $"{standby} holds {NewMachine.Size(standbyBytes)}, and its source {NewMachine.Size(sourceBytes)}.",
-            $"It stops when the data outgrows it, which takes {NewMachine.Size(State.DataBytes)} now.", remedy);
+            $"{standby} holds {SizeText.Of(standbyBytes)}, and its source {SizeText.Of(sourceBytes)}.",
+            $"It stops when the data outgrows it, which takes {SizeText.Of(State.DataBytes)} now.", remedy);
 
     private IEnumerable<Finding> OfMemory()
     {
@@ -93,8 +93,8 @@ internal sealed class SizeFindings(ScaleObservation observation)
         else if (observation.AdvisedNodeBytes is { } bytes && bytes >= _size.NodeMemoryBytes * NotedGain
             && State.Goal.Machines.All(static machine => machine.Stays))
         {
-            yield return Finding.Note(FindingCode.MemoryUnused, "", $"The machines have memory for nodes of {NewMachine.Size(bytes)}.",
-                $"The limit is {NewMachine.Size(_size.NodeMemoryBytes)}.", _advice.UseMemory(bytes));
+            yield return Finding.Note(FindingCode.MemoryUnused, "", $"The machines have memory for nodes of {SizeText.Of(bytes)}.",
+                $"The limit is {SizeText.Of(_size.NodeMemoryBytes)}.", _advice.UseMemory(bytes));
         }
     }
 

@@ -42,7 +42,7 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
             : wanted.Replicas > _present.Replicas && missingCount > 0 ? new GrowthAdvice(observation).Join(missingCount)
             : "Keep the present size, or delete keys first.";
         yield return Finding.Risk(FindingCode.DataTooLarge, "", $"The data does not fit into {ScaleObservation.Describe(wanted)}.",
-            $"The fullest shard would have {NewMachine.Size(dataBytes + wanted.BacklogBytes)} with its backlog, which is more than "
+            $"The fullest shard would have {SizeText.Of(dataBytes + wanted.BacklogBytes)} with its backlog, which is more than "
             + $"{FullestPercent}%." + ClientBuffers.Remark(Cluster.Nodes, observation.Commands),
             remedy + (observation.CanEvict ? $"\n    Or add {ScaleVerb.AllowEviction}, and lose the keys that do not fit."
                 : request.AllowsEviction ? $"\n    {ScaleVerb.AllowEviction} needs a maxmemory-policy that begins with allkeys." : ""));
@@ -158,9 +158,9 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
             ? "Wait for the end of the drain: " + observation.Commands.ForMachine("status", "--wait")
             : GrowthAdvice.LargerMachines + "." + (observation.AdvisedNodeBytes is { } fitting && fitting > _present.NodeMemoryBytes
                 ? "\n    This fits now: " + WithMemory(fitting) : "");
-        yield return Finding.Risk(FindingCode.MachineTooSmall, names, $"Nodes of {NewMachine.Size(nodeBytes)} do not fit on {names}.",
-            $"{first.Name} would need {NewMachine.Size(NewMachine.NeededBytes(nodeBytes, first.Addresses.Count))} of memory, and has "
-            + $"{NewMachine.Size(observation.MemoryOf(first) ?? 0)}.", remedy);
+        yield return Finding.Risk(FindingCode.MachineTooSmall, names, $"Nodes of {SizeText.Of(nodeBytes)} do not fit on {names}.",
+            $"{first.Name} would need {SizeText.Of(NewMachine.NeededBytes(nodeBytes, first.Addresses.Count))} of memory, and has "
+            + $"{SizeText.Of(observation.MemoryOf(first) ?? 0)}.", remedy);
     }
 
     private IEnumerable<Finding> OfMachineCount()
@@ -184,7 +184,7 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
             if (shareBytes <= presentBytes || observation.Services[machine.Name].Report?.Disk is not { TotalBytes: > 0 } disk
                 || disk.FreeBytes >= neededBytes) continue;
             yield return Finding.Risk(FindingCode.DiskFull, machine.Name, $"The disk of {machine.Name} has no room for more copies.",
-                $"It needs about {NewMachine.Size(Math.Max(1 << 20, neededBytes))} free, and has {NewMachine.Size(disk.FreeBytes)}.",
+                $"It needs about {SizeText.Of(Math.Max(1 << 20, neededBytes))} free, and has {SizeText.Of(disk.FreeBytes)}.",
                 "Enlarge the disk, or move other files off it.");
         }
     }

@@ -16,7 +16,7 @@ internal static class ClientAccess
         ClientPorts ports = ClientPorts.Of(machine);
         string stored = machine.Secret(MachineSecrets.Password);
         // On a member, a node that is behind may not have the password that a rotation has just made.
-        string password = Membership.IsPending(machine) && RevokedPasswords.Contains(machine, stored) ? "YOUR-PASSWORD" : stored;
+        string password = SetupMarks.IsPending(machine) && RevokedPasswords.Contains(machine, stored) ? "YOUR-PASSWORD" : stored;
         line.Report.Add("login", ("user", "default"), ("ca_file", machine.TrustFile), ("password", password));
         string Url(string scheme, int port) => $"{scheme}://default:{line.Shown(password)}@{new Endpoint(HostOf(machine), port)}";
         return "Clients connect to this or any other machine:\n"

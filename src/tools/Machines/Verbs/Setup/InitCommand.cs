@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Options;
@@ -13,7 +12,6 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
 {
     private const string SingleShard = "--single-shard", Sharded = "--sharded";
     private const int MaxNodeCount = 32, MaxPort = 55_000;
-    internal const long MinNodeBytes = 32L << 20, MaxNodeBytes = 1L << 50;
 
     // One thread loads a shard, and a new copy is sent as a whole.
     internal const long MaxAdvisedShardBytes = 25L << 30;
@@ -60,7 +58,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
     public void SetUp()
     {
         // A restarted container may not mean to. The new cluster serves nobody until two machines have joined.
-        if (line.Has("--foreground") && !Machine.Exists && RetirementDuty.HasRetired(Machine))
+        if (line.Has("--foreground") && !Machine.Exists && Retirement.HasRetired(Machine))
             line.Console.WriteError("Warning: This machine was taken out of its cluster, and now begins a new, empty one.\n");
         if (line.Has(SingleShard) && line.Has(Sharded)) throw new MachineException($"Give either {SingleShard} or {Sharded}.");
         RebuildSource.CheckFlags(line);
@@ -68,7 +66,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
             ? JoinToken.Parse(Files.Exists(text) ? Files.ReadAllText(text) : text) : null;
         if (Machine.Exists)
         {
-            preset.RequireSame(line);
+            preset.RequireSame(line.Directory, line.Commands);
             if (line.Has(Sharded) && Machine.IsSingleShard)
                 throw new MachineException($"This machine is set up already, for a single shard. See '{line.Typed("scale")}'.");
             _new.RequireSame(WithOptions(Machine.Settings with { StandbyOf = token?.Cluster ?? Machine.Settings.StandbyOf }));
@@ -98,7 +96,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
             backup?.PlanFor(settings).Save(Machine);
             StartupOptions.Adopt(Machine);
             preset.Mark(Machine);
-            Membership.MarkFounder(Machine, source?.Services ?? []);
+            SetupMarks.MarkFounder(Machine, source?.Services ?? []);
             if (line.Value("--backup") is not { } target) return;
             foreach ((string name, string secret) in BackupTarget.ForInit(Machine, target, line.Print)) Machine.WriteSecret(name, secret);
         });
@@ -118,7 +116,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         {
             ClusterGoal goal = Membership.GoalOf(settings, Enumerable.Repeat(settings.Address, ClusterGoal.FewestMachines));
             long bytes = ClusterGoal.BytesThatFit(goal.ShardsFor(goal.Machines), settings.NodeMemoryBytes);
-            line.Print($"Three machines will hold {NewMachine.Size(bytes)} of data, in {settings.ReplicaCount + 1} copies.");
+            line.Print($"Three machines will hold {SizeText.Of(bytes)} of data, in {settings.ReplicaCount + 1} copies.");
             if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
         }
 
@@ -177,7 +175,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
 
     private string? AdviceOnShape(MachineSettings settings, long capacityBytes)
     {
-        string limit = NewMachine.Size(MaxAdvisedShardBytes);
+        string limit = SizeText.Of(MaxAdvisedShardBytes);
         string again = $"To change now, run '{line.Typed("service stop")}', move {Machine.Root} away, and repeat this command";
         (string forOne, string forSeveral) = preset.IsSingleShard ? ($"without {Sharded}", $"with {Sharded}")
             : ($"with {SingleShard}", $"without {SingleShard}");
@@ -207,7 +205,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;
         int nodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount;
         long nodeBytes = NewMachine.DefaultNodeBytes(NewMachine.MemoryBytes, nodeCount, isSingleShard);
-        return settings with { NodeMemoryBytes = Math.Max(MinNodeBytes, nodeBytes) };
+        return settings with { NodeMemoryBytes = Math.Max(CurrentMemory.MinNodeBytes, nodeBytes) };
     }
 
     private MachineSettings WithOptions(MachineSettings settings) => _new.WithOwnOptions(settings) with
@@ -224,7 +222,8 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
     };
 
     internal static long NodeBytesOf(string text) =>
-        OptionText.TryMemory(text, out ulong bytes) && bytes is >= MinNodeBytes and <= MaxNodeBytes ? (long)bytes
+        OptionText.TryMemory(text, out ulong bytes) && bytes is >= CurrentMemory.MinNodeBytes and <= CurrentMemory.MaxNodeBytes
+            ? (long)bytes
             : throw new MachineException($"--node-memory needs a size of at least 32mb, such as 4gb, not '{text}'.");
 
     private Dictionary<string, string> SecretsFor(Invitation? source)

@@ -12,7 +12,7 @@ internal sealed class JoinCommand(CommandLine line)
     public static readonly Flag[] Flags =
     [
         new("--token-file", "FILE", "Reads the token from a file, which hides it from the list of processes"),
-        Succession.Flag, Consent.Yes, .. NewMachine.Flags,
+        SuccessorOption.Flag, Consent.Yes, .. NewMachine.Flags,
     ];
 
     private readonly NewMachine _new = new(line);
@@ -30,7 +30,7 @@ internal sealed class JoinCommand(CommandLine line)
             (null, { } file) => Files.ReadAllText(file),
             _ => throw new MachineException($"Give either a token or --token-file. {JoinToken.Advice}"),
         });
-        string? predecessor = Succession.NamedIn(line);
+        string? predecessor = SuccessorOption.NamedIn(line);
         if (Machine.Exists)
         {
             if (Machine.Settings.Cluster != token.Cluster)
@@ -61,10 +61,10 @@ internal sealed class JoinCommand(CommandLine line)
                 line.Print("If they are lost, this join may have to wait until you have run 'hexad recover' on a member.");
         }
 
-        if (predecessor is not null) Succession.Check(invitation, predecessor);
+        if (predecessor is not null) SuccessorOption.Check(invitation, predecessor);
         _new.Write(settings, invitation.Secrets, () =>
         {
-            Membership.MarkJoining(Machine, invitation.Services);
+            SetupMarks.MarkJoining(Machine, invitation.Services);
             if (predecessor is not null) Succession.Mark(Machine, predecessor);
             StartupOptions.Adopt(Machine);
             StartupOptions.Forget(Machine);
@@ -78,7 +78,7 @@ internal sealed class JoinCommand(CommandLine line)
         int machineCount = isMember && Machine.IsSingleShard ? Peers.Of(Machine).Count : 0;
         line.Print($"{Machine.Settings.Address} has joined. {state.Text}"
             + (isMember ? $" '{line.Typed("status")}' shows its machines and shards." : ""));
-        if (isMember && Succession.NamedIn(line) is { } predecessor)
+        if (isMember && SuccessorOption.NamedIn(line) is { } predecessor)
         {
             line.Print($"It takes the copies of {predecessor}, which then deletes its secrets and stops. Give clients the new address.\n"
                 + $"Before the next machine, wait for that: {line.Typed("status --wait")}");

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net;
-
 using Hexad.Client;
 using Hexad.Core;
 
@@ -12,9 +11,6 @@ namespace Hexad.Machines;
 /// <summary>What <c>init</c> and <c>join</c> have in common: the machine's own options, the checks, and writing the directory.</summary>
 internal sealed class NewMachine(CommandLine line)
 {
-    /// <summary>A directory with this file and without settings may be set up anew. If its service has run, it may have data.</summary>
-    public const string IncompleteMark = "machine.incomplete";
-
     // The default takes 75 to 78 %. The difference admits machines whose kernels keep more for themselves.
     private const int MaxMemoryPercent = 85;
 
@@ -31,10 +27,8 @@ internal sealed class NewMachine(CommandLine line)
 
     private MachineDirectory Machine => line.Directory;
 
-    public static string Size(long bytes) => bytes >= 1L << 30 ? $"{bytes / (double)(1L << 30):0.#} GB" : $"{bytes >> 20} MB";
-
     public static string Nodes(MachineSettings settings) =>
-        $"{settings.NodeCount} {(settings.NodeCount == 1 ? "node" : "nodes")} of {Size(settings.NodeMemoryBytes)}";
+        $"{settings.NodeCount} {(settings.NodeCount == 1 ? "node" : "nodes")} of {SizeText.Of(settings.NodeMemoryBytes)}";
 
     public static bool HasMemoryFor(MachineSettings settings) => NeededBytes(settings) <= MachineSystem.Current.MemoryLimitBytes;
 
@@ -45,7 +39,7 @@ internal sealed class NewMachine(CommandLine line)
         long limitBytes = MachineSystem.Current.MemoryLimitBytes;
         string fitting = ScaleObservation.Megabytes(DefaultNodeBytes(limitBytes, settings.NodeCount, settings.IsSingleShard));
         return $"This machine is too small: {Nodes(settings)} {(settings.NodeCount == 1 ? "needs" : "need")} "
-            + $"{Size(NeededBytes(settings))} of memory, and it has {Size(limitBytes)}. {wayOn} --node-memory {fitting}";
+            + $"{SizeText.Of(NeededBytes(settings))} of memory, and it has {SizeText.Of(limitBytes)}. {wayOn} --node-memory {fitting}";
     }
 
     /// <summary>The least memory of a machine with such nodes.</summary>
@@ -112,7 +106,7 @@ internal sealed class NewMachine(CommandLine line)
         if (Machine.Root.AsSpan().ContainsAny("*?[\\"))
             throw new MachineException($"The path {Machine.Root} has one of the characters * ? [ \\. Name another with --dir.");
         bool isUsed = Machine.Exists || Files.Exists(Machine.Root)
-            || (Files.FolderExists(Machine.Root) && Entries().Length > 0 && !Files.Exists(Machine.PathOf(IncompleteMark)));
+            || (Files.FolderExists(Machine.Root) && Entries().Length > 0 && !Files.Exists(Machine.PathOf(SetupMarks.IncompleteMark)));
         if (isUsed) throw new MachineException($"{Machine.Root} is not an empty directory. Move it away, or name another with --dir.");
     }
 
@@ -129,7 +123,7 @@ internal sealed class NewMachine(CommandLine line)
         RequireUnusedDirectory();
         bool existed = Files.FolderExists(Machine.Root);
         PrivateFiles.CreateFolder(Machine.Root);
-        string mark = Machine.PathOf(IncompleteMark);
+        string mark = Machine.PathOf(SetupMarks.IncompleteMark);
         // Its lock keeps a second command out.
         using Stream held = Files.Open(mark, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         RequireUnusedDirectory();
@@ -165,8 +159,8 @@ internal sealed class NewMachine(CommandLine line)
     private void SetOldDataAside()
     {
         new SetAside(Machine).Finish();
-        if (!MachineService.HasRun(Machine) && !RetirementDuty.HasRetired(Machine)) return;
-        if (MachineService.IsRunning(Machine)) throw new MachineException($"The former service of {Machine.Root} has not stopped yet.");
+        if (!ServiceLock.HasRun(Machine) && !Retirement.HasRetired(Machine)) return;
+        if (ServiceLock.IsRunning(Machine)) throw new MachineException($"The former service of {Machine.Root} has not stopped yet.");
         // These come first, since only the machine's old files say where they are.
         foreach (NodeData node in NodeData.AllOf(Machine).Where(static node => node.IsOutsideMachine)) MoveAside(node);
         MoveAside(Machine.Root, Entries().Select(static entry => Path.GetFileName(entry)));
@@ -208,7 +202,8 @@ internal sealed class NewMachine(CommandLine line)
     }
 
     private string[] Entries() => Array.FindAll(Files.List(Machine.Root), static entry =>
-        Path.GetFileName(entry) is not ("lost+found" or IncompleteMark) && Path.GetFileNameWithoutExtension(entry) != SetAside.FolderName);
+        Path.GetFileName(entry) is not ("lost+found" or SetupMarks.IncompleteMark)
+            && Path.GetFileNameWithoutExtension(entry) != SetAside.FolderName);
 
     private void Clear()
     {

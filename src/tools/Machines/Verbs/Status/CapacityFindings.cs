@@ -27,7 +27,7 @@ internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<s
     public IEnumerable<Finding> All() => [.. _reports.SelectMany(it => Disk(it.Machine, it.Report.Disk)), .. Memory(), .. Unreported()];
 
     private static string Size(double bytes) =>
-        bytes < 1 << 20 ? $"{(long)bytes >> 10} KB" : NewMachine.Size(long.CreateSaturating(bytes));
+        bytes < 1 << 20 ? $"{(long)bytes >> 10} KB" : SizeText.Of(long.CreateSaturating(bytes));
 
     // The option can be larger than any long.
     private static double? LimitOf(ObservedNode node) =>

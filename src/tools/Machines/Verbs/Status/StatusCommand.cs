@@ -84,7 +84,7 @@ internal static class StatusCommand
             var regions = RegionObservation.IfAny(machine, node);
             var size = new SizeFindings(new ScaleObservation(report.State, report.Services, regions?.Sizes() ?? [], commands));
             List<Finding> ofRegions = regions?.FindingsBeside(report) ?? [];
-            Finding[] ofSecrets = [.. SecretFindings.OfCluster(machine, node, report, commands), .. OpenRotations(commands, machine)];
+            Finding[] ofSecrets = [.. UnconfirmedSecrets.OfCluster(machine, node, report, commands), .. OpenRotations(commands, machine)];
             IEnumerable<Finding> ofCluster = report.Problems().Select(found => StandbyUserFindings.InTermsOfRegions(found, node));
             if (report.Backup is null && Origin.Of(machine) is { } origin) ofCluster = ofCluster.Select(it => origin.Explain(it, commands));
             ofCluster = ofCluster.Concat(SavedSecrets.Findings(machine, report.Backup, commands));

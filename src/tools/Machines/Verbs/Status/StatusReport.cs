@@ -70,9 +70,9 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     [
         .. Table([["MACHINE", "STATE", "PRIMARIES", "REPLICAS", "SPARES", "VERSION"], .. State.Goal.Machines.Select(RowOf)]), "",
         .. Table([["PRIMARY", "REPLICAS", "SLOTS", "KEYS", "MEMORY"], .. Primaries.Select(RowOf)]), "",
-        $"Data:     {NewMachine.Size(State.DataBytes)}"
+        $"Data:     {SizeText.Of(State.DataBytes)}"
             + (State.IsFull ? ", which fills the cluster"
-                : State.CapacityBytes > 0 ? $" of the {NewMachine.Size(State.CapacityBytes)} that fit" : ", without a limit"),
+                : State.CapacityBytes > 0 ? $" of the {SizeText.Of(State.CapacityBytes)} that fit" : ", without a limit"),
         .. StandbyStatus.Of(Cluster) is { IsWritable: false } role
             ? [$"Writes:   refused ({$"{role.State}".ToLowerInvariant()}{(role.IsStandby ? $", standby of {role.Source}" : "")})"]
             : (string[])[],
@@ -174,7 +174,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     {
         string replicas = Listed(Cluster.Replicas[primary.Id].Select(static node => node.Address));
         return Cluster.Find(primary.Id) is { } node
-            ? [node.Address, replicas, $"{primary.Slots.Count}", $"{node.Keys}", NewMachine.Size(node.UsedBytes ?? 0)]
+            ? [node.Address, replicas, $"{primary.Slots.Count}", $"{node.Keys}", SizeText.Of(node.UsedBytes ?? 0)]
             : [primary.Address, replicas, $"{primary.Slots.Count}", "?", "?"];
     }
 

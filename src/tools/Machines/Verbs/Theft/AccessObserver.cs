@@ -18,7 +18,7 @@ internal sealed class AccessObserver(MachineDirectory machine, IReadOnlyCollecti
     /// <summary>The addresses of all machines and nodes that the regions have, or remember as removed.</summary>
     public HashSet<string> KnownAddresses { get; } = [];
 
-    /// <summary>Those that the cluster has not started itself.</summary>
+    /// <summary>Change log readers that the cluster did not start.</summary>
     public static IEnumerable<RegisteredReader> ReadersOf(NodeSession node) =>
         node.Readers().Where(static reader => !BackupAssignment.IsOwn(reader)).OrderBy(static reader => reader.Id, StringComparer.Ordinal);
 
@@ -82,10 +82,10 @@ internal sealed class AccessObserver(MachineDirectory machine, IReadOnlyCollecti
             .. members.Zip(contacts, (listed, contact) => EntryOf(region, listed, contact)),
             .. new NodeAccess(machine, region, node).ListSettings(),
             .. StoredLines.EntriesOf(region, contacts.Where(static contact => contact.State == ContactState.Reached)
-                .SelectMany(contact => TheftRequests.LinesOf(_exchange, contact.Service))),
+                .SelectMany(contact => TheftCalls.LinesOf(_exchange, contact.Service))),
             .. ListFunctions(region, node),
             .. ListFacts(region, node),
-            .. BucketSecrets.List(region, TheftRequests.BucketSecretsOf(_exchange, node.Node with { Port = anyService.Port })),
+            .. BucketSecrets.List(region, TheftCalls.BucketSecretsOf(_exchange, node.Node with { Port = anyService.Port })),
         ];
     }
 

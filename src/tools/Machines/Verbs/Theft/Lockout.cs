@@ -26,7 +26,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
     private readonly LedgerExchange _exchange = new(line.Machine);
     private readonly HashSet<string> _differences = [];
     private readonly ConfirmedRegion[] _regions =
-        [.. confirmed.Regions.Select(region => new ConfirmedRegion(line.Machine, confirmed.In(region.Region)))];
+        [.. confirmed.RegionEntries.Select(region => new ConfirmedRegion(line.Machine, confirmed.In(region.Region)))];
 
     private IEnumerable<ListedMachine> Machines => _regions.SelectMany(static region => region.Machines);
 
@@ -149,7 +149,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         {
             foreach (Endpoint service in ServicesOf(region))
             {
-                foreach (string file in TheftRequests.RestoreLinesOf(_exchange, service, region.List))
+                foreach (string file in TheftCalls.RestoreLinesOf(_exchange, service, region.List))
                     NoteDifference($"{file} on {service.Host}");
             }
         }
@@ -170,8 +170,8 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         {
             Contact[] members = [.. contacts.Where(contact => ServicesOf(region).Contains(contact.Service))];
             pins.AddRange(members.Select(contact => contact.Pin! with { Cluster = region.Id, Service = contact.Service }));
-            secrets.AddRange(BucketSecrets.Renewed(region,
-                members.Select(contact => TheftRequests.BucketSecretsOf(_exchange, contact.Service)[BackupTarget.KeySecret])));
+            secrets.AddRange(BucketSecrets.Renewed(region.Id, region.List,
+                members.Select(contact => TheftCalls.BucketSecretsOf(_exchange, contact.Service)[BackupTarget.KeySecret])));
         }
 
         _exchange.Ledger = _exchange.Ledger.NextGeneration(pins, contacts.Select(static contact => contact.Generation), secrets);
@@ -180,10 +180,10 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
 
     private void RequireNodes()
     {
-        foreach (Endpoint service in Services) _exchange.Call(service, SealedRequests.Apply);
+        foreach (Endpoint service in Services) _exchange.Call(service, SealedProtocol.Apply);
         foreach (ConfirmedRegion region in _regions)
         {
-            region.Nodes = [.. ServicesOf(region).SelectMany(service => TheftRequests.NodesOf(_exchange, service))];
+            region.Nodes = [.. ServicesOf(region).SelectMany(service => TheftCalls.NodesOf(_exchange, service))];
             region.RequireQuorum();
         }
     }

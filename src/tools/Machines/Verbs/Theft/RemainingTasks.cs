@@ -33,7 +33,7 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
         if (SourceSecrets.NamesOn(line.Machine).Any())
             yield return $"The stolen disk has the login of an import's source. Change it, and run '{line.Typed("import URL")}' again.";
 
-        foreach (AccessEntry region in confirmed.Regions)
+        foreach (AccessEntry region in confirmed.RegionEntries)
         {
             string name = QuotedText.Escape(LosslessUtf8.GetBytes(region.Value));
             string place = region.Region == line.Machine.Settings.Cluster ? "" : $"In the region {name}: ";
@@ -49,7 +49,7 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
         foreach (string address in region.Machines.Where(static it => it.Key.Length == 0).Select(static it => it.Service.Host))
         {
             yield return $"{address} has not answered, and still accepts the old secrets. To take it back, "
-                + $"{Readmission.Advice(address, line.Commands)}";
+                + $"{PeerRefusal.Advice(address, line.Commands)}";
         }
 
         if (region.Machines.Length < ClusterGoal.FewestMachines)

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Net;
-
 using Hexad.Client;
 
 namespace Hexad.Machines;
@@ -10,9 +9,6 @@ namespace Hexad.Machines;
 /// <summary><c>hexad rotate --stolen</c> gets the <see cref="AccessList"/> confirmed, and runs the <see cref="Lockout"/>.</summary>
 internal sealed class TheftCommand(CommandLine line)
 {
-    /// <summary>In place of an address, if the secrets have leaked from no present machine.</summary>
-    public const string None = "none";
-
     private const string Stolen = "--stolen", Strike = "--strike", Confirm = "--confirm";
 
     public static readonly Flag[] Flags =
@@ -24,9 +20,10 @@ internal sealed class TheftCommand(CommandLine line)
 
     private readonly MachineDirectory _machine = line.Machine;
     private readonly List<string> _struck = [.. line.Values(Strike)];
-    private readonly string[] _stolen = [.. line.Values(Stolen).SelectMany(static it => it.Split(',')).Except([None]).Select(ParseAddress)];
+    private readonly string[] _stolen =
+        [.. line.Values(Stolen).SelectMany(static it => it.Split(',')).Except([TheftMark.None]).Select(ParseAddress)];
 
-    private string StolenText => string.Join(',', _stolen.DefaultIfEmpty(None));
+    private string StolenText => string.Join(',', _stolen.DefaultIfEmpty(TheftMark.None));
 
     public static bool IsMeant(CommandLine line) => Flags.Any(flag => line.Has(flag.Name));
 
@@ -61,7 +58,7 @@ internal sealed class TheftCommand(CommandLine line)
     }
 
     private static string ParseAddress(string text) => IPAddress.TryParse(text, out IPAddress? address) ? $"{address}"
-        : throw MachineException.Usage($"{Stolen} needs the IP address of a machine, or '{None}'.");
+        : throw MachineException.Usage($"{Stolen} needs the IP address of a machine, or '{TheftMark.None}'.");
 
     private static MachineException Unconfirmed(string message) => new(message, ErrorCode.NotConfirmed);
 
@@ -98,9 +95,7 @@ internal sealed class TheftCommand(CommandLine line)
             throw Unconfirmed($"Nothing was changed. Add {Strike} ENTRY for each that is not yours, and run: {Accepting(list)}");
         while (true)
         {
-            line.Console.Write("Type an entry to strike it, 'yes' to accept the rest, or 'no': ");
-            line.Console.Flush();
-            string answer = line.Console.ReadLine()?.Trim() ?? "no";
+            string answer = Consent.Ask(line, "Type an entry to strike it, 'yes' to accept the rest, or 'no': ") ?? "no";
             if (answer == "yes") return list;
             if (answer == "no") throw Unconfirmed("Nothing was changed.");
             string? refusal = WhyNotStrikable(list, answer);
@@ -115,7 +110,8 @@ internal sealed class TheftCommand(CommandLine line)
         AccessList list = observation.Take();
         // After a typing error, the stolen machine would get the new secrets.
         if (_stolen.Except(observation.KnownAddresses).FirstOrDefault() is { } unknown)
-            throw new MachineException($"No region knows a machine {unknown}. If it has been removed already, use {Stolen} {None}.");
+            throw new MachineException(
+                $"No region knows a machine {unknown}. If it has been removed already, use {Stolen} {TheftMark.None}.");
         if (list.ValueOf(AccessKind.Machine, _machine.Settings.Address) is null)
             throw new MachineException("This machine is no member, or has been declared lost. Run this on another.");
         list.Save(_machine);

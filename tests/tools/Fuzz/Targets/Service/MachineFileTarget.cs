@@ -50,9 +50,9 @@ internal sealed class MachineFileTarget : ServiceTarget
 
         // Only a machine whose nodes have no goal reads its list of members.
         sample.Facts.Remove(ClusterGoal.Entry);
-        bool hadRetired = RetirementDuty.HasRetired(machine);
+        bool hadRetired = Retirement.HasRetired(machine);
         Accepts(() => sample.Run(new RetirementDuty(machine).Duty));
-        Must(RetirementDuty.HasRetired(machine) == hadRetired, "the machine stays");
+        Must(Retirement.HasRetired(machine) == hadRetired, "the machine stays");
     }
 
     protected override IEnumerable<string[]> Examples(SampleMachine sample) =>

@@ -59,14 +59,14 @@ internal sealed class ServiceReplyTarget : ServiceTarget
                 ServiceHealth.Of(machine, SampleMachine.Peer.Host);
                 break;
             case "CLUSTER":
-                RetirementDuty.IsInSameCluster(machine, SampleMachine.Peer.Host);
+                Retirement.IsInSameCluster(machine, SampleMachine.Peer.Host);
                 break;
             case RemovalNotice.Request:
                 new MachineIdentity(machine).Remember(Roster.Parse(SampleMachine.RosterText));
                 sample.Run(new NoticeDuty(machine).Duty);
                 break;
             case "ANNOUNCE":
-                Machines.Membership.MarkJoining(machine, [SampleMachine.Peer]);
+                Machines.SetupMarks.MarkJoining(machine, [SampleMachine.Peer]);
                 using (var membership = new Machines.Membership(machine)) membership.Advance(ClusterLog.Quiet());
                 break;
             case "REGION":

@@ -20,9 +20,9 @@ internal sealed class ServiceRequestTarget : ServiceTarget
         sample.PeerReply = static _ => OldRefusal;
         bool hasToken = texts is ["JOIN", var token]
             && string.Concat(token.Split()).Contains(sample.Token.Signature, StringComparison.Ordinal);
-        Must(sample.Answer(texts).IsError || texts[0] is "HELLO" or SealedRequests.Key or RemovalNotice.Request || hasToken,
+        Must(sample.Answer(texts).IsError || texts[0] is "HELLO" or SealedProtocol.Key or RemovalNotice.Request || hasToken,
             "a request without a secret is refused");
-        Must(RetirementDuty.HasRetired(sample.Machine) == texts.SequenceEqual(Notice(sample)), "only a signed notice retires a machine");
+        Must(Retirement.HasRetired(sample.Machine) == texts.SequenceEqual(Notice(sample)), "only a signed notice retires a machine");
         Reply reply = sample.Answer([texts[0], sample.Key, .. texts.Skip(1)]);
         Must(reply.IsError || reply.Kind == ReplyKind.Array, "a reply is an error or an array");
     }
@@ -45,7 +45,7 @@ internal sealed class ServiceRequestTarget : ServiceTarget
         }
 
         string key = new('a', 128), pin = new Pin(key, "west", "id", SampleMachine.Peer, 0).Encode();
-        string[][] ofKeys = [[SealedRequests.Key, key], [SealedRequests.Introduce, pin, "proof"], [SealedRequests.Sealed, key, "AAAA"]];
+        string[][] ofKeys = [[SealedProtocol.Key, key], [SealedProtocol.Introduce, pin, "proof"], [SealedProtocol.Sealed, key, "AAAA"]];
         return [["HELLO"], ["JOIN", $"{sample.Token}"], Notice(sample), .. ofKeys, .. ofMachines];
     }
 

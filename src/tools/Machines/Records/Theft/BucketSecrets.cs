@@ -18,15 +18,15 @@ internal static class BucketSecrets
             new AccessEntry(region, AccessKind.Secret, secret.Key, secret.Value) { Description = Describe(secret.Key, secret.Value) });
 
     /// <summary>The confirmed login, and a new key before all earlier ones, which stay for what they have encrypted.</summary>
-    public static IEnumerable<SecretEntry> Renewed(ConfirmedRegion region, IEnumerable<string> presentKeys)
+    public static IEnumerable<SecretEntry> Renewed(string regionId, AccessList confirmed, IEnumerable<string> presentKeys)
     {
-        string Confirmed(string name) => region.List.ValueOf(AccessKind.Secret, name) ?? "";
+        string Confirmed(string name) => confirmed.ValueOf(AccessKind.Secret, name) ?? "";
         string[] keys = [.. presentKeys.Append(Confirmed(BackupTarget.KeySecret))
             .SelectMany(static text => text.Split('\n', StringSplitOptions.RemoveEmptyEntries)).Distinct()];
         string newKey = Convert.ToHexStringLower(Ambient.RandomBytes(BackupTarget.KeyBytes));
-        yield return new SecretEntry(BackupTarget.KeySecret, region.Id, keys.Length == 0 ? "" : string.Join('\n', keys.Prepend(newKey)));
-        yield return new SecretEntry(BackupTarget.LoginSecret, region.Id, Confirmed(BackupTarget.LoginSecret));
-        yield return new SecretEntry(BackupTarget.AuthoritySecret, region.Id, Confirmed(BackupTarget.AuthoritySecret));
+        yield return new SecretEntry(BackupTarget.KeySecret, regionId, keys.Length == 0 ? "" : string.Join('\n', keys.Prepend(newKey)));
+        yield return new SecretEntry(BackupTarget.LoginSecret, regionId, Confirmed(BackupTarget.LoginSecret));
+        yield return new SecretEntry(BackupTarget.AuthoritySecret, regionId, Confirmed(BackupTarget.AuthoritySecret));
     }
 
     private static string Describe(string name, string value) => name switch

@@ -54,7 +54,7 @@ internal static class RemovalNotice
             .Any(secret => JoinToken.AreSameSecret(signature, Sign(Derive(secret, id), $"{memberIds}\n{removedIds}")));
         if (!isSigned || !identity.Roster.IsContinuedBy(memberIds.Split(' '), removedIds.Split(' ')))
             return [Codes.Of(NoticeOutcome.Disputed)];
-        RetirementDuty.Begin(machine);
+        Retirement.Begin(machine);
         return [Codes.Of(NoticeOutcome.Accepted)];
     }
 

@@ -1,7 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-using System.Net;
-
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -18,25 +16,15 @@ internal static class Succession
     // It has the address of the predecessor. A machine enters the goal only once, so it counts only once.
     private const string FileName = "predecessor";
 
-    public static readonly Flag Flag = new("--successor-of", "IP", "Takes over the copies of that machine, which then leaves the cluster");
-
-    /// <summary>The predecessor on a command line; null if it has none.</summary>
-    public static string? NamedIn(CommandLine line) => line.Value(Flag.Name) is not { } text ? null
-        : IPAddress.TryParse(text, out IPAddress? address) ? $"{address}"
-        : throw new MachineException($"{Flag.Name} needs the IP address of a machine, as 'hexad status' lists it.");
-
-    /// <summary>Throws unless the cluster can do without the predecessor.</summary>
-    public static void Check(Invitation invitation, string predecessor) =>
-        Peers.Send(invitation.Services[0], invitation.Tls, Request, invitation.Secrets[MachineSecrets.ServiceKey], predecessor);
-
     public static string[] Answer(MachineDirectory machine, string predecessor)
     {
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
-        if (WhyNot(ScaleObservation.StateAt(node, machine, CommandText.Verbs), predecessor) is { } reason)
+        if (WhyNot(ClusterObserver.StateAt(node, machine, CommandText.Verbs), predecessor) is { } reason)
         {
             throw new MachineException(reason);
         }
+
         if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true, IsBucket: false } backup
             && backup.Machine == predecessor)
         {
@@ -44,9 +32,9 @@ internal static class Succession
                 $"The backup is written on {predecessor}. Run 'hexad backup {Invocation.Word(backup.Target)}' on another machine first.");
         }
 
-        if (machine.FindSecret(BackupTarget.KeySecret) is null || UploadBacklog.IsUploaded(machine, predecessor)) return [];
+        if (machine.FindSecret(BackupTarget.KeySecret) is null || PendingUploads.IsUploaded(machine, predecessor)) return [];
         throw new MachineException($"{predecessor} has history that its bucket lacks. Try again when 'hexad status' is OK. "
-            + $"Or join without {Flag.Name}, and then run 'hexad drain {predecessor}'.");
+            + $"Or join without {AdvisedFlags.SuccessorOf}, and then run 'hexad drain {predecessor}'.");
     }
 
     public static void Mark(MachineDirectory machine, string predecessor) => MachineDirectory.Write(machine.PathOf(FileName), predecessor);
@@ -74,7 +62,7 @@ internal static class Succession
             return $"The cluster has no machine {name}. It has {string.Join(", ", machines.Select(static machine => machine.Name))}.";
         if (machines.FirstOrDefault(machine => state.NodesOf(machine).Count() < machine.Addresses.Count) is { Stays: true } silent)
         {
-            return $"Not all nodes of {silent.Name} respond. If it is gone for good, join without {Flag.Name}, and then run "
+            return $"Not all nodes of {silent.Name} respond. If it is gone for good, join without {AdvisedFlags.SuccessorOf}, and then run "
                 + $"'hexad drain {silent.Name} --lost'.";
         }
 

@@ -4,7 +4,6 @@
 //   there         hexad mend secrets --token ...   takes the present secrets, with which it introduces itself again
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -16,32 +15,19 @@ internal static class Readmission
     // A machine that was removed learns that within this time.
     private const int AdmissionMs = 30_000, AskEveryMs = 1000;
 
-    public static readonly Flag For = new("--for", "ADDRESS", "Lets this member return with a new key, and revokes its present one");
-
-    /// <summary>Keeps the reason why other machines refuse this one, for <c>status</c>.</summary>
-    public static void Note(MachineDirectory machine, List<Contact> contacts)
-    {
-        if (RefusalIn(contacts) is { } reason) GeneratedFile.Write(RefusalFile(machine), reason);
-        else if (Files.Exists(RefusalFile(machine))) MachineDirectory.Delete(RefusalFile(machine));
-    }
-
-    /// <summary>Null unless the other machines refuse this one.</summary>
-    public static string? RefusalOf(MachineDirectory machine) => GeneratedFile.Read(RefusalFile(machine));
+    public static readonly Flag For =
+        new(AdvisedFlags.TokenFor, "ADDRESS", "Lets this member return with a new key, and revokes its present one");
 
     /// <summary>Throws if the other machines keep refusing this one, whose service runs.</summary>
     public static void AwaitAdmission(MachineDirectory machine, CommandText commands)
     {
         string? refusal = null;
-        Polling.Until(() => RetirementDuty.HasRetired(machine) || (refusal = AskMembers(machine)) is null, AdmissionMs, AskEveryMs);
-        if (RetirementDuty.HasRetired(machine)) throw new MachineException(RetirementDuty.Explanation(machine));
+        Polling.Until(() => Retirement.HasRetired(machine) || (refusal = AskMembers(machine)) is null, AdmissionMs, AskEveryMs);
+        if (Retirement.HasRetired(machine)) throw new MachineException(Retirement.Explanation(machine));
         if (refusal is null) return;
         throw new MachineException($"The other machines refuse this one. {refusal}\n"
-            + $"If it is still a member, {Advice(machine.Settings.Address, commands)}");
+            + $"If it is still a member, {PeerRefusal.Advice(machine.Settings.Address, commands)}");
     }
-
-    public static Remedy Advice(string address, CommandText commands) =>
-        $"run 'hexad token {For.Name} {address}' on another machine of its cluster, and then on {address}, which keeps its data: "
-        + (commands.ForMachine("mend", "secrets", "--token", Placeholder.Token) with { Machine = address });
 
     /// <summary>Revokes the key of a member on all machines that answer. The others learn it from those.</summary>
     public static void Allow(MachineDirectory machine, string address)
@@ -61,7 +47,7 @@ internal static class Readmission
     {
         try
         {
-            string[] reply = Peers.Send(invitation.Services[0], invitation.Tls, SealedRequests.Key, MachineKey.Find(machine)?.Public ?? "");
+            string[] reply = Peers.Send(invitation.Services[0], invitation.Tls, SealedProtocol.Key, MachineKey.Find(machine)?.Public ?? "");
             return Codes.Parse<KeyStanding>(reply.ElementAtOrDefault(1) ?? "");
         }
         catch (MachineException e) when (LedgerExchange.IsOfOldRelease(e.Message))
@@ -89,19 +75,9 @@ internal static class Readmission
         if (MachineKey.Find(machine) is not { } key) return null;
         var exchange = new LedgerExchange(machine, key) { Patience = Patience.OfDuty };
         // A machine that has stopped right after it joined has no such list yet, but it has pinned the others' keys.
-        IEnumerable<Endpoint> members = RetirementDuty.LastMembers(machine) is [_, ..] listed
+        IEnumerable<Endpoint> members = MemberList.Read(machine) is [_, ..] listed
             ? listed.Select(machine.Settings.ServiceAt)
             : exchange.Ledger.Pins.Where(pin => pin.Cluster == machine.Settings.Cluster).Select(static pin => pin.Service);
-        return RefusalIn(exchange.Spread(members.Where(member => member.Host != machine.Settings.Address)));
+        return PeerRefusal.RefusalIn(exchange.Spread(members.Where(member => member.Host != machine.Settings.Address)));
     }
-
-    private static string? RefusalIn(List<Contact> contacts)
-    {
-        Contact[] refusing = [.. contacts.Where(static contact => contact.State is ContactState.Refused or ContactState.Stranger)];
-        int reachedCount = contacts.Count(static contact => contact.State == ContactState.Reached);
-        // A single stranger is itself the one that is shut out.
-        return refusing.Length > reachedCount && refusing is not [{ State: ContactState.Stranger }] ? refusing[0].Reason : null;
-    }
-
-    private static string RefusalFile(MachineDirectory machine) => machine.PathOf("refused");
 }
