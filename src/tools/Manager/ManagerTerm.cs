@@ -44,7 +44,12 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         if (decision is GoalChange { Goal.Division.Stage: DivisionStage.Spreading }) values[ObservedCallsEntry] = null;
         if (decision is Step { Intent: Intent.SetMemory memory } && goal.Resize is { ChangesMemory: true })
             values[Resize.MemoryEntry] = $"{memory.LimitBytes}";
-        ManagerStatus status = ManagerStatus.Of(decision, clock.UnixMs) with { LostIds = _manager.LostIds, Failure = _manager.Failure };
+        ManagerStatus status = ManagerStatus.Of(decision, clock.UnixMs) with
+        {
+            LostIds = _manager.LostIds,
+            Failure = _manager.Failure,
+            UnknownLines = stored?.UnknownLines ?? "",
+        };
         if (decision is Done or Wait && stored is not null && (status with { UnixMs = stored.UnixMs }).Encode() == stored.Encode()
             && Math.Abs(status.UnixMs - stored.UnixMs) < ManagerStatus.RenewalMs) return decision;
 

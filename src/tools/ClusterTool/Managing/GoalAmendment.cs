@@ -20,9 +20,11 @@ public static class GoalAmendment
     /// <summary>Adds what voids a step that has not begun, and the status of a goal that no manager has seen.</summary>
     public static void VoidStep(Dictionary<string, string?> values, Dictionary<string, string> stored, long unixMs)
     {
+        var former = ManagerStatus.Parse(stored.GetValueOrDefault(ManagerStatus.Entry));
         ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), unixMs) with
         {
-            LostIds = ManagerStatus.Parse(stored.GetValueOrDefault(ManagerStatus.Entry))?.LostIds ?? [],
+            LostIds = former?.LostIds ?? [],
+            UnknownLines = former?.UnknownLines ?? "",
         };
         values[ManagerStatus.Entry] = status.Encode();
         values[ManagerStatus.StepEntry] = null;

@@ -42,14 +42,24 @@ public sealed record CutOverRecord(CutOverPhase Phase, Endpoint Source, IReadOnl
     /// <summary>The run of the import that has the last write; 0 before that is known.</summary>
     internal long Run { get; init; }
 
+    // Later releases may append words of the form name=value. Each is kept with the space before it.
+    private string UnknownWords { get; init; } = "";
+
     /// <summary>Null if the text is no record.</summary>
     public static CutOverRecord? Parse(string? text)
     {
         if (text?.Split(' ') is not [var word, var runner, var run, .. var rest] || !Words.Contains(word)) return null;
+        string[] unknown = [.. rest.SkipWhile(static it => !it.Contains('='))];
+        rest = rest[..^unknown.Length];
         Endpoint[] addresses = [.. rest.Select(static it => Endpoint.TryParse(it, out Endpoint place) ? place : null).OfType<Endpoint>()];
         if (addresses is not [var source, .. var members] || addresses.Length != rest.Length) return null;
-        return new CutOverRecord((CutOverPhase)Array.IndexOf(Words, word), source, members) { Runner = runner, Run = CNumber.Integer(run) };
+        return new CutOverRecord((CutOverPhase)Array.IndexOf(Words, word), source, members)
+        {
+            Runner = runner,
+            Run = CNumber.Integer(run),
+            UnknownWords = string.Join(' ', unknown.Prepend("")),
+        };
     }
 
-    public override string ToString() => $"{Words[(int)Phase]} {Runner} {Run} {string.Join(' ', Members.Prepend(Source))}";
+    public override string ToString() => $"{Words[(int)Phase]} {Runner} {Run} {string.Join(' ', Members.Prepend(Source))}{UnknownWords}";
 }

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 using Hexad.Backup;
 using Hexad.Client;
@@ -42,6 +43,10 @@ internal sealed record RebuildPlan
 
     /// <summary>The lines that <c>init</c> prints, also when it is repeated.</summary>
     public required IReadOnlyList<string> Remarks { get; init; }
+
+    /// <summary>The members that later releases have added.</summary>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? UnknownMembers { get; set; }
 
     /// <summary>Null if there is none.</summary>
     public static RebuildPlan? Of(MachineDirectory machine)

@@ -58,6 +58,9 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
     /// <summary>The id of the key for that place; null for a directory.</summary>
     public string? BackupKeyId { get; init; }
 
+    /// <summary>What later releases have appended, each word after a space.</summary>
+    public string UnknownWords { get; init; } = "";
+
     /// <summary>A region that is new, or runs 0.6.0, has no profile.</summary>
     public static RegionProfile Parse(string? text, string defaultId)
     {
@@ -67,6 +70,7 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
             UsersFollow = marks is [FollowMark, ..],
             BackupPlace = ValueOf(PlaceMark, marks),
             BackupKeyId = ValueOf(KeyMark, marks),
+            UnknownWords = string.Join(' ', marks.Where(IsUnknown).Prepend("")),
         };
     }
 
@@ -74,7 +78,11 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
     public static string ReaderOf(long? standbyId) => standbyId > 0 ? $"hexad-standby:{standbyId:x}" : "";
 
     public string Encode() =>
-        $"{Id} {Name} {Reader}{(UsersFollow ? $" {FollowMark}" : "")}{Marked(PlaceMark, BackupPlace)}{Marked(KeyMark, BackupKeyId)}";
+        $"{Id} {Name} {Reader}{(UsersFollow ? $" {FollowMark}" : "")}{Marked(PlaceMark, BackupPlace)}{Marked(KeyMark, BackupKeyId)}"
+        + UnknownWords;
+
+    private static bool IsUnknown(string mark) => mark is not ("" or FollowMark)
+        && !mark.StartsWith(PlaceMark, StringComparison.Ordinal) && !mark.StartsWith(KeyMark, StringComparison.Ordinal);
 
     private static string Marked(string mark, string? value) => value is null ? "" : $" {mark}{Uri.EscapeDataString(value)}";
 

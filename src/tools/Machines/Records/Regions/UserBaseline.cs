@@ -22,18 +22,22 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
     /// <summary>Later versions of users, which a round that has not ended may have applied.</summary>
     public IReadOnlyList<ListedUser> Pending { get; init; } = [];
 
+    /// <summary>What later releases have appended to the first line, each word after a space.</summary>
+    public string UnknownWords { get; init; } = "";
+
     /// <summary>The reply to ACL LIST, without the user of the nodes, which only a rotation changes.</summary>
     public static Dictionary<string, ListedUser> UsersIn(Reply list) => ByName(list.Elements.Select(static line => line.Text));
 
     public static UserBaseline? Parse(string? text)
     {
         if (text?.Split('\n') is not { } lines) return null;
-        if (lines[0].Split(' ') is not [var id, var number, ..] || InfoFields.NumberIn(number) is not { } generation)
+        if (lines[0].Split(' ') is not [var id, var number, .. var unknown] || InfoFields.NumberIn(number) is not { } generation)
             throw new MachineException($"The fact {Entry} is invalid. Run 'hexad regions' with '--users separate', then '--users follow'.");
         ILookup<bool, string> byPending = lines[1..].ToLookup(static line => line.StartsWith(PendingMark));
         return new UserBaseline(id, generation, ByName(byPending[false]))
         {
             Pending = [.. byPending[true].Select(static line => ListedUser.Parse(line[1..]))],
+            UnknownWords = string.Join(' ', unknown.Prepend("")),
         };
     }
 
@@ -51,7 +55,7 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
     }
 
     public string Encode() => string.Join('\n', Users.Values.Select(static user => user.Line).Order(StringComparer.Ordinal)
-        .Concat(Pending.Select(static user => PendingMark + user.Line)).Prepend($"{SourceId} {Generation}"));
+        .Concat(Pending.Select(static user => PendingMark + user.Line)).Prepend($"{SourceId} {Generation}{UnknownWords}"));
 
     private static Dictionary<string, ListedUser> ByName(IEnumerable<string> lines) => lines.Select(ListedUser.Parse)
         .Where(static user => user.Name != MachineDirectory.User).DistinctBy(static user => user.Name)

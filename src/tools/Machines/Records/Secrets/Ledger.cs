@@ -41,6 +41,9 @@ internal sealed record Ledger
 
     private string[] ReplacedGenerations { get; init; } = [];
 
+    // Those of later releases. A merge keeps the lines of both sides, since only those releases can tell which is newer.
+    private string[] UnknownLines { get; init; } = [];
+
     private long HighestClaim => Secrets.Select(static secret => secret.Version.Claim).Append(Claim.Claim).Max();
 
     private SecretVersion ServiceKeyVersion => Find(MachineSecrets.ServiceKey)?.Version ?? default;
@@ -51,7 +54,6 @@ internal sealed record Ledger
     public static long NumberIn(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number)
         ? number : throw new MachineException("A number among the versions of the secrets cannot be read.");
 
-    /// <summary>Passes over lines of other kinds.</summary>
     public static Ledger Parse(string text)
     {
         ILookup<string, string> lines = text.Split('\n').Select(static line => line.Split(' ', 2))
@@ -64,6 +66,7 @@ internal sealed record Ledger
             Claim = lines["claim"].Select(SecretVersion.Parse).FirstOrDefault(),
             AllPins = Latest(lines["pin"].Select(Pin.Parse)),
             Secrets = Latest(lines["secret"].Select(SecretEntry.Parse)),
+            UnknownLines = Sorted(text.Split('\n').Where(IsUnknown)),
         };
     }
 
@@ -77,7 +80,8 @@ internal sealed record Ledger
 
     public string Encode() => $"generation {string.Join(' ', ReplacedGenerations.Prepend(Generation))}\nclaim {Claim}\n"
         + string.Concat(AllPins.Select(static pin => $"pin {pin.Encode()}\n"))
-        + string.Concat(Secrets.Select(static secret => $"secret {secret.Encode()}\n"));
+        + string.Concat(Secrets.Select(static secret => $"secret {secret.Encode()}\n"))
+        + string.Concat(UnknownLines.Select(static line => $"{line}\n"));
 
     /// <summary>Without the secrets of other regions.</summary>
     public Ledger For(string cluster) => this with { Secrets = [.. Secrets.Where(secret => secret.IsFor(cluster))] };
@@ -104,13 +108,21 @@ internal sealed record Ledger
     public Ledger With(params IEnumerable<SecretEntry> secrets)
     {
         SecretVersion version = Claim with { Step = Claim.Step + 1 };
-        IEnumerable<SecretEntry> changed = secrets.Select(secret => secret with { Version = version, Used = secret.Used.TrimEnd('\n') });
+        IEnumerable<SecretEntry> changed = secrets.Select(secret => secret with
+        {
+            Version = version,
+            Used = secret.Used.TrimEnd('\n'),
+            UnknownWords = Find(secret.Name, secret.Region)?.UnknownWords ?? "",
+        });
         return this with { Claim = version, Secrets = Latest(changed.Concat(Secrets)) };
     }
 
     /// <summary>With other values under the same versions.</summary>
-    public Ledger WithValues(Func<SecretEntry, SecretEntry> valuesOf) =>
-        this with { Secrets = [.. Secrets.Select(secret => valuesOf(secret) with { Region = secret.Region, Version = secret.Version })] };
+    public Ledger WithValues(Func<SecretEntry, SecretEntry> valuesOf) => this with
+    {
+        Secrets = [.. Secrets.Select(secret =>
+            valuesOf(secret) with { Region = secret.Region, Version = secret.Version, UnknownWords = secret.UnknownWords })],
+    };
 
     /// <summary>Gives some secrets the lowest version, so that a merge replaces them.</summary>
     public Ledger WithoutVersions(Func<SecretEntry, bool> isInDoubt) =>
@@ -135,7 +147,7 @@ internal sealed record Ledger
     {
         Generation = Convert.ToHexStringLower(Ambient.RandomBytes(GenerationBytes)),
         ReplacedGenerations = [.. replaced.Append(Generation).Union(ReplacedGenerations).Except([""])],
-        AllPins = Latest(pins.Select(static pin => pin with { Standing = KeyStanding.Pinned, Revision = 0 })),
+        AllPins = Latest(pins.Select(static pin => pin with { Standing = KeyStanding.Pinned, Revision = 0, UnknownWords = "" })),
     }.With(secrets);
 
     public Ledger Merge(Ledger other)
@@ -146,8 +158,13 @@ internal sealed record Ledger
             Claim = other.Claim.IsAfter(Claim) ? other.Claim : Claim,
             AllPins = Latest(PinsThatCountFor(other).Concat(other.PinsThatCountFor(this))),
             Secrets = Latest(Secrets.Concat(other.Secrets)),
+            UnknownLines = Sorted(UnknownLines.Concat(other.UnknownLines)),
         };
     }
+
+    private static bool IsUnknown(string line) => line.Split(' ', 2)[0] is not ("" or "generation" or "claim" or "pin" or "secret");
+
+    private static string[] Sorted(IEnumerable<string> lines) => [.. lines.Distinct().Order(StringComparer.Ordinal)];
 
     private static Pin[] Latest(IEnumerable<Pin> pins) =>
     [

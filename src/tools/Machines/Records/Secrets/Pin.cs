@@ -38,11 +38,15 @@ internal sealed record Pin(string Key, string Cluster, string Id, Endpoint Servi
     /// <summary>The same for the secrets of its own region.</summary>
     public string RegionalDigest { get; init; } = "";
 
+    /// <summary>What later releases have appended, each word after a space.</summary>
+    public string UnknownWords { get; init; } = "";
+
     /// <summary>A short form of the key, for operators.</summary>
     public string Fingerprint => Ledger.Hash(Key);
 
     public static Pin Parse(string text) =>
-        text.Split(' ') is [var key, var cluster, var id, var place, var since, var code, var revision, var shared, var regional, ..]
+        text.Split(' ')
+            is [var key, var cluster, var id, var place, var since, var code, var revision, var shared, var regional, .. var unknown]
         && !text.Any(char.IsControl) && MachineKey.IsPublicKey(key) && Endpoint.TryParse(place, out Endpoint service)
         && JoinToken.IsAddress(service.Host) && Codes.Parse<KeyStanding>(code) is { } standing and not KeyStanding.Unknown
             ? new Pin(key, cluster, id, service, Ledger.NumberIn(since))
@@ -51,6 +55,7 @@ internal sealed record Pin(string Key, string Cluster, string Id, Endpoint Servi
                 Revision = Ledger.NumberIn(revision),
                 SharedDigest = shared,
                 RegionalDigest = regional,
+                UnknownWords = string.Join(' ', unknown.Prepend("")),
             }
             : throw new MachineException("The key of a machine cannot be read.");
 
@@ -62,7 +67,7 @@ internal sealed record Pin(string Key, string Cluster, string Id, Endpoint Servi
     }
 
     public string Encode() => string.Create(CultureInfo.InvariantCulture,
-        $"{Key} {Cluster} {Id} {Service} {SinceUnixMs} {Codes.Of(Standing)} {Revision} {SharedDigest} {RegionalDigest}");
+        $"{Key} {Cluster} {Id} {Service} {SinceUnixMs} {Codes.Of(Standing)} {Revision} {SharedDigest} {RegionalDigest}{UnknownWords}");
 
     /// <summary>Shows one other machine that the owner of this pin has the service key, without giving that away.</summary>
     public string ProofFor(string receiverKey, string serviceKey) => Convert.ToHexStringLower(

@@ -29,6 +29,9 @@ internal sealed record SecretEntry(string Name, string Region, string Used, stri
 {
     public SecretVersion Version { get; init; }
 
+    /// <summary>What later releases have appended, each word after a space.</summary>
+    public string UnknownWords { get; init; } = "";
+
     public string[] Accepted => Array.FindAll([Used, Next, Former], static value => value.Length > 0);
 
     public bool IsRotating => Accepted.Length > 1;
@@ -44,16 +47,17 @@ internal sealed record SecretEntry(string Name, string Region, string Used, stri
     }
 
     public static SecretEntry Parse(string text) =>
-        text.Split(' ') is [var name, var region, var version, var used, var next, var former, ..] && MachineSecrets.IsName(name)
-        && name != MachineSecrets.OwnAuthority
+        text.Split(' ') is [var name, var region, var version, var used, var next, var former, .. var unknown]
+        && MachineSecrets.IsName(name) && name != MachineSecrets.OwnAuthority
             ? new SecretEntry(name, region, Uri.UnescapeDataString(used), Uri.UnescapeDataString(next), Uri.UnescapeDataString(former))
             {
                 Version = SecretVersion.Parse(version),
+                UnknownWords = string.Join(' ', unknown.Prepend("")),
             }
             : throw new MachineException("A secret has no value, or an invalid name.");
 
     public string Encode() =>
-        $"{Name} {Region} {Version} {string.Join(' ', ((string[])[Used, Next, Former]).Select(Uri.EscapeDataString))}";
+        $"{Name} {Region} {Version} {string.Join(' ', ((string[])[Used, Next, Former]).Select(Uri.EscapeDataString))}{UnknownWords}";
 
     public bool IsFor(string cluster) => Region.Length == 0 || Region == cluster;
 

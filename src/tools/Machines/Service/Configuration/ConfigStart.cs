@@ -19,7 +19,16 @@ internal static class ConfigStart
         check.RequireAnyNode();
         foreach (string change in Changes(check)) log(change);
         new NodeConfigs(check.Machine).Write(nodeFailed: log);
-        GeneratedFile.Write(machine.AcceptedSettingsFile, InEffect(check.Machine).Format());
+        string file = machine.AcceptedSettingsFile;
+        GeneratedFile.Write(file, Rewrite(GeneratedFile.Read(file) ?? "", InEffect(check.Machine)));
+    }
+
+    /// <summary>The text of these settings, followed by the stored lines of later releases.</summary>
+    public static string Rewrite(string stored, MachineSettings settings)
+    {
+        MachineSettings withAllLines = settings with { IsDivided = true };
+        IEnumerable<SettingLine> unknown = new SettingLines(stored, "").All.Where(line => withAllLines.ValueOf(line.Name) is null);
+        return settings.Format() + string.Concat(unknown.Select(static line => $"{line.Name} {line.Value}\n"));
     }
 
     /// <summary>The same before each start of one node. Its files may have changed since the service started.</summary>
