@@ -12,8 +12,8 @@ using Hexad.Wire.Bus;
 namespace Hexad.ClusterTool;
 
 /// <summary>
-/// A connection to a node, with what the node knows about itself and the cluster. The methods print errors, and return only whether they
-/// succeeded.
+/// A connection to a node, with what the node knows about itself and the cluster. The methods return whether they succeeded, and
+/// <see cref="TakeError"/> returns why not. A node with a log also prints its errors.
 /// </summary>
 public sealed class ClusterNode : IDisposable
 {
@@ -23,13 +23,13 @@ public sealed class ClusterNode : IDisposable
     private const int BatchSize = 500;
     private readonly Credentials _credentials;
     private readonly Dictionary<string, string[]> _categories = [];
-    private ClusterLog _log;
+    private ClusterLog? _log;
     private Connection? _connection, _lostConnection;
-    private ConnectionException? _dialFailure;
-    private string? _loginRefusal;
+    private CallError? _dialFailure;
+    private ClusterError? _error;
     private int _databases;
 
-    private ClusterNode(Endpoint endpoint, ClusterLog log, Credentials credentials)
+    private ClusterNode(Endpoint endpoint, ClusterLog? log, Credentials credentials)
     {
         Endpoint = endpoint;
         _log = log;
@@ -79,28 +79,19 @@ public sealed class ClusterNode : IDisposable
     public Connection Connection => _connection ?? throw new InvalidOperationException("The node is not connected");
 
     /// <summary>Connects and authenticates; null after an error.</summary>
-    public static ClusterNode? Connect(Endpoint endpoint, ClusterLog log, Credentials credentials) =>
+    public static ClusterNode? Connect(Endpoint endpoint, ClusterLog? log, Credentials credentials) =>
         Dial(endpoint, log, credentials) is var node && node.CheckDial() ? node : null;
 
     /// <summary>Tries to connect and authenticate. It prints nothing, so any thread may call it. <see cref="CheckDial"/> follows.</summary>
-    internal static ClusterNode Dial(Endpoint endpoint, ClusterLog log, Credentials credentials, int retries = 1)
+    internal static ClusterNode Dial(Endpoint endpoint, ClusterLog? log, Credentials credentials)
     {
-        var node = new ClusterNode(endpoint, log, credentials);
-        try
+        CallResult<Connection> opened = NodeClient.Open(endpoint, credentials, new CallTimeouts(ConnectTimeoutMs));
+        return new ClusterNode(endpoint, log, credentials)
         {
-            node._connection = Connection.Open(endpoint, node.Options);
-            node._loginRefusal = credentials.Authenticate(node._connection);
-            node.RefusesLogin = node._loginRefusal is not null;
-        }
-        catch (ConnectionException e)
-        {
-            node._dialFailure = e;
-            node.Dispose();
-            // A node that changes its role disconnects its clients, also during their login.
-            if (retries > 0 && e.Fault is ConnectionFault.Closed or ConnectionFault.Broken) return Dial(endpoint, log, credentials, 0);
-        }
-
-        return node;
+            _connection = opened.Value,
+            _dialFailure = opened.Error,
+            RefusesLogin = opened.Error?.Code == FailureCode.LoginRefused,
+        };
     }
 
     /// <summary>Connects, and loads what the node knows; null after an error, or if it is not in cluster mode.</summary>
@@ -109,54 +100,39 @@ public sealed class ClusterNode : IDisposable
     /// <summary>The same; <paramref name="isAbsent"/> is <see cref="ConnectionException.IsAbsent"/>.</summary>
     public static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent)
     {
-        ClusterNode? node = Load(endpoint, log, credentials, out isAbsent, out NodeView? behind);
-        if (behind is null) return node;
-        log.Bad($"[ERR] {endpoint.Host}:{endpoint.Port} is a primary-port, which several nodes can share. Name each node by its ordinary "
-            + $"port, such as {behind.OrdinaryPort(endpoint).Host}:{behind.Port}.");
-        return null;
+        ClusterNode? node = NodeLoader.Load(endpoint, credentials, out ClusterError? error);
+        isAbsent = error is { IsAbsent: true };
+        error?.PrintTo(log);
+        node?.ReportTo(log);
+        return node;
     }
 
     /// <summary>The same for any node of a cluster: the <c>primary-port</c> of a sharded one leads to the node behind it.</summary>
     public static ClusterNode? LoadAny(Endpoint endpoint, ClusterLog log, Credentials credentials)
     {
-        ClusterNode? node = Load(endpoint, log, credentials, out _, out NodeView? behind);
-        if (behind is null) return node;
-        Endpoint own = behind.OrdinaryPort(endpoint);
-        node = Load(own, log, credentials);
-        if (node?.Id == behind.Id) return node;
-        node?.Dispose();
-        log.Bad($"[ERR] {endpoint.Host}:{endpoint.Port} is a primary-port. This command needs the ordinary ports of all nodes, and does "
-            + $"not reach node {behind.Id} at {own.Host}:{own.Port}.");
-        return null;
+        ClusterNode? node = NodeLoader.LoadAny(endpoint, credentials, out ClusterError? error);
+        error?.PrintTo(log);
+        node?.ReportTo(log);
+        return node;
     }
 
     /// <summary>The id of the node that answers at <c>host:port</c>; null if none does, or with a refusal. Prints nothing.</summary>
     internal static string? IdAt(string address, Credentials credentials, out string? refusal)
     {
-        using ClusterNode? node = Endpoint.TryParse(address, out Endpoint at) ? Load(at, ClusterLog.Quiet(), credentials) : null;
+        using ClusterNode? node = Endpoint.TryParse(address, out Endpoint at) ? NodeLoader.Load(at, credentials, out _) : null;
         refusal = node?.WhyNotNamedBy(at, credentials)?.Text;
         return refusal is null ? node?.Id : null;
     }
 
-    private static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent, out NodeView? behind)
-    {
-        behind = null;
-        ClusterNode node = Dial(credentials.Machine?.NodeBehind(endpoint) ?? endpoint, log, credentials);
-        isAbsent = node._dialFailure is { IsAbsent: true };
-        if (node.CheckDial() && node.IsClusterNode(out behind) && node.LoadView()) return node.Direct();
-        node.Dispose();
-        return null;
-    }
+    /// <summary>Its own address, followed by those of the nodes that it knows.</summary>
+    public Endpoint[] AllEndpoints() => [Endpoint, .. Others.Select(static view => new Endpoint(view.Host, view.Port))];
 
-    /// <summary>A connection to the own port of the node that has answered, if that is another one and can be reached.</summary>
-    private ClusterNode Direct()
+    /// <summary>Returns the last error, and forgets it; null if there is none.</summary>
+    public ClusterError? TakeError()
     {
-        if (!IsSingleShard || Others.Count == 0 || View.BehindRelay(Endpoint) is not { } own) return this;
-        ClusterNode? direct = Connect(own, ClusterLog.Quiet(), _credentials);
-        bool isSame = direct is not null && direct.IsClusterNode(out _) && direct.LoadView() && direct.Id == Id;
-        direct?.ReportTo(_log);
-        (isSame ? this : direct)?.Dispose();
-        return isSame ? direct! : this;
+        ClusterError? error = _error;
+        _error = null;
+        return error;
     }
 
     /// <summary>Prints later errors to another log.</summary>
@@ -345,7 +321,7 @@ public sealed class ClusterNode : IDisposable
         }
 
         if (replies.Find(reply => reply.IsError && isAccepted?.Invoke(reply) != true) is not { } error) return replies;
-        _log.Bad($"Node {Address} replied with error:\n{error.Text}");
+        Fail(Refusal(error.Text));
         return null;
     }
 
@@ -354,17 +330,9 @@ public sealed class ClusterNode : IDisposable
     {
         if (TryRequest(out Reply reply, out _, "CLUSTER", "NODES"))
             return NodeView.TryParse(reply.Text, out List<NodeView> views) ? views : null;
-        try
-        {
-            _connection?.Dispose();
-            _connection = Connection.Open(Endpoint, Options with { ConnectTimeoutMs = 1000 });
-            _credentials.Authenticate(_connection);
-        }
-        catch (ConnectionException)
-        {
-            // The next call tries again.
-        }
-
+        _connection?.Dispose();
+        // After a failure, the next call tries again.
+        _connection = NodeClient.Open(Endpoint, _credentials, new CallTimeouts(ConnectMs: 1000, ConnectTimeoutMs)).Value ?? _connection;
         return null;
     }
 
@@ -374,7 +342,7 @@ public sealed class ClusterNode : IDisposable
         if (!Ask(out Reply reply, "CLUSTER", "NODES")) return false;
         if (!NodeView.TryParse(reply.Text, out List<NodeView> views) || views.Find(v => v.IsMyself) is not { } me)
         {
-            _log.Refuse("Error: invalid CLUSTER NODES reply");
+            Fail(new ClusterError("Error: invalid CLUSTER NODES reply", Style: ErrorStyle.StandardError));
             return false;
         }
 
@@ -474,7 +442,7 @@ public sealed class ClusterNode : IDisposable
 
     internal void Complain(Reply reply, string fault)
     {
-        if (reply.IsError) _log.Bad($"Node {Address} replied with error:\n{fault}");
+        if (reply.IsError) Fail(Refusal(fault));
         else ReportLoss(fault);
     }
 
@@ -521,7 +489,7 @@ public sealed class ClusterNode : IDisposable
             // Reported below.
         }
 
-        _log.Refuse($"Invalid IP address or hostname specified: {Endpoint.Host}");
+        Fail(new ClusterError($"Invalid IP address or hostname specified: {Endpoint.Host}", Style: ErrorStyle.StandardError));
         return null;
     }
 
@@ -542,8 +510,14 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether the loss of its connection has been printed.</summary>
     public bool IsLost => _lostConnection is not null && _lostConnection == _connection;
 
-    private ConnectOptions Options =>
-        new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ConnectTimeoutMs, Tls = _credentials.Tls };
+    private ClusterError Refusal(string reply) =>
+        new($"Node {Address} replied with error:\n{reply}", CallError.CodeOf(reply), ErrorStyle.Plain);
+
+    private void Fail(ClusterError error)
+    {
+        _error = error;
+        if (_log is not null) error.PrintTo(_log);
+    }
 
     // After a timeout the reply may still come, and would be taken for that of the next command.
     private string GiveUp(ConnectionException failure)
@@ -555,26 +529,21 @@ public sealed class ClusterNode : IDisposable
     // All later calls on this connection fail, too. They count as errors, but are not printed.
     private void ReportLoss(string why)
     {
-        string text = $"Lost the connection to node {Address}: {why}";
-        if (IsLost)
-        {
-            _log.Report.Errors.Add(text);
-            return;
-        }
-
+        _error = new ClusterError($"Lost the connection to node {Address}: {why}", FailureCode.ReplyLost, ErrorStyle.Plain);
+        if (IsLost) _log?.Report.Errors.Add(_error.Message);
+        else Fail(_error);
         _lostConnection = _connection;
-        _log.Bad(text);
     }
 
-    /// <summary>Whether <see cref="Dial"/> has succeeded. If not, it prints why, and disposes of the node.</summary>
+    /// <summary>Whether <see cref="Dial"/> has succeeded. If not, it reports why.</summary>
     internal bool CheckDial()
     {
-        string hint = _connection is not null && _dialFailure is { Fault: ConnectionFault.TimedOut }
+        if (_dialFailure is not { } failure) return true;
+        string hint = failure is { Code: FailureCode.LoginUnanswered, Cause.Fault: ConnectionFault.TimedOut }
             ? ". If this is the primary-port of a single shard without a primary, name a node by its ordinary port." : "";
-        if (_dialFailure is not null) _log.Refuse($"Could not connect to Redis at {Address}: {_dialFailure.Message}{hint}");
-        else if (_loginRefusal is not null) _log.Bad($"Node {Address} replied with error:\n{_loginRefusal}");
-        else return true;
-        Dispose();
+        string message = $"Could not connect to Redis at {Address}: {failure.Message}{hint}";
+        Fail(failure.Cause is null ? Refusal(failure.Message)
+            : new ClusterError(message, failure.Code, ErrorStyle.StandardError) { IsAbsent = failure.Cause.IsAbsent });
         return false;
     }
 
@@ -582,19 +551,19 @@ public sealed class ClusterNode : IDisposable
     public bool IsHexad() => TryRequest(out Reply info, out _, "INFO", "server") && InfoText.Field(info.Text, "hexad_version") is not null;
 
     /// <summary><paramref name="behind"/>: the node of a sharded cluster whose <c>primary-port</c> this is, instead of an error.</summary>
-    private bool IsClusterNode(out NodeView? behind)
+    internal bool IsClusterNode(out NodeView? behind)
     {
         behind = null;
         if (!TryRequest(out Reply info, out string fault, "INFO", "cluster"))
         {
-            _log.Bad($"[ERR] Node {Address} {fault}");
+            Fail(new ClusterError($"Node {Address} {fault}", info.IsError ? CallError.CodeOf(fault) : FailureCode.ReplyLost));
             return false;
         }
 
         if (InfoText.Number(info.Text, "cluster_enabled") == 1 || InfoText.Number(info.Text, "cluster_single_shard") == 1) return true;
         if (TryRequest(out Reply nodes, out _, "CLUSTER", "NODES") && NodeView.TryParse(nodes.Text, out List<NodeView> views))
             behind = views.Find(static view => view.IsMyself);
-        if (behind is null) _log.Bad($"[ERR] Node {Address} is not configured as a cluster node.");
+        if (behind is null) Fail(new ClusterError($"Node {Address} is not configured as a cluster node."));
         return false;
     }
 }

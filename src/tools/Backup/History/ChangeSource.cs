@@ -26,11 +26,11 @@ public enum RefusalCode
 /// <summary>A node has replied with an error, or has no log of changes.</summary>
 internal sealed class StreamRefusal(string message) : Exception(message)
 {
-    public RefusalCode Code => Message.Split(' ')[0] switch
+    public RefusalCode Code => CallError.CodeOf(Message) switch
     {
-        "CHANGESLOST" => RefusalCode.ChangesLost,
-        "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "BUSY" => RefusalCode.Temporary,
-        "NOAUTH" or "WRONGPASS" or "NOPERM" => RefusalCode.Login,
+        FailureCode.Unavailable or FailureCode.NotReady => RefusalCode.Temporary,
+        FailureCode.LoginRefused or FailureCode.Denied => RefusalCode.Login,
+        _ when Message.Split(' ')[0] == "CHANGESLOST" => RefusalCode.ChangesLost,
         _ => RefusalCode.Other,
     };
 }
@@ -125,9 +125,9 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         connection.Flush();
         for (int waitedMs = 0; waitedMs < GatherTimeoutMs && !connection.WaitReadable(ProbeAfterMs); waitedMs += ProbeAfterMs)
         {
-            using Connection probe = Open();
+            using Connection? probe = Open().Value;
             // After a power failure, or behind a load balancer, another process answers.
-            if (credentials.Authenticate(probe) is null && RunIdOf(probe) is { } runId && runId != _runId)
+            if (probe is not null && RunIdOf(probe) is { } runId && runId != _runId)
                 throw new ConnectionException(ConnectionFault.TimedOut, "The reply is late, and another process has this address now");
         }
 
@@ -150,8 +150,12 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
 
     private static string? RunIdOf(Connection connection) => InfoText.Field(connection.Call("INFO", "server").Text, "run_id");
 
-    private Connection Open() =>
-        Connection.Open(Node, new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ReplyTimeoutMs, Tls = credentials.Tls });
+    // A failure of the connection is thrown, so the only error that it returns is a refused login.
+    private CallResult<Connection> Open()
+    {
+        CallResult<Connection> opened = NodeClient.Open(Node, credentials, new CallTimeouts(ConnectTimeoutMs, ReplyTimeoutMs));
+        return opened.Error?.Cause is { } failure ? throw failure : opened;
+    }
 
     private Connection Connect()
     {
@@ -159,8 +163,8 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         IReadOnlyList<ClusterMember> remembered = Remembered();
         Endpoint[] nodes = [.. (remembered.Count > 0 ? remembered : _members).Select(static it => it.Address).Prepend(first).Distinct()];
         Node = nodes[_turn %= nodes.Length];
-        _connection = Open();
-        if (credentials.Authenticate(_connection) is { } refusal) throw new StreamRefusal($"{refusal}");
+        CallResult<Connection> opened = Open();
+        _connection = opened.IsOk ? opened.Value : throw new StreamRefusal(opened.Error.Message);
         if (BackupName is { } name) Call("CLIENT", "SETNAME", name);
         _runId = RunIdOf(_connection);
         LearnMembers(_connection);

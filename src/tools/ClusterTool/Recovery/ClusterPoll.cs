@@ -101,11 +101,11 @@ internal sealed class ClusterPoll
 
     private static Answer Ask(Endpoint endpoint, Credentials credentials, bool isRetry = false)
     {
+        CallResult<Connection> opened = NodeClient.Open(endpoint, credentials, new CallTimeouts(TimeoutMs));
+        if (!opened.IsOk) return new Answer(endpoint, opened.Error.Message) { IsRunning = opened.Error.Code == FailureCode.LoginRefused };
         try
         {
-            using Connection connection = Connection.Open(
-                endpoint, new ConnectOptions { ConnectTimeoutMs = TimeoutMs, ReplyTimeoutMs = TimeoutMs, Tls = credentials.Tls });
-            if (credentials.Authenticate(connection) is { } refusal) return new Answer(endpoint, refusal) { IsRunning = true };
+            using Connection connection = opened.Value;
             Reply nodes = connection.CallAsOperator(["CLUSTER", "NODES"], out bool wasHidden), state = connection.Call("CLUSTER", "INFO");
             Reply info = connection.Call("INFO", "everything");
             if (nodes.IsError || info.IsError) return new Answer(endpoint, (nodes.IsError ? nodes : info).Text) { IsRunning = true };

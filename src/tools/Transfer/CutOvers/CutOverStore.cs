@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -14,17 +13,20 @@ namespace Hexad.Transfer;
 internal sealed class CutOverStore(ClusterNode entrance, ClusterRequest request) : IDisposable
 {
     private const string Entry = CutOverRecord.Entry, BeatEntry = "manager-cut-over-beat";
-    private const int TimeoutMs = 5_000, RetryMs = 50;
+    private const int TimeoutMs = 5_000;
 
-    private readonly Endpoint[] _nodes = [entrance.Endpoint, .. entrance.Others.Select(static view => new Endpoint(view.Host, view.Port))];
-    private Connection? _connection;
-    private int _node;
+    private readonly NodeClient _client = new(entrance.AllEndpoints(), request.Credentials, new CallTimeouts(TimeoutMs));
 
-    public CutOverStore ForAnotherThread() => new(entrance, request) { _node = _node };
+    public CutOverStore ForAnotherThread()
+    {
+        var other = new CutOverStore(entrance, request);
+        other._client.SwitchTo(_client.Node);
+        return other;
+    }
 
     public (CutOverRecord? Record, string? Beat) Read()
     {
-        Dictionary<string, string> entries = Call(static facts => facts.Read(Entry), patienceMs: null);
+        Dictionary<string, string> entries = Facts(patienceMs: null).Read(Entry);
         if (!entries.TryGetValue(Entry, out string? text)) return default;
         CutOverRecord record = CutOverRecord.Parse(text)
             ?? throw new ImportException($"The entry {Entry} of CLUSTER FACTS is damaged, or of a later version.");
@@ -35,47 +37,31 @@ internal sealed class CutOverStore(ClusterNode entrance, ClusterRequest request)
     public bool TryReplace(CutOverRecord? expected, CutOverRecord? next, int? patienceMs = null)
     {
         Dictionary<string, string?> values = new() { [Entry] = next?.ToString(), [BeatEntry] = null };
+        ClusterFacts facts = Facts(patienceMs);
         // The reply to an earlier attempt may have been lost.
-        return Call(facts => facts.TryAmend(values, Condition(expected)) || facts.Get(Entry) == values[Entry], patienceMs);
+        return facts.TryAmend(values, Condition(expected)) || facts.Get(Entry) == values[Entry];
     }
 
     public void Beat(CutOverRecord held, long count, int patienceMs) =>
-        Call(facts => facts.TryAmend(new Dictionary<string, string?> { [BeatEntry] = $"{count}" }, Condition(held)), patienceMs);
+        Facts(patienceMs).TryAmend(new Dictionary<string, string?> { [BeatEntry] = $"{count}" }, Condition(held));
 
-    public void Dispose() => _connection?.Dispose();
+    public void Dispose() => _client.Dispose();
 
     private static Dictionary<string, string?> Condition(CutOverRecord? record) => new() { [Entry] = record?.ToString() };
 
-    private T Call<T>(Func<ClusterFacts, T> use, int? patienceMs)
+    // Every change is conditional on the record, so it can be repeated.
+    private ClusterFacts Facts(int? patienceMs)
     {
-        int timeoutMs = patienceMs ?? TimeoutMs;
-        for (long endMs = Ambient.NowMs + (patienceMs ?? request.PatienceSeconds * 1000L); ; Ambient.Sleep(RetryMs))
+        _client.Timeouts = new CallTimeouts(patienceMs ?? TimeoutMs);
+        var policy = new RetryPolicy(Ambient.NowMs + (patienceMs ?? request.PatienceSeconds * 1000L), IsIdempotent: true)
         {
-            try
-            {
-                return use(new ClusterFacts(Connect(timeoutMs)));
-            }
-            catch (Exception e) when (e is ConnectionException or FactsException)
-            {
-                _connection?.Dispose();
-                _connection = null;
-                _node = (_node + 1) % _nodes.Length;
-                if (Ambient.NowMs >= endMs || e.Message.StartsWith("NOPERM ", StringComparison.Ordinal))
-                    throw new ImportException($"The cluster cannot store the state of the cut-over: {e.Message}.");
-            }
-        }
-    }
-
-    private Connection Connect(int timeoutMs)
-    {
-        if (_connection is null)
+            IsFinal = static error => error.Code == FailureCode.Denied,
+        };
+        return new ClusterFacts(command =>
         {
-            _connection = Connection.Open(_nodes[_node],
-                new ConnectOptions { ConnectTimeoutMs = timeoutMs, ReplyTimeoutMs = timeoutMs, Tls = request.Credentials.Tls });
-            if (request.Credentials.Authenticate(_connection) is { } error) throw new ConnectionException(ConnectionFault.Refused, error);
-        }
-
-        _connection.ReplyTimeoutMs = timeoutMs;
-        return _connection;
+            CallResult<Reply> result = _client.CallWithRetry(policy, command);
+            return result.IsOk ? result.Value
+                : throw new ImportException($"The cluster cannot store the state of the cut-over: {result.Error.Message}.");
+        });
     }
 }

@@ -104,9 +104,8 @@ internal sealed class TargetPrimary : IDisposable
         Connection? connection = null;
         try
         {
-            connection = Connection.Open(Address,
-                new ConnectOptions { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ConnectTimeoutMs, Tls = _login.Tls });
-            if (_login.Authenticate(connection) is { } refusal) throw new ImportException(refusal);
+            CallResult<Connection> opened = NodeClient.Open(Address, _login, new CallTimeouts(ConnectTimeoutMs));
+            connection = opened.IsOk ? opened.Value : throw new ImportException(opened.Error.Message);
             Reply info = connection.Call("INFO");
             connection.ReplyTimeoutMs = ReplyTimeoutMs;
             return info.IsError ? throw new ImportException(info.Text) : (connection, info.Text);

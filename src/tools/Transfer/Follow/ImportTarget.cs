@@ -18,14 +18,12 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
 {
     private const int BatchBytes = 2 << 20, BatchCommands = 8192, RetryMs = 200, TimeoutMs = 4_000;
 
-    private readonly Endpoint[] _nodes = [entrance.Endpoint, .. entrance.Others.Select(static view => new Endpoint(view.Host, view.Port))];
+    private readonly NodeClient _client = new(entrance.AllEndpoints(), request.Credentials, new CallTimeouts(TimeoutMs));
     private readonly int _databases = entrance.Databases() ?? throw new ImportException("The cluster does not answer.");
     private readonly int[] _shardOfSlot = new int[SlotIndex.Count];
     private List<ImportCommand>[] _batches = [];
     private (long Bytes, int Commands) _unsent;
     private KeyGroups _groups = KeyGroups.None;
-    private Connection? _connection;
-    private int _node;
 
     // The batch that the shards apply while the next is gathered. Its reply is the next one on the connection.
     private (ImportOrder[] Orders, byte[][] Command)? _inFlight;
@@ -190,7 +188,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         }
     }
 
-    public void Dispose() => _connection?.Dispose();
+    public void Dispose() => _client.Dispose();
 
     private static SourceCommand ScanFrom(string cursor, int database) => new(database, SourceCommand.Words($"SCAN {cursor} COUNT 4096"));
 
@@ -239,14 +237,13 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         _inFlight = (orders, command);
         try
         {
-            _connection?.Write(command);
-            _connection?.Flush();
+            _client.Connection?.Write(command);
+            _client.Connection?.Flush();
         }
         catch (ConnectionException)
         {
             // A new connection gets the batch again, and reports its own failure.
-            _connection!.Dispose();
-            _connection = null;
+            _client.Disconnect();
         }
     }
 
@@ -300,7 +297,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
 
     private Reply Call(byte[][] command)
     {
-        for (long beganMs = Ambient.NowMs, timeoutMs = TimeoutMs; ; _node = (_node + 1) % _nodes.Length)
+        for (long beganMs = Ambient.NowMs, timeoutMs = TimeoutMs; ; _client.SwitchToNext())
         {
             string problem;
             try
@@ -308,7 +305,7 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
                 Reply reply = Exchange(command, ref timeoutMs);
                 if (!reply.IsError) return reply;
                 problem = reply.Text;
-                if (reply.StartsWith("ERR "u8) || reply.StartsWith("NOPERM "u8)) throw new ImportException($"{_nodes[_node]}: {problem}");
+                if (reply.StartsWith("ERR "u8) || reply.StartsWith("NOPERM "u8)) throw new ImportException($"{_client.Node}: {problem}");
             }
             catch (ConnectionException e)
             {
@@ -317,13 +314,11 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
             catch (ImportException)
             {
                 // If Waiting has thrown it, the reply is still due, and would be taken for that of the next order.
-                _connection?.Dispose();
-                _connection = null;
+                _client.Disconnect();
                 throw;
             }
 
-            _connection?.Dispose();
-            _connection = null;
+            _client.Disconnect();
             Pause($"The cluster does not answer: {problem}", beganMs);
         }
     }
@@ -332,26 +327,22 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     private Reply Exchange(byte[][] command, ref long timeoutMs)
     {
         Invariant.That(_inFlight is null || _inFlight.Value.Command == command);
-        bool isSent = _inFlight is not null && _connection is not null;
+        bool isNew = _client.Connection is null, isSent = _inFlight is not null && !isNew;
         _inFlight = null;
-        if (_connection is null)
-        {
-            _connection = Connection.Open(_nodes[_node],
-                new ConnectOptions { ConnectTimeoutMs = TimeoutMs, ReplyTimeoutMs = TimeoutMs, Tls = request.Credentials.Tls });
-            if (request.Credentials.Authenticate(_connection) is { } refusal) return Reply.Scalar(ReplyKind.Error, refusal);
-            if (IsSingleShard && _connection.Call("CLIENT", "CAPA", "cluster") is { IsError: true } error) return error;
-        }
-
-        if (!isSent) _connection.Write(command);
-        _connection.Flush();
+        CallResult<Connection> connected = _client.Connect();
+        if (!connected.IsOk) return Reply.Scalar(ReplyKind.Error, connected.Error.Message);
+        Connection connection = connected.Value;
+        if (isNew && IsSingleShard && connection.Call("CLIENT", "CAPA", "cluster") is { IsError: true } error) return error;
+        if (!isSent) connection.Write(command);
+        connection.Flush();
         for (long waitedMs = 0; waitedMs < timeoutMs; waitedMs += RetryMs)
         {
             Waiting?.Invoke(null);
-            if (_connection.WaitReadable(RetryMs)) return _connection.Read();
+            if (connection.WaitReadable(RetryMs)) return connection.Read();
         }
 
         timeoutMs *= 2;
-        throw new ConnectionException(ConnectionFault.TimedOut, $"{_nodes[_node]} has not replied in time");
+        throw new ConnectionException(ConnectionFault.TimedOut, $"{_client.Node} has not replied in time");
     }
 
     private void Pause(string reason, long beganMs)

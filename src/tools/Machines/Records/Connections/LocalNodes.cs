@@ -14,9 +14,9 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
 {
     private const int LinksMs = 8000, LinksPauseMs = 250, StartMs = 5000;
 
-    private static readonly ConnectOptions Timeouts = new() { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000 };
+    private static readonly ConnectOptions WebTimeouts = new() { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000 };
 
-    private readonly ConcurrentDictionary<Endpoint, Connection> _idle = new();
+    private readonly ConcurrentDictionary<Endpoint, NodeClient> _idle = new();
 
     /// <summary>The facts of the cluster, through any node that runs.</summary>
     public ClusterFacts Facts => new(command => Send(AnyNode, command));
@@ -87,7 +87,7 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
         if (port == 0) return HasLoaded(machine.Nodes[index]);
         try
         {
-            using var web = Connection.Open(new Endpoint(machine.Settings.Address, port), Timeouts);
+            using var web = Connection.Open(new Endpoint(machine.Settings.Address, port), WebTimeouts);
             web.Raw("GET /health/ready HTTP/1.0\r\n\r\n"u8);
             web.Flush();
             return web.ReadRaw("HTTP/1.1 200".Length).EndsWith(" 200"u8);
@@ -140,35 +140,13 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
 
     private Reply Send(Endpoint node, string[] command)
     {
-        Connection? connection = TakeIdle(node);
-        try
-        {
-            if (connection is null)
-            {
-                Credentials login = machine.Login;
-                connection = Connection.Open(node, Timeouts with { Tls = login.Tls });
-                if (login.Authenticate(connection) is { } refusal) return Reply.Scalar(ReplyKind.Error, refusal);
-            }
-
-            Reply reply = connection.CallAsOperator(command, out _);
-            if (_idle.TryAdd(node, connection)) connection = null;
-            return reply;
-        }
-        catch (ConnectionException e)
-        {
-            throw new MachineException($"The node {node} does not answer: {e.Message}.");
-        }
-        finally
-        {
-            connection?.Dispose();
-        }
+        NodeClient client = TakeIdle(node) ?? new NodeClient([node], machine.Login, NodeSession.Timeouts);
+        CallResult<Reply> result = client.Call(command);
+        if (!_idle.TryAdd(node, client)) client.Dispose();
+        if (result.IsOk) return result.Value;
+        return result.Error.Cause is null ? Reply.Scalar(ReplyKind.Error, result.Error.Message)
+            : throw new MachineException($"The node {node} does not answer: {result.Error.Message}.");
     }
 
-    // A node that is idle sends nothing but the end of the connection.
-    private Connection? TakeIdle(Endpoint node)
-    {
-        if (!_idle.TryRemove(node, out Connection? connection) || !connection.WaitReadable(0)) return connection;
-        connection.Dispose();
-        return null;
-    }
+    private NodeClient? TakeIdle(Endpoint node) => _idle.TryRemove(node, out NodeClient? client) ? client : null;
 }

@@ -15,9 +15,9 @@ namespace Hexad.Machines;
 /// </remarks>
 internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoint> nodes) : IDisposable
 {
-    private const int ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000;
+    public static readonly CallTimeouts Timeouts = new(ConnectMs: 3000, ReplyMs: 10_000);
 
-    private Connection? _connection;
+    private NodeClient? _client;
     private FactSource _source = FactSource.Copy;
 
     private enum FactSource
@@ -79,14 +79,7 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         if (KnownGoal() is null) throw new MachineException("The cluster is not set up, or not managed. See 'hexad status'.");
     }
 
-    /// <summary>For a long wait, during which a rotation may replace the machine's password, or its drain delete it.</summary>
-    public ManagedCluster Manage(ClusterLog log)
-    {
-        Credentials login = machine.Login;
-        return new ManagedCluster(Node, Current, log);
-
-        Credentials Current() => login = login with { Password = machine.FindSecret(MachineSecrets.NodePassword) ?? login.Password };
-    }
+    public ManagedCluster Manage(ClusterLog log) => new(Node, machine.Login, log);
 
     public List<NodeView> Views() => NodeView.TryParse(Call("CLUSTER", "NODES").Text, out List<NodeView> views)
         ? views : throw new MachineException($"{Node} has sent an invalid list of nodes.");
@@ -96,32 +89,25 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
     public RegisteredReader[] Readers() => [.. RegisteredReader.AllOf(new InfoFields(Call("INFO", "facts").Text))];
 
     /// <summary>Finds the <see cref="Node"/> without a command.</summary>
-    public void Connect() => _connection ??= Open();
+    public void Connect() => _client ??= Open();
 
     /// <summary>An error reply is a <see cref="MachineException"/>.</summary>
     public Reply Call(params string[] command)
     {
-        try
-        {
-            // A node that is idle sends nothing but the end of the connection.
-            if (_connection?.WaitReadable(0) == true) Dispose();
-            Reply reply = (_connection ??= Open()).CallAsOperator(command, out _);
-            if (!reply.IsError) return reply;
-            // A login from before the node has compared its users has few rights.
-            Dispose();
-            throw new MachineException($"{Node} replies: {reply.Text}");
-        }
-        catch (ConnectionException e)
-        {
-            Dispose();
-            throw new MachineException($"{Node} does not answer: {e.Message}", ErrorCode.Unreachable);
-        }
+        if (_client?.CheckConnection() == false) Dispose();
+        CallResult<Reply> result = (_client ??= Open()).Call(command);
+        if (result.IsOk) return result.Value;
+        // The next call chooses its node anew.
+        Dispose();
+        throw result.Error.Cause is null
+            ? new MachineException($"{Node} replies: {result.Error.Message}")
+            : new MachineException($"{Node} does not answer: {result.Error.Message}", ErrorCode.Unreachable);
     }
 
     public void Dispose()
     {
-        _connection?.Dispose();
-        _connection = null;
+        _client?.Dispose();
+        _client = null;
     }
 
     // Null if the node's copy has to do. A session falls back for good, since each further attempt could cost seconds.
@@ -145,30 +131,21 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         return null;
     }
 
-    private Connection Open()
+    private NodeClient Open()
     {
-        Credentials login = machine.Login;
-        var options = new ConnectOptions { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ReplyTimeoutMs, Tls = login.Tls };
+        var client = new NodeClient(nodes, machine.Login, Timeouts);
         List<string> faults = [];
         HashSet<string> silentHosts = [];
         // A node with damaged data answers, but refuses most commands.
         foreach (Endpoint node in nodes.OrderBy(machine.IsUnsound).Where(node => !silentHosts.Contains(node.Host)))
         {
-            try
-            {
-                _connection = Connection.Open(node, options);
-                Node = node;
-                if (login.Authenticate(_connection) is not { } refusal) return _connection;
-                faults.Add($" {node}: {refusal.TrimEnd('.')}.");
-            }
-            catch (ConnectionException e)
-            {
-                faults.Add($" {node}: {e.Message}.");
-                // Each node of a machine that is off would cost another timeout.
-                if (e.Fault == ConnectionFault.TimedOut && node.Host != machine.Settings.Address) silentHosts.Add(node.Host);
-            }
-
-            Dispose();
+            client.SwitchTo(node);
+            CallError? error = client.Connect().Error;
+            if (error?.Code != FailureCode.Unreachable) Node = node;
+            if (error is null) return client;
+            faults.Add($" {node}: {error.Message.TrimEnd('.')}.");
+            // Each node of a machine that is off would cost another timeout.
+            if (error.Cause?.Fault == ConnectionFault.TimedOut && node.Host != machine.Settings.Address) silentHosts.Add(node.Host);
         }
 
         throw new MachineException($"No node answers.{string.Concat(faults)}", ErrorCode.Unreachable);

@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
@@ -26,17 +25,14 @@ internal static class QuickCalls
 
     private static Reply[]? AskOne(Endpoint node, Credentials login, int timeoutMs, string[][] commands)
     {
-        try
+        using var client = new NodeClient([node], login, new CallTimeouts(timeoutMs));
+        List<Reply> replies = [];
+        foreach (string[] command in commands)
         {
-            var options = new ConnectOptions { ConnectTimeoutMs = timeoutMs, ReplyTimeoutMs = timeoutMs, Tls = login.Tls };
-            using var connection = Connection.Open(node, options);
-            if (login.Authenticate(connection) is not null) return null;
-            Reply[] replies = Array.ConvertAll(commands, command => connection.CallAsOperator(command, out _));
-            return Array.Exists(replies, static reply => reply.IsError) ? null : replies;
+            if (client.Call(command).Value is not { } reply) return null;
+            replies.Add(reply);
         }
-        catch (ConnectionException)
-        {
-            return null;
-        }
+
+        return [.. replies];
     }
 }
