@@ -93,7 +93,8 @@ public sealed class StatusReportTests
     public void Healthy_nodes_do_not_hide_a_sick_service(string? silence, string? failure, string expected)
     {
         StatusReport report = Report();
-        Dictionary<string, ServiceHealth> services = new(report.Services) { ["m3"] = new(silence, failure is null ? [] : [failure]) };
+        var health = new ServiceHealth(silence, failure is null ? [] : [DutyFailure.Parse(failure)]);
+        Dictionary<string, ServiceHealth> services = new(report.Services) { ["m3"] = health };
         Assert.Contains(expected, Risks(report with { Services = services }));
     }
 

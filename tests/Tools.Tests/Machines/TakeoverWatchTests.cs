@@ -10,7 +10,8 @@ public sealed class TakeoverWatchTests
 {
     private const long StepMs = 1000, HourMs = 3_600_000, DelayMs = 15_000;
 
-    private static readonly ServiceHealth Healthy = new(null, []), Failing = new(null, ["backup: no upload"]), Silent = new("refused", []);
+    private static readonly ServiceHealth Healthy = new(null, []), Silent = new("refused", []);
+    private static readonly ServiceHealth Failing = new(null, [DutyFailure.Parse("backup: no upload")]);
 
     private readonly TakeoverWatch _watch = new("b");
     private BackupAssignment _present = new(4, "a", "s3://backups/shop");

@@ -162,15 +162,21 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         CancellationToken stopped = stop.Token;
         Task<string?>[] running = [.. duties.Append(health).Select(duty => Ambient.Start(() => duty.Run(stopped)))];
         _threads.AddRange(running);
-        while (!stopped.IsCancellationRequested && !running.Any(static duty => duty.IsCompleted))
+        try
         {
-            Ambient.SleepUnlessCanceled(PrintEveryMs, stopped);
-            _log.Print();
-            if (upload is not null) (_published, UploadCurrentAtMs) = (upload.Published, upload.CurrentAtMs);
-            _trouble = TroubleOf(duties);
+            while (!stopped.IsCancellationRequested && !running.Any(static duty => duty.IsCompleted))
+            {
+                Ambient.SleepUnlessCanceled(PrintEveryMs, stopped);
+                _log.Print();
+                if (upload is not null) (_published, UploadCurrentAtMs) = (upload.Published, upload.CurrentAtMs);
+                _trouble = TroubleOf(duties);
+            }
+        }
+        finally
+        {
+            stop.Cancel();
         }
 
-        stop.Cancel();
         if (running.Where(static duty => duty.IsCompleted).Select(Ambient.ResultOf).OfType<string>().FirstOrDefault() is { } error)
             return Fail(error);
         if (!Finish(running[0], StopMs, reading.CatchUp)) _log.Note("The backup has not caught up. Its next run reads the rest.");

@@ -14,7 +14,7 @@ namespace Hexad.Machines;
 /// <see cref="SealedRequests"/> rest on the machines' own keys. All other requests have the service key as their first argument. So the
 /// secrets never pass through a node, and no user of the database can get them.
 /// </summary>
-internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, IReadOnlyDictionary<string, string> failures)
+internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, DutySupervisor duties)
 {
     /// <summary>Ends the refusal of a request that a later release has added. It is the same in all releases.</summary>
     public const string UnknownRequest = "which does not know this request.";
@@ -78,8 +78,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("PROBE", [var address]) when JoinToken.IsAddress(address) => MachinePorts.ClosedAt(machine.Settings, address),
         ("REGION", [var cluster, var services]) => membership.State is { Phase: not MembershipPhase.Member } state
             ? throw new MachineException($"The other region is not set up: {state.Text}") : AnswerRegion(cluster, services),
-        ("FAILURES", []) => Failures(),
-        ("REPORT", []) => MachineReport.Measure(machine, Failures()).Encode(),
+        ("FAILURES", []) => [.. duties.Failures.Select(static failure => $"{failure}")],
+        ("REPORT", []) => Report().Encode(),
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
         (BackupRequests.Snapshot, [var work]) => Backup.AnswerSnapshot(work),
         (BackupRequests.Check, [var work]) => Backup.AnswerCheck(work),
@@ -95,7 +95,11 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {UnknownRequest}"),
     };
 
-    private string[] Failures() => [.. failures.Select(static duty => $"{duty.Key}: {duty.Value}").Order(StringComparer.Ordinal)];
+    private MachineReport Report()
+    {
+        var report = MachineReport.Measure(machine, duties.Failures);
+        return report with { Findings = [.. report.Findings, .. duties.CrashFindings(machine.Settings.Address)] };
+    }
 
     private string[] AnswerRegion(string cluster, string services)
     {

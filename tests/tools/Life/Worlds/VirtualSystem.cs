@@ -80,7 +80,7 @@ internal sealed class JournalStream(VirtualWorld world, Simulator.Virtual.Machin
     {
         // The threads of a killed tool unwind, but must print nothing more.
         if (Length > 0 && Ambient.Host is VirtualTool { HasEnded: false })
-            world.Journal?.Invoke(machine, Encoding.UTF8.GetString(ToArray()));
+            world.WriteJournal(machine, Encoding.UTF8.GetString(ToArray()));
         SetLength(0);
     }
 }

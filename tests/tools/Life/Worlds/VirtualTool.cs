@@ -218,7 +218,7 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
         foreach (IDisposable resource in Resources.ToArray()) resource.Dispose();
     }
 
-    private sealed class KilledException : Exception;
+    private sealed class KilledException : ThreadInterruptedException;
 
     private sealed class VirtualTimer(Simulator.Virtual.World world, Action callback) : ITimer, Simulator.Virtual.IScheduled
     {

@@ -62,6 +62,16 @@ internal sealed class VirtualWorld : IWorld
     /// <summary>Stands for the programs besides <c>hexad</c>: it gets the command and the input, and returns the exit code.</summary>
     public Func<string[], string, int>? OtherPrograms { get; set; }
 
+    /// <summary>The message of an exception that a test throws into a duty. Any other crash of a duty fails the run.</summary>
+    public string? PlantedCrash { get; set; }
+
+    public void WriteJournal(Simulator.Virtual.Machine machine, string text)
+    {
+        Journal?.Invoke(machine, text);
+        if (text.Contains(DutySupervisor.CrashNotice) && (PlantedCrash is null || !text.Contains(PlantedCrash)))
+            Scheduler.Crash ??= new ViolationException(Rule.NoCrash, text);
+    }
+
     public int TakePort() => ++_lastPort;
 
     /// <summary>Returns the process id for a new tool.</summary>

@@ -16,9 +16,9 @@ namespace Hexad.Machines;
 /// <param name="Disk">The file system of the nodes' directories; the fullest one, if there are several.</param>
 /// <param name="Failures">The duties whose last run has failed, each with the reason.</param>
 /// <param name="Findings">Those of <see cref="OwnFindings"/>.</param>
-internal sealed record MachineReport(long MemoryBytes, DiskSpace Disk, IReadOnlyList<string> Failures, IReadOnlyList<Finding> Findings)
+internal sealed record MachineReport(long MemoryBytes, DiskSpace Disk, IReadOnlyList<DutyFailure> Failures, IReadOnlyList<Finding> Findings)
 {
-    public static MachineReport Measure(MachineDirectory machine, IReadOnlyList<string> failures)
+    public static MachineReport Measure(MachineDirectory machine, IReadOnlyList<DutyFailure> failures)
     {
         IMachineSystem system = MachineSystem.Current;
         DiskSpace disk = Enumerable.Range(0, machine.Settings.NodeCount).Select(machine.DataFolder).Where(Files.FolderExists)
@@ -37,7 +37,7 @@ internal sealed record MachineReport(long MemoryBytes, DiskSpace Disk, IReadOnly
             JsonElement root = document.RootElement;
             long Bytes(string name) => Math.Max(0, root.GetProperty(name).GetInt64());
             return new MachineReport(Bytes("memory"), new DiskSpace(Bytes("disk_free"), Bytes("disk_total")),
-                [.. root.GetProperty("failures").EnumerateArray().Select(static failure => $"{failure}")],
+                [.. root.GetProperty("failures").EnumerateArray().Select(static failure => DutyFailure.Parse($"{failure}"))],
                 FindingJson.Read(root, commands, otherMachine));
         }
         catch (Exception e)
@@ -57,7 +57,7 @@ internal sealed record MachineReport(long MemoryBytes, DiskSpace Disk, IReadOnly
             json.WriteNumber("disk_free", Disk.FreeBytes);
             json.WriteNumber("disk_total", Disk.TotalBytes);
             json.WriteStartArray("failures");
-            foreach (string failure in Failures) json.WriteStringValue(failure);
+            foreach (DutyFailure failure in Failures) json.WriteStringValue($"{failure}");
             json.WriteEndArray();
             FindingJson.Write(json, Findings);
             json.WriteEndObject();

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 
 using Hexad.Client;
 using Hexad.Control;
@@ -9,12 +10,14 @@ namespace Hexad.Machines;
 /// <summary>What the service of a machine reports.</summary>
 /// <param name="Silence">Why it has not answered; null if it has.</param>
 /// <param name="Failures">The duties whose last run has failed, each with the reason.</param>
-internal sealed record ServiceHealth(string? Silence, IReadOnlyList<string> Failures)
+internal sealed record ServiceHealth(string? Silence, IReadOnlyList<DutyFailure> Failures)
 {
     public bool Answers => Silence is null;
 
     /// <summary>Null if the service is silent, or its release has no reports.</summary>
     public MachineReport? Report { get; init; }
+
+    public bool IsFailing(DutyKind duty) => Failures.Any(failure => failure.Duty == duty);
 
     /// <summary>Asks the service at an address. <paramref name="commands"/> writes the remedies that are run on this machine.</summary>
     public static ServiceHealth Of(MachineDirectory machine, string address, CommandText? commands = null)
@@ -22,7 +25,8 @@ internal sealed record ServiceHealth(string? Silence, IReadOnlyList<string> Fail
         Endpoint service = machine.Settings.ServiceAt(address);
         try
         {
-            if (AskForReport(machine, service) is not { } reply) return new ServiceHealth(null, Peers.Call(machine, service, "FAILURES"));
+            if (AskForReport(machine, service) is not { } reply)
+                return new ServiceHealth(null, [.. Peers.Call(machine, service, "FAILURES").Select(DutyFailure.Parse)]);
             MachineReport report = address == machine.Settings.Address
                 ? MachineReport.Decode(reply, commands ?? CommandText.Verbs, otherMachine: null)
                 : MachineReport.Decode(reply, CommandText.Verbs, address);

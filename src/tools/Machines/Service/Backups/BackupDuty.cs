@@ -36,7 +36,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
     private volatile Writer? _writer;
     private volatile BackupAssignment? _followed;
 
-    public Duty Duty => new("backup", 3000, Run) { Resources = this };
+    public Duty Duty => new(DutyKind.Backup.Name, 3000, Run) { Resources = this };
 
     /// <summary>Null unless this machine writes. Any thread may ask.</summary>
     public ContinuousBackup? Running => _writer?.Backup;
@@ -140,11 +140,23 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         var stop = new CancellationTokenSource();
         _writer = new Writer(own, secrets, login, backup, stop, Ambient.Start(() =>
         {
-            int exitCode = backup.Run(stop.Token);
-            backup.AwaitThreads();
+            int exitCode = RunToEnd(backup, stop.Token);
             Ambient.SleepUnlessCanceled(RestartAfterMs, stop.Token);
             return exitCode;
         }));
+    }
+
+    // Also after a crash, no thread of this writer may be left when the next one begins.
+    private static int RunToEnd(ContinuousBackup backup, CancellationToken stop)
+    {
+        try
+        {
+            return backup.Run(stop);
+        }
+        finally
+        {
+            backup.AwaitThreads();
+        }
     }
 
     private void StopWriter()

@@ -104,7 +104,7 @@ internal sealed class TakeoverWatch(string machine)
 
         // A first snapshot takes as long as it takes, on any machine.
         if (!reports || (_progress?.UntilMs is not null && standstillMs >= UnexplainedStandstillMs)) return Writer.Stuck;
-        bool fails = askService().Failures.Any(static failure => failure.StartsWith("backup:", StringComparison.Ordinal));
+        bool fails = askService().IsFailing(DutyKind.Backup);
         return fails ? Writer.Stuck : Writer.Working;
     }
 }

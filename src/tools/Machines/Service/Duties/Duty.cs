@@ -7,13 +7,15 @@ namespace Hexad.Machines;
 
 /// <summary>
 /// Work that a machine's service repeats on a thread of its own, from its start, and so also before the cluster is formed. A run may
-/// take any time. If it throws an exception that <see cref="MachineException.IsExpected"/>, that is logged once, and it is run again.
+/// take any time. If it throws an exception, the <see cref="DutySupervisor"/> reports that, and runs it again.
 /// </summary>
 /// <param name="Name">Its name in the log.</param>
 /// <param name="PauseMs">The time between the end of a run and the next.</param>
 /// <param name="Run">One run.</param>
 internal sealed record Duty(string Name, int PauseMs, Action<DutyContext> Run)
 {
+    public DutyKind Kind => new(Name);
+
     /// <summary>What it keeps between its runs, and its thread disposes of when the service ends.</summary>
     public IDisposable? Resources { get; init; }
 }

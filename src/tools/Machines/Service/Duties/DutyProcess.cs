@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Concurrent;
 using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
@@ -22,11 +21,11 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     /// <summary>Begins the line of the log about a bug that has ended a connection.</summary>
     public const string BugNotice = "Internal error in a request";
 
-    private const int FailurePauseMs = 1000, EndMs = 5000, PollEveryMs = 50;
+    private const int FailurePauseMs = DutySupervisor.FailurePauseMs, EndMs = 5000, PollEveryMs = 50;
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Membership _membership = new(machine);
-    private readonly ConcurrentDictionary<string, string> _failures = [];
+    private readonly DutySupervisor _supervisor = new();
     private readonly SecretStore _secrets = new(machine);
 
     // The exit code with which a duty asks the first process for something.
@@ -110,31 +109,13 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private void Repeat(Duty duty)
     {
         var context = new DutyContext(machine, ConsoleOf(duty.Name), () => _exit.TrySetResult(MachineService.StopCode), _stopping.Token);
-        using IDisposable? resources = duty.Resources;
-        for (string? failure = null; !context.Stopping.IsCancellationRequested;)
-        {
-            try
-            {
-                // A duty that runs for good has recovered once it is running.
-                if (duty.Resources is null) _failures.TryRemove(duty.Name, out _);
-                duty.Run(context);
-                _failures.TryRemove(duty.Name, out _);
-                failure = null;
-            }
-            catch (Exception e) when (MachineException.IsExpected(e))
-            {
-                if (e.Message != failure && !context.Stopping.IsCancellationRequested) context.Log(e.Message);
-                _failures[duty.Name] = failure = e.Message;
-            }
-
-            Ambient.SleepUnlessCanceled(failure is null ? duty.PauseMs : Math.Max(duty.PauseMs, FailurePauseMs), context.Stopping);
-        }
+        _supervisor.Repeat(duty, context);
     }
 
     private void AnswerMachines(DutyContext context, BackupDuty backup)
     {
         var ofBackup = new BackupRequests(machine, () => backup.Running) { FollowedNumber = () => backup.FollowedNumber };
-        var requests = new ServiceRequests(machine, _membership, _failures) { Secrets = _secrets, Backup = ofBackup };
+        var requests = new ServiceRequests(machine, _membership, _supervisor) { Secrets = _secrets, Backup = ofBackup };
         Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
         using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };
         Ambient.SleepUnlessCanceled(Timeout.Infinite, context.Stopping);

@@ -221,7 +221,7 @@ internal static class BackupCommands
             if (known?.Place == assignment.Place && known.Number > assignment.Number) assignment = known;
             var health = ServiceHealth.Of(line.Machine, assignment.Machine);
             string? failure = known?.Number != assignment.Number ? "Another machine or command has changed it."
-                : health.Silence ?? (health.Failures is [var first, ..] ? first : null);
+                : health.Silence ?? (health.Failures is [var first, ..] ? $"{first}" : null);
             if (failure is null) healthyAtMs = Ambient.NowMs;
             if (Ambient.NowMs - healthyAtMs > FailureMs) throw new MachineException($"The backup cannot be restored yet: {failure}");
         }

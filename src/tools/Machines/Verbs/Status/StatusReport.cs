@@ -246,7 +246,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         }
 
         foreach (Finding own in service.Report?.Findings ?? []) yield return own;
-        foreach (string failure in service.Failures.Where(_ => machine.Stays))
+        foreach (DutyFailure failure in service.Failures.Where(_ => machine.Stays))
         {
             yield return Finding.Risk(FindingCode.DutyFailing, machine.Name, $"On {machine.Name}, {failure}", "",
                 "The service keeps trying. Its log has the details.");

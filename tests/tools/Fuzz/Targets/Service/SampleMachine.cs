@@ -54,7 +54,7 @@ internal sealed class SampleMachine : IDisposable
     public Reply Answer(params string[] request)
     {
         using var membership = new Machines.Membership(Machine);
-        return new ServiceRequests(Machine, membership, new Dictionary<string, string> { ["backup"] = "It fails." }).Answer(request);
+        return new ServiceRequests(Machine, membership, new DutySupervisor()).Answer(request);
     }
 
     /// <summary>Runs a duty once.</summary>

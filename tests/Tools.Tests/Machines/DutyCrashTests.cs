@@ -1,0 +1,54 @@
+using System;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Life;
+using Hexad.Machines;
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+public sealed class DutyCrashTests
+{
+    private const string Bug = "a planted bug";
+
+    [Fact]
+    public void A_duty_that_crashes_is_restarted_alone_and_becomes_a_note() => SimulatedMachines.Play(static machines =>
+    {
+        var journal = new StringBuilder();
+        (machines.World.PlantedCrash, machines.World.Journal) = (Bug, (_, text) => journal.Append(text));
+        machines.Form();
+        VirtualTool duties = CrashManager(machines);
+        Assert.True(Polling.Until(() => duties.BeforeSend is null, 10_000));
+
+        Assert.Matches($"(?s)On 10.1.0.1, the duty 'manager' crashed.*{Bug}", machines.Type(2, "status --wait"));
+        Assert.Matches($"(?s)manager: {DutySupervisor.CrashNotice}.*{Bug}.* at .*ManageLoop", $"{journal}");
+        Assert.False(duties.HasEnded);
+    });
+
+    [Fact]
+    public void The_simulator_fails_when_a_duty_crashes()
+    {
+        var violation = Assert.Throws<ViolationException>(static () => SimulatedMachines.Play(static machines =>
+        {
+            machines.Type(1, "init");
+            CrashManager(machines).WaitForExit(10_000);
+        }));
+        Assert.Contains(Bug, violation.Message);
+    }
+
+    // It crashes twice, so the end of the fault proves a restart.
+    private static VirtualTool CrashManager(SimulatedMachines machines)
+    {
+        VirtualTool duties = machines.World.ToolsOn(machines[1]).Single(static tool => tool.Arguments.Contains("duties"));
+        int crashCount = 0;
+        duties.BeforeSend = (_, _) =>
+        {
+            if (!Environment.StackTrace.Contains("ManageLoop")) return;
+            if (++crashCount == 2) duties.BeforeSend = null;
+            throw new InvalidOperationException(Bug);
+        };
+        return duties;
+    }
+}
