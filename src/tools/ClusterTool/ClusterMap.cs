@@ -47,8 +47,16 @@ public sealed class ClusterMap : IDisposable
     public static ClusterMap? LoadLiving(Endpoint endpoint, ClusterLog log, Credentials credentials) =>
         From(ClusterNode.LoadAny(endpoint, log, credentials), log, credentials, dialsFailed: false);
 
+    /// <summary>The same for nodes without a log. The result is null exactly if there is an error.</summary>
+    public static ClusterMap? Load(Endpoint endpoint, Credentials credentials, out ClusterError? error, bool dialsFailed = true)
+    {
+        ClusterMap? map = From(NodeLoader.LoadAny(endpoint, credentials, out error), log: null, credentials, dialsFailed);
+        if (map is null) error ??= new ClusterError("A node that has just been promoted does not answer.", FailureCode.ReplyLost);
+        return map;
+    }
+
     /// <summary>The same from a loaded node, which the map then owns; null without one.</summary>
-    public static ClusterMap? From(ClusterNode? start, ClusterLog log, Credentials credentials, bool dialsFailed = true)
+    public static ClusterMap? From(ClusterNode? start, ClusterLog? log, Credentials credentials, bool dialsFailed = true)
     {
         if (start is null) return null;
         var map = new ClusterMap(credentials);
@@ -130,7 +138,7 @@ public sealed class ClusterMap : IDisposable
         foreach (ClusterNode node in _nodes) node.Dispose();
     }
 
-    private bool TryAdd(NodeView view, ClusterNode node, ClusterLog log)
+    private bool TryAdd(NodeView view, ClusterNode node, ClusterLog? log)
     {
         bool isConnected = node.CheckDial(), isLoaded = isConnected && node.LoadView();
         if (node.RefusesLogin) Absences[view.Address] = Absence.LoginRefused;
@@ -138,7 +146,7 @@ public sealed class ClusterMap : IDisposable
         // A node that has lost its files, or one of another cluster, may have the address of a lost one.
         if (isLoaded && node.Id != view.Id && !view.InHandshake)
         {
-            log.Warn($"[WARNING] Another node, {node.Id}, has the address {node.Address} of node {view.Id}.");
+            log?.Warn($"[WARNING] Another node, {node.Id}, has the address {node.Address} of node {view.Id}.");
             node.Dispose();
             return false;
         }
@@ -149,7 +157,7 @@ public sealed class ClusterMap : IDisposable
             return true;
         }
 
-        if (!isLoaded) log.Bad($"[ERR] Unable to load info for node {node.Address}");
+        if (!isLoaded) log?.Bad($"[ERR] Unable to load info for node {node.Address}");
         Absences.TryAdd(view.Address, NodeFindings.IsBusy(node.MissingAnswer) ? Absence.LongScript : Absence.LeftOut);
         node.Dispose();
         return false;
@@ -163,13 +171,13 @@ public sealed class ClusterMap : IDisposable
         return _nodes.Where(node => node.IsReplica && followed.Contains(node.Id)).All(static node => node.LoadView());
     }
 
-    private void CountReplicas(ClusterLog log)
+    private void CountReplicas(ClusterLog? log)
     {
         foreach (ClusterNode node in _nodes)
         {
             if (node.View.MasterId is not { } id || !node.IsReplica) continue;
             if (Find(id) is { } master) master.ReplicaCount++;
-            else log.Warn($"*** WARNING: {node.Address} claims to be slave of unknown node ID {id}.");
+            else log?.Warn($"*** WARNING: {node.Address} claims to be slave of unknown node ID {id}.");
         }
     }
 }

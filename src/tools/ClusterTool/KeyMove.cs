@@ -81,7 +81,7 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
     private bool CountsAsFailed(ClusterNode silent)
     {
         using ClusterNode? witness = map.Nodes.Where(node => node != silent).OrderBy(node => node.Endpoint.Host == silent.Endpoint.Host)
-            .Select(node => ClusterNode.Load(node.Endpoint, ClusterLog.Quiet(), request.Credentials))
+            .Select(node => NodeLoader.Load(node.Endpoint, request.Credentials, out _))
             .FirstOrDefault(static loaded => loaded is not null);
         return witness?.Others.Any(view => view.Id == silent.Id && view.IsGone) == true;
     }

@@ -25,7 +25,7 @@ internal static class NodeEndpoints
         string address = $"{asked.Host}:{asked.Port}";
         if (!node.IsSingleShard || node.Others.Count == 0 || node.View.Address == address) return null;
         // The node's connection may have gone on to its own port.
-        using ClusterNode? probe = ClusterNode.Connect(asked, ClusterLog.Quiet(), credentials);
+        using ClusterNode? probe = ClusterNode.Connect(asked, log: null, credentials);
         (string? primaryPort, string? reachedPort) = (probe?.Option("primary-port"), probe?.AcceptingPort());
         if (probe is not { MissingAnswer: null }) return new Wait(WaitReason.MissingAnswer, $"{address} does not respond");
         if (address == $"{node.View.Host}:{primaryPort}") return null;

@@ -107,21 +107,9 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             CountsSlotsAlike = true,
             Weights = [.. round.Nodes.Where(static node => !node.IsReplica).Except(kept).Select(static node => $"{node.Id}=0")],
         };
-        return kept.Where(static node => node.Slots.Count == 0).All(node => CopyFunctions(source, node))
+        return kept.Where(static node => node.Slots.Count == 0).All(node => FunctionCopy.Run(source, node))
             && new ReshardCommands(rebalance, log).Rebalance(source.Endpoint) == 0;
     }
-
-    internal static bool CopyFunctions(ClusterNode from, ClusterNode to)
-    {
-        if (!from.Knows("function")) return true;
-        if (!from.Ask(out Reply dump, "FUNCTION", "DUMP")) return false;
-        byte[][] restore = ["FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), dump.Bytes, "FLUSH"u8.ToArray()];
-        // A standby's shard that has had slots before refuses the write, and copies the functions from the shard of slot 0 by itself.
-        return to.CallAll([restore], isAccepted: _ => IsInStandby(from)) is not null;
-    }
-
-    private static bool IsInStandby(ClusterNode node) => node.TryRequest(out Reply status, out _, "CLUSTER", "STANDBY", "STATUS")
-        && StandbyStatus.Of(name => status.Find(name)?.Text) is { IsStandby: true };
 
     private bool Close(ClusterNode member, IEnumerable<string> slots)
     {

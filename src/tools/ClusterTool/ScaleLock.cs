@@ -32,7 +32,7 @@ internal sealed class ScaleLock(IReadOnlyList<Endpoint> listed, ClusterRequest r
     {
         if (_holder?.TryRequest(out _, out _, "PING") == true) return;
         Dispose();
-        (_holder, _fault) = (ClusterNode.Connect(listed[0], ClusterLog.Quiet(), request.Credentials), "no connection");
+        (_holder, _fault) = (ClusterNode.Connect(listed[0], log: null, request.Credentials), "no connection");
         if (_holder is null || !_holder.TryRequest(out _, out _fault, "CLIENT", "SETNAME", Name)
             || !_holder.TryRequest(out Reply clients, out _fault, "CLIENT", "LIST")
             || clients.Text.Split('\n').Count(static line => line.Contains($" name={Name} ", StringComparison.Ordinal)) > 1) Dispose();

@@ -6,37 +6,44 @@ using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>Carries out orders, and observes these nodes for their completion. False means an error, which is printed.</summary>
-internal sealed class StepRunner(ClusterRequest request, ClusterLog log, IReadOnlyList<ClusterNode> nodes, Func<Order, bool>? perform)
+/// <summary>Carries out orders, and observes these nodes for their completion. With a log, it prints steps and errors.</summary>
+internal sealed class StepRunner(ClusterRequest request, ClusterLog? log, IReadOnlyList<ClusterNode> nodes, Func<Order, bool>? perform)
 {
+    /// <summary>Why the last order has failed; null if it has not, or if the caller's function has performed it.</summary>
+    public ClusterError? Error { get; private set; }
+
     public bool Run(Order order)
     {
+        Error = null;
         if (order is { Kind: OrderKind.Await, PrintsDots: false } && order.Awaits!(Observe(order)) is null) return true;
-        if (order.Announcement is { } announcement) log.Step(announcement);
+        if (order.Announcement is { } announcement) log?.Step(announcement);
         bool isAccepted = order.Kind switch
         {
             OrderKind.Say or OrderKind.Await => true,
             OrderKind.Send or OrderKind.Stop => Send(order),
-            OrderKind.Meet => Find(order.Address)!.Meet(Find(order.Arguments[0])!),
+            OrderKind.Meet => Meet(Find(order.Address)!, Find(order.Arguments[0])!),
             _ => perform!(order),
         };
         return isAccepted && (order.Awaits is null || Await(order));
     }
 
+    private bool Meet(ClusterNode node, ClusterNode other) => node.Meet(other) || Keep(node.TakeError() ?? other.TakeError());
+
     private bool Send(Order order)
     {
         using ClusterNode? opened = Find(order.Address) is null && Endpoint.TryParse(order.Address, out Endpoint endpoint)
-            ? ClusterNode.Connect(endpoint, log, request.Credentials) : null;
-        if ((opened ?? Find(order.Address)) is not { } node) return false;
+            ? ClusterNode.Dial(endpoint, log, request.Credentials) : null;
+        if (opened?.CheckDial() == false) return Keep(opened.TakeError());
+        if ((opened ?? Find(order.Address)) is not { } node) return Keep(new ClusterError($"'{order.Address}' is no address."));
         if (order.ReplyTimeoutMs is { } timeoutMs) node.SetTimeout(timeoutMs);
         (Reply reply, string fault) = (Reply.Null(), "");
         Polling.Until(() => node.TryRequest(out reply, out fault, [.. order.Arguments])
             || !reply.IsError || order.IsTransient?.Invoke(fault) != true, order.TimeoutMs);
         // SHUTDOWN has no reply. After a timeout, the node still runs with its keys, and refuses to be removed.
         if (fault.Length == 0 || (reply.IsError ? order.IsHarmless?.Invoke(fault) == true : order.Kind == OrderKind.Stop)) return true;
-        if (order.Advice is null) node.Complain(reply, fault);
-        else log.Bad($"[ERR] Node {node.Address}: {fault}\n{order.Advice}".TrimEnd());
-        return false;
+        if (order.Advice is not null) return Fail(new ClusterError($"Node {node.Address}: {fault}\n{order.Advice}".TrimEnd()));
+        node.Complain(reply, fault);
+        return Keep(node.TakeError());
     }
 
     private bool Await(Order order)
@@ -44,18 +51,32 @@ internal sealed class StepRunner(ClusterRequest request, ClusterLog log, IReadOn
         Wait? wait = null;
         (long best, long start, int dots) = (long.MinValue, Ambient.Timestamp, 0);
         while (Polling.Until(HasAdvanced, order.TimeoutMs) && wait is not null) best = wait.Progress;
-        if (order.PrintsDots) log.Line("");
+        if (order.PrintsDots) log?.Line("");
         if (wait is null) return true;
-        log.Bad($"[ERR] {wait.Text}");
-        foreach (NodeView node in wait.BlockedNodes) log.Bad($"   From this machine, {node.Host}:{node.BusPort} {Probe(node)}.");
-        return false;
+        var error = new ClusterError(wait.Text, FailureCode.Unavailable);
+        foreach (NodeView node in wait.BlockedNodes)
+            error = new($"   From this machine, {node.Host}:{node.BusPort} {Probe(node)}.", error.Code, ErrorStyle.Plain) { Cause = error };
+        return Fail(error);
 
         bool HasAdvanced()
         {
-            for (; order.PrintsDots && dots + 1 < Ambient.Elapsed(start).TotalSeconds; dots++) log.Part(".");
+            for (; order.PrintsDots && dots + 1 < Ambient.Elapsed(start).TotalSeconds; dots++) log?.Part(".");
             wait = order.Awaits!(Observe(order));
             return wait is null || wait.Progress > best;
         }
+    }
+
+    private bool Fail(ClusterError error)
+    {
+        if (log is not null) error.PrintTo(log);
+        return Keep(error);
+    }
+
+    // A node prints its errors to its own log.
+    private bool Keep(ClusterError? error)
+    {
+        Error = error;
+        return false;
     }
 
     private static string Probe(NodeView node)

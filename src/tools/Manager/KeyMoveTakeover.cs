@@ -13,12 +13,12 @@ using Hexad.Control;
 namespace Hexad.Manager;
 
 /// <summary>Its attempts run on a thread of their own, so that repairs go on.</summary>
-internal sealed class KeyMoveTakeover(Func<Credentials> credentials, CommandText commands, Action<string> print)
+internal sealed class KeyMoveTakeover(Credentials credentials, CommandText commands, Action<string> print)
 {
     // A lost machine holds an attempt up for its timeout, and a large value needs a long one.
     private const int FirstTimeoutMs = 5000, LongestTimeoutMs = 60_000;
 
-    private Task<ClusterReport?>? _attempt;
+    private Task<Outcome?>? _attempt;
     private int _timeoutMs = FirstTimeoutMs;
     private long _nextAttemptMs;
 
@@ -43,37 +43,37 @@ internal sealed class KeyMoveTakeover(Func<Credentials> credentials, CommandText
         return false;
     }
 
-    private void Conclude(ClusterReport? report)
+    private void Conclude(Outcome? outcome)
     {
-        if (report is null) return;
-        print($"Took over a move of keys to other key groups. {report.Errors.LastOrDefault() ?? "It has ended."}");
+        if (outcome is null) return;
+        print($"Took over a move of keys to other key groups. {outcome.Error?.Message ?? "It has ended."}");
         _nextAttemptMs = Ambient.NowMs + (_timeoutMs / 10);
         _timeoutMs = Math.Min(2 * _timeoutMs, LongestTimeoutMs);
     }
 
     // Null if there is nothing to take over yet.
-    private ClusterReport? Attempt(Endpoint leader)
+    private Outcome? Attempt(Endpoint leader)
     {
-        var quiet = ClusterLog.Quiet(commands);
-        var request = new ClusterRequest { Command = "key-groups", Credentials = credentials(), MoveKeys = true, TimeoutMs = _timeoutMs };
-        using ClusterMap? map = ClusterMap.LoadLiving(leader, quiet, request.Credentials);
-        if (map is null) return quiet.Report;
+        var request = new ClusterRequest { Command = "key-groups", Credentials = credentials, MoveKeys = true, TimeoutMs = _timeoutMs };
+        using ClusterMap? map = ClusterMap.Load(leader, credentials, out ClusterError? error, dialsFailed: false);
+        if (map is null) return new Outcome(error);
         GroupState?[] states = [.. map.Nodes.Select(GroupState.Of)];
         if (states.Any(ManagedKeyMove.HasLiveMover)) return null;
-        if (states.Any(static state => state is { IsChanging: true })) return OpenKeyMove.Settle(map) ? null : quiet.Report;
+        if (states.Any(static state => state is { IsChanging: true })) return OpenKeyMove.Settle(map) ? null : FailureIn(map);
         // A promotion closes the keys before the standby takes writes.
         if (states.All(static state => state?.Move is null) || StandbyGuard.RefusesWrites(map.Nodes[0])) return null;
         foreach ((ClusterNode node, GroupState? state) in map.Nodes.Zip(states))
         {
-            if (state?.MoverId is { } id && !node.Do("CLIENT", "KILL", "ID", id)) return quiet.Report;
+            if (state?.MoverId is { } id && !node.Do("CLIENT", "KILL", "ID", id)) return new Outcome(node.TakeError());
         }
 
-        // A move from the backup of another cluster or time must not replace the present groups. A run of it calls itself off.
-        var command = new KeyGroupsCommand(request, quiet);
-        int? exitCode = states[0] is { Move: { } move } own && !own.Groups.Equals(move.Former) && !own.Groups.Equals(move.Target)
-            ? new KeyMove(map, move, command, request, quiet) { Version = own.Version }.Resume(question: null)
-            : command.FinishMove(map);
-        if (exitCode == 0) quiet.Report.Errors.Clear();
-        return exitCode is null ? null : quiet.Report;
+        (bool wasOpen, error) = Procedures.EndKeyMove(map, states[0], request, commands);
+        return wasOpen ? new Outcome(error) : null;
     }
+
+    private static Outcome FailureIn(ClusterMap map) =>
+        new(map.Nodes.Select(static node => node.TakeError()).LastOrDefault(static error => error is not null));
+
+    /// <summary>How an attempt has ended. Without an error, the move is over.</summary>
+    private sealed record Outcome(ClusterError? Error);
 }

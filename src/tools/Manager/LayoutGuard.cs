@@ -17,7 +17,7 @@ public static class LayoutGuard
         if (request.DryRun || request.Simulate || ManagerGuard.ManagedMember(request) is not { } member) return command();
         var cluster = new ManagedCluster(member, request.Credentials, log);
         // INFO can be a second behind.
-        if (cluster.Peek(out string? fault) is not var (_, status)) return fault is null ? command() : log.Fail(fault);
+        if (cluster.Store.Read(out ClusterError? error) is not var (_, status)) return error is null ? command() : log.Fail(error.Message);
         if (request.Command == "durability")
             return log.Fail($"The manager needs durable shards. Switch it off first: {log.Commands.Tool($"manage {member} off")}");
         if (status.Phase != ManagerPhase.Paused)

@@ -116,7 +116,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
             .Where(view => !view.InHandshake && !listed.Any(view.IsAt)).Select(static view => view.Name).Order(StringComparer.Ordinal);
         string[] all = [.. listed.Union(members)], added = [.. all.Except(present?.Addresses ?? [])];
         if (added.Length == 0) return present;
-        using var watch = new NodeWatch(() => request.Credentials);
+        using var watch = new NodeWatch(request.Credentials);
         Membership observation = watch.Observe(all);
         // Of two addresses of a node, the goal keeps the one that it has. A forwarded port comes last, since managers may not reach it.
         ObservedNode[] nodes = [.. observation.Listed.OrderBy(node => added.Contains(node.Address))

@@ -28,7 +28,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
     /// <summary>Whether one of the local nodes takes itself for the primary of slot 0.</summary>
     public bool IsActive { get; private set; }
 
-    private KeyMoveTakeover KeyMoves => field ??= new KeyMoveTakeover(credentials, log.Commands, Print);
+    private KeyMoveTakeover KeyMoves => field ??= new KeyMoveTakeover(credentials(), log.Commands, Print);
 
     /// <summary>Returns when the token is canceled.</summary>
     public void Run(CancellationToken token)
@@ -54,13 +54,12 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
 
     private void Observe(CancellationToken token)
     {
-        var quiet = ClusterLog.Quiet();
-        ClusterNode? leader = FindLeader(quiet);
+        ClusterNode? leader = FindLeader(out ClusterError? error);
         IsActive = leader is not null;
         try
         {
             if (leader is not null) Lead(leader, token);
-            else StandBy(_local.All(static node => node is null) ? quiet.Report.Errors[^1] : "the primary of slot 0 is not here");
+            else StandBy(_local.All(static node => node is null) ? error!.Message : "the primary of slot 0 is not here");
         }
         catch (FactsException refusal)
         {
@@ -69,16 +68,16 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
         }
     }
 
-    private ClusterNode? FindLeader(ClusterLog quiet)
+    private ClusterNode? FindLeader(out ClusterError? lastError)
     {
+        lastError = null;
         for (int asked = 0; asked < _local.Length; asked++)
         {
             ref ClusterNode? node = ref _local[_leader];
-            node?.ReportTo(quiet);
             if (node?.LoadView() != true)
             {
                 node?.Dispose();
-                node = ClusterNode.Load(localNodes[_leader], quiet, credentials());
+                node = NodeLoader.Load(localNodes[_leader], credentials(), out lastError);
             }
 
             if (node is { IsReplica: false } && node.Slots.Has(0)) return node;
@@ -94,7 +93,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
     private void Lead(ClusterNode leader, CancellationToken token)
     {
         var clock = new ClusterClock(leader);
-        ClusterFacts facts = ManagedCluster.FactsOf(leader);
+        ClusterFacts facts = GoalStore.FactsOf(leader);
         string? text = facts.ReadCopy(ClusterGoal.Entry).GetValueOrDefault(ClusterGoal.Entry);
         if (ClusterGoal.Parse(text) is not { } goal || goal.IsPaused(clock.UnixMs))
         {
@@ -107,7 +106,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
             $"\n{view.Id} {string.Join(',', view.Flags)} {view.MasterId} {view.Connected} {view.Slots.Count}"));
         if (seen != _seen) (_seen, _changedMs) = (seen, Ambient.NowMs);
         else if (Ambient.NowMs < _roundMs) return;
-        _term ??= new ManagerTerm(credentials, log.Commands, Print);
+        _term ??= new ManagerTerm(credentials(), log.Commands, Print);
         Decision? decision = _term.Round(facts, clock, leader.Id, token);
         if (decision is Step or GoalChange) _changedMs = Ambient.NowMs;
         long longestMs = decision is Wait { Reason: WaitReason.NotInSync or WaitReason.Snapshot } ? ObserveMs : LongestPauseMs;

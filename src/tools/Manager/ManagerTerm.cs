@@ -9,7 +9,7 @@ using Hexad.Control;
 namespace Hexad.Manager;
 
 /// <summary>The rounds of a manager for as long as it is active and has a quorum.</summary>
-internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText commands, Action<string> print) : IDisposable
+internal sealed class ManagerTerm(Credentials credentials, CommandText commands, Action<string> print) : IDisposable
 {
     private const int MeasurementMs = 60_000, WatchEveryMs = 2_000;
     private const string CopierName = "hexad-manager";
@@ -39,7 +39,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         Decision decision = Decide(goal, Roster.Parse(entries.GetValueOrDefault(Roster.Entry)), leaderId, fence);
         Dictionary<string, string?> values = new() { [ManagerStatus.StepEntry] = stepId };
         if (decision is GoalChange change
-            && GoalAmendment.Add(values, entries[ClusterGoal.Entry], change.Goal, credentials()) is { } refusal)
+            && GoalAmendment.Add(values, entries[ClusterGoal.Entry], change.Goal, credentials) is { } refusal)
             decision = new Wait(WaitReason.RefusedGoal, refusal);
         if (decision is GoalChange { Goal.Division.Stage: DivisionStage.Spreading }) values[ObservedCallsEntry] = null;
         if (decision is Step { Intent: Intent.SetMemory memory } && goal.Resize is { ChangesMemory: true })
@@ -54,7 +54,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
             && Math.Abs(status.UnixMs - stored.UnixMs) < ManagerStatus.RenewalMs) return decision;
 
         values[ManagerStatus.Entry] = status.Encode();
-        if (token.IsCancellationRequested || !facts.TryAmend(values, ManagedCluster.Unchanged(entries))) return null;
+        if (token.IsCancellationRequested || !facts.TryAmend(values, GoalStore.Unchanged(entries))) return null;
         print($"{status.Phase}: {status.Text}");
         if (decision is Step step) _manager.Attempted(step, Take(step, () => Watch(facts, clock, fence), token), Ambient.NowMs);
         return decision;
@@ -97,7 +97,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
             && clock.UnixMs - status.UnixMs >= ManagerStatus.RenewalMs)
         {
             Dictionary<string, string?> renewed = new() { [ManagerStatus.Entry] = (status with { UnixMs = clock.UnixMs }).Encode() };
-            if (!facts.TryAmend(renewed, ManagedCluster.Unchanged(entries))) return false;
+            if (!facts.TryAmend(renewed, GoalStore.Unchanged(entries))) return false;
         }
 
         var roster = Roster.Parse(entries.GetValueOrDefault(Roster.Entry));
@@ -106,38 +106,40 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
 
     private (Order, string)? Take(Step step, Func<bool> isRepairDue, CancellationToken token)
     {
-        var quiet = ClusterLog.Quiet(commands);
-        foreach (ClusterNode node in _watch.Nodes) node.ReportTo(quiet);
-        var request = new ClusterRequest { Command = "manage", Credentials = credentials() };
-        var runner = new StepRunner(request, quiet, _watch.Nodes, order => Import(order, quiet, isRepairDue, token));
+        ClusterError? importError = null;
+        var request = new ClusterRequest { Command = "manage", Credentials = credentials };
+        var runner = new StepRunner(request, log: null, _watch.Nodes, order => (importError = Import(order, isRepairDue, token)) is null);
         // The connections stay in use, and keep their short timeout. The next round sees what has become of a slow command.
         if (step.Orders.FirstOrDefault(order => !runner.Run(order with { ReplyTimeoutMs = null })) is not { } failed) return null;
-        // The text becomes one line of the status, which commands print as progress.
-        string error = string.Join(' ', quiet.Report.Errors).Replace("[ERR] ", "", StringComparison.Ordinal)
-            .Replace(":\n", ": ", StringComparison.Ordinal).Replace(".\n", "\n", StringComparison.Ordinal).ReplaceLineEndings(". ");
+        string error = StatusLine(importError ?? runner.Error!);
         print($"Failed: {error}");
         return (failed, error);
     }
 
-    private bool Import(Order order, ClusterLog quiet, Func<bool> isRepairDue, CancellationToken token)
+    // The status has one line for a failure, which commands print as progress.
+    private static string StatusLine(ClusterError error) => (error.Cause is null ? "" : $"{StatusLine(error.Cause)} ")
+        + error.Message.Replace(":\n", ": ", StringComparison.Ordinal).Replace(".\n", "\n", StringComparison.Ordinal)
+            .ReplaceLineEndings(". ");
+
+    private ClusterError? Import(Order order, Func<bool> isRepairDue, CancellationToken token)
     {
         (ClusterNode source, ClusterNode target) = (To(order.Arguments[0]), To(order.Address));
-        if (target.Slots.Count == 0 && !CopyFunctions(source, target)) return false;
-        if (!target.Ask(out Reply id, [.. order.Arguments.Skip(1)])) return false;
+        if (target.Slots.Count == 0 && !CopyFunctions(source, target)) return source.TakeError() ?? target.TakeError();
+        if (!target.Ask(out Reply id, [.. order.Arguments.Skip(1)])) return target.TakeError();
         _slotBytes.Remove(source.Id);
         _slotBytes.Remove(target.Id);
         Reply? task = null;
+        ClusterError? cause = null;
         // The nodes end the move themselves, also if one of them is lost.
         while (!Polling.Until(() => token.IsCancellationRequested || HasEnded(), WatchEveryMs))
         {
             if (!isRepairDue() || Ask("CANCEL") is not { Integer: > 0 }) continue;
-            quiet.Bad("The move was canceled, since a repair comes first.");
-            return false;
+            return new ClusterError("The move was canceled, since a repair comes first.");
         }
 
-        if (State() == "completed" || token.IsCancellationRequested) return true;
-        quiet.Bad($"The move has not completed: {task?.Find("last_error")?.Text ?? "its target does not report it"}");
-        return false;
+        if (State() == "completed" || token.IsCancellationRequested) return null;
+        string reason = task?.Find("last_error")?.Text ?? "its target does not report it";
+        return new ClusterError($"The move has not completed: {reason}") { Cause = cause };
 
         bool HasEnded() => (task = Ask("STATUS") is { Elements: [var only] } ? only : null) is null || SlotImport.IsOver(State());
 
@@ -145,8 +147,9 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         Reply? Ask(string verb)
         {
             ClusterNode? node = _watch.Nodes.FirstOrDefault(it => it.Id == target.Id);
-            node?.ReportTo(quiet);
-            return node is not null && node.Ask(out Reply reply, "CLUSTER", "MIGRATION", verb, "ID", id.Text) ? reply : null;
+            if (node is not null && node.Ask(out Reply reply, "CLUSTER", "MIGRATION", verb, "ID", id.Text)) return reply;
+            cause = node?.TakeError();
+            return null;
         }
 
         string State() => task?.Find("state")?.Text ?? "";
@@ -155,7 +158,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
     // FUNCTION RESTORE has no fence. So each manager closes the connections of earlier ones, which could restore old code later.
     private static bool CopyFunctions(ClusterNode source, ClusterNode target) =>
         target.Do("CLIENT", "SETNAME", CopierName) && target.Do("CLIENT", "KILL", "NAME", CopierName) && target.LoadView()
-        && (target.Slots.Count > 0 || ScaleCommand.CopyFunctions(source, target));
+        && (target.Slots.Count > 0 || FunctionCopy.Run(source, target));
 
     private ClusterNode To(string name) => _watch.Nodes.First(node => node.Id == name || node.Address == name);
 }

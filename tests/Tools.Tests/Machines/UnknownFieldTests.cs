@@ -2,11 +2,11 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json;
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Machines;
+using Hexad.Transfer;
 using Xunit;
 
 namespace Hexad.Tools.Tests;

@@ -110,7 +110,7 @@ public sealed partial class FormationTests
     {
         ClusterGoal goal = nodes.Index()
             .Aggregate(new ClusterGoal([]), static (goal, it) => goal.WithNode($"m{it.Index % 3}", $"{it.Item}"));
-        return new ManagedCluster(nodes[0].Endpoint, Credentials.None, ClusterLog.Quiet()).Form(goal);
+        return new Formation(goal, Credentials.None, ClusterLog.Quiet()).Run()?.Line;
     }
 
     // The service repeats an attempt that has come too early.

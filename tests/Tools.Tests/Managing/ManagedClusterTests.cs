@@ -224,7 +224,7 @@ public sealed class ManagedClusterTests
         using var connection = Connection.Open(node.Endpoint);
         new ClusterFacts(connection).Update(ManagerStatus.Entry, static _ => $"Waiting\nrefused-goal\n{Ambient.UnixMs}\n\nA reason\n");
         Assert.Equal("The manager waits: A reason",
-            new ManagedCluster(node.Endpoint, Credentials.None, ClusterLog.Quiet()).WhyManagerFails());
+            new GoalStore(node.Endpoint, Credentials.None, ClusterLog.CommandsFor()).WhyManagerFails());
     });
 
     [Theory]

@@ -34,6 +34,9 @@ public sealed class RestoreRehearsal(ClusterLog log)
     public int Run(string place, BucketOptions options) =>
         S3Store.IsAddress(place) ? BucketFiles.Use(place, options, log, Run) : Run(place, BackupFiles.OnDisk);
 
+    /// <summary>The same for a directory; returns null, or the error.</summary>
+    public ClusterError? RunInFolder(string folder) => Procedures.Run(log, () => Run(folder, new BucketOptions()) == 0);
+
     private int Run(string path, BackupFiles files)
     {
         Place = path;

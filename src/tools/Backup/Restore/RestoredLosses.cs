@@ -27,10 +27,10 @@ internal sealed class RestoredLosses(ClusterRequest request, ClusterLog log, Key
         bool IsUndone(KeyLoss loss) => stamp is null ? hasAddedKeys && loss.Slots.Overlaps(_slotsWithKeys.Bits)
             : stamp <= loss.UnixMs || loss.BackupPosition == $"{stamp + 1}-0" || request.Until == KeyLoss.EndOf + loss.BackupPosition;
 
-        var quiet = ClusterLog.Quiet();
+        var store = new GoalStore(member, request.Credentials, log.Commands);
         string? left = null;
-        if (!new ManagedCluster(member, request.Credentials, quiet).AmendLosses(entry => left = KeyLoss.Without(entry, slots, IsUndone)))
-            log.Warn($"*** If 'hexad status' reports these slots as emptied, it goes on doing so: {quiet.Report.ErrorLine}");
+        if (store.AmendLosses(entry => left = KeyLoss.Without(entry, slots, IsUndone)) is { } error)
+            log.Warn($"*** If 'hexad status' reports these slots as emptied, it goes on doing so: {error.Line}");
         foreach (KeyLoss loss in KeyLoss.AllIn(left))
             log.Warn($"*** Slots {loss.Slots.Describe(',')} may still lack the keys that they had before 'recover'. See 'hexad status'.");
     }

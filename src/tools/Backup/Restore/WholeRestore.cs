@@ -35,9 +35,10 @@ public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
         return observation;
     }
 
-    /// <summary>False after an error, which is printed.</summary>
-    public bool Run(Endpoint node, ChosenBackup point) => Use(point.Place, (path, files) =>
-        new RestoreCommand(request with { Until = point.Position }, log) { Storage = files, IsForNewCluster = true }.Run(node, path)) == 0;
+    /// <summary>Returns null, or the error.</summary>
+    public ClusterError? Run(Endpoint node, ChosenBackup point) => Procedures.Run(log, () => Use(point.Place, (path, files) =>
+        new RestoreCommand(request with { Until = point.Position }, log) { Storage = files, IsForNewCluster = true }
+            .Run(node, path)) == 0);
 
     // A snapshot can need an older key than the index. Without this, that would show only after all machines have joined.
     private static void RequireManifest(HistoryFolder history, IEnumerable<HistorySnapshot> snapshots)

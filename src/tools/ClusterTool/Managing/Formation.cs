@@ -6,31 +6,43 @@ using Hexad.Core;
 namespace Hexad.ClusterTool;
 
 /// <summary>Creates a managed cluster: <c>scale</c> makes its shards, and the other nodes join as spares.</summary>
-internal sealed class Formation(ClusterGoal goal, Credentials credentials, ClusterLog log)
+public sealed class Formation(ClusterGoal goal, Credentials credentials, ClusterLog log)
 {
     private const int FewestNodes = 3, JoinMs = 30_000, PauseMs = 200;
 
     // The caller repeats a formation that has failed, and shows its error meanwhile.
     private const int PatienceSeconds = 15;
 
-    private readonly int _copyCount = goal.ShardsFor(goal.Machines) * (goal.Replicas + 1);
     private readonly ClusterRequest _request = new() { Command = "scale", Credentials = credentials, Yes = true };
 
-    public Endpoint First => EndpointOf(goal.Addresses.First());
+    private int CopyCount => goal.ShardsFor(goal.Machines) * (goal.Replicas + 1);
+
+    private Endpoint First => EndpointOf(goal.Addresses.First());
 
     /// <summary>Fewer copies than a cluster has voters begin as one shard of three, which the manager then reshapes.</summary>
-    public ClusterGoal Goal => goal with
+    private ClusterGoal Goal => goal with
     {
         Machines = [.. goal.Machines
-            .Select(machine => machine with { State = _copyCount < FewestNodes ? MachineState.Joining : MachineState.Active })],
+            .Select(machine => machine with { State = CopyCount < FewestNodes ? MachineState.Joining : MachineState.Active })],
     };
 
     /// <summary>An address that is not valid leads to no node.</summary>
     public static Endpoint EndpointOf(string address) => Endpoint.TryParse(address, out Endpoint endpoint) ? endpoint : new(address, 0);
 
-    public bool CreateShards(bool logsChanges)
+    /// <summary>Makes a cluster of empty nodes, with durable shards, the known key groups, shared settings and the goal.</summary>
+    /// <returns>Null, or the error. The next call continues with what the nodes have stored.</returns>
+    public ClusterError? Run(bool logsChanges = true)
     {
-        (int count, int replicas) = _copyCount < FewestNodes ? (FewestNodes, FewestNodes - 1) : (_copyCount, goal.Replicas);
+        if (goal.Machines.Count < ClusterGoal.FewestMachines) return new($"A cluster needs {ClusterGoal.FewestMachines} machines.");
+        if (goal.Fault is { } fault) return new(fault);
+        var store = new GoalStore(First, credentials, log.Commands);
+        if (store.Read(out _) is not null) return JoinSpares();
+        return CreateShards(logsChanges) ?? store.Change((present, _) => present ?? Goal) ?? JoinSpares();
+    }
+
+    private ClusterError? CreateShards(bool logsChanges)
+    {
+        (int count, int replicas) = CopyCount < FewestNodes ? (FewestNodes, FewestNodes - 1) : (CopyCount, goal.Replicas);
         ClusterRequest scale = _request with
         {
             Arguments = [.. goal.Machines.SelectMany(static machine => machine.Addresses.Index()).OrderBy(static node => node.Index)
@@ -41,17 +53,16 @@ internal sealed class Formation(ClusterGoal goal, Credentials credentials, Clust
             LogsChanges = logsChanges,
             KeyGroups = KeyGroups.KnownWord,
         };
-        return new ChangesCommand(scale, log).After(new ScaleCommand(scale, log).Run) == 0
-            && new FactsCommands(_request with { Command = "shared-settings" }, log).ShareSettings(First, "on") == 0;
+        return Procedures.CreateShards(scale, First, log);
     }
 
     /// <summary>The manager would do that too. But clients of a shared port reach every node, so all must be members first.</summary>
-    public bool JoinSpares()
+    private ClusterError? JoinSpares()
     {
-        using var watch = new NodeWatch(() => credentials);
+        using var watch = new NodeWatch(credentials);
         string? missing = null;
         return Polling.Until(() => (missing = MeetSpares(watch)) is null, JoinMs, PauseMs)
-            || log.Fail($"Not all nodes have joined: {missing}") == 0;
+            ? null : new ClusterError($"Not all nodes have joined: {missing}", FailureCode.Unavailable);
     }
 
     private string? MeetSpares(NodeWatch watch)

@@ -11,7 +11,7 @@ public static class GoalAmendment
     /// <returns>Null, or why the goal was not added.</returns>
     public static string? Add(Dictionary<string, string?> values, string? stored, ClusterGoal goal, Credentials credentials)
     {
-        using var watch = new NodeWatch(() => credentials);
+        using var watch = new NodeWatch(credentials);
         string? refusal = goal.Fault ?? GoalGate.WhyRefused(stored, goal, addresses => watch.Observe(addresses).Listed);
         if (refusal is null) values[ClusterGoal.Entry] = goal.Encode();
         return refusal;

@@ -7,37 +7,17 @@ using Hexad.Control;
 namespace Hexad.ClusterTool;
 
 /// <summary>
-/// Reads and changes the goal of a managed cluster, which the manager then pursues. Each call can be repeated. False or
-/// null means an error, which is printed.
+/// What commands do with the <see cref="GoalStore"/> of a managed cluster. Each call can be repeated. False or null means an error, which
+/// is printed.
 /// </summary>
-public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, ClusterLog log)
+public sealed class ManagedCluster(Endpoint member, Credentials login, ClusterLog log)
 {
-    private const int RetryMs = 250;
+    private const int PollEveryMs = 500;
 
-    // The node that the caller has named may be drained meanwhile.
-    private Endpoint[] _members = [member];
-
-    /// <summary>For a login that does not change.</summary>
-    public ManagedCluster(Endpoint member, Credentials credentials, ClusterLog log)
-        : this(member, () => credentials, log)
+    internal GoalStore Store => field ??= new GoalStore(member, login, log.Commands)
     {
-    }
-
-    /// <summary>For how long a change is repeated while the shard of slot 0 commits nothing.</summary>
-    public int PatienceMs { get; init; } = 15_000;
-
-    /// <summary>Makes a cluster of empty nodes, with durable shards, the known key groups, shared settings and this goal.</summary>
-    /// <returns>Null, or the error in one line. The next call continues with what the nodes have stored.</returns>
-    public string? Form(ClusterGoal goal, bool logsChanges = true)
-    {
-        if (goal.Machines.Count < ClusterGoal.FewestMachines) return $"A cluster needs {ClusterGoal.FewestMachines} machines.";
-        if (goal.Fault is { } fault) return fault;
-        var formation = new Formation(goal, login(), log);
-        _members = [formation.First];
-        bool hasGoal = Peek(out _) is not null
-            || (formation.CreateShards(logsChanges) && Change((present, _) => present ?? formation.Goal));
-        return hasGoal && formation.JoinSpares() ? null : log.Report.ErrorLine;
-    }
+        ReplacingUnreadableGoal = () => log.Warn("*** The cluster's former goal could not be read, and is replaced."),
+    };
 
     /// <summary>Adds a machine with empty nodes. For one that the goal has, it takes a drain back, or accepts its new nodes.</summary>
     public bool Add(ManagedMachine machine) => AmendMachines(goal => goal.WithJoining(machine));
@@ -82,18 +62,8 @@ public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, Clu
 
     public bool Resume() => Amend(static goal => goal with { PausedUntilUnixMs = 0, ToolPauseUntilUnixMs = 0, SlotHolds = [] });
 
-    /// <summary>Ends all holds on the slots, but no pause.</summary>
-    public bool ReleaseHolds() => AmendHolds(static (_, _) => []);
-
     /// <summary>Deletes the goal. The nodes stay as they are.</summary>
-    public bool SwitchOff() => Commit(static (facts, _) => facts.TryAmend(Unchanged([]), new Dictionary<string, string?>()));
-
-    /// <summary>Commits a function of the entry that lists each <see cref="KeyLoss"/>. The function may run several times.</summary>
-    public bool AmendLosses(Func<string?, string?> change) => Commit((facts, _) =>
-    {
-        facts.Update(KeyLoss.Entry, change);
-        return true;
-    });
+    public bool SwitchOff() => Check(Store.Delete());
 
     /// <summary>Observes the cluster. That works without a quorum too, from a node's own copy of the goal.</summary>
     public ManagedState? Read()
@@ -104,20 +74,12 @@ public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, Clu
         return state;
     }
 
-    /// <summary>Why the manager keeps failing, or lets no new node join; null if it reports neither. Prints nothing.</summary>
-    public string? WhyManagerFails() => Peek(out _)?.Status switch
-    {
-        { Failure: [_, ..] failure } => $"A step of the manager keeps failing. {failure}",
-        { Reason: WaitReason.Joining or WaitReason.UnknownGoal or WaitReason.RefusedGoal } status => $"The manager waits: {status.Text}",
-        _ => null,
-    };
-
     /// <summary>Prints what the manager does until a condition holds. It fails after this time without progress.</summary>
     public bool Await(Func<ManagedState, bool> isDone, int patienceMs)
     {
         using var watch = new NodeWatch(login);
         HashSet<string> printed = [];
-        for (long progressMs = Ambient.NowMs; ; Ambient.Sleep(2 * RetryMs))
+        for (long progressMs = Ambient.NowMs; ; Ambient.Sleep(PollEveryMs))
         {
             ManagedState? state = Read(watch, out string fault);
             if (state is not null && isDone(state)) return true;
@@ -131,92 +93,30 @@ public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, Clu
         }
     }
 
-    internal static ClusterFacts FactsOf(ClusterNode node) => new(command =>
-        node.TryRequest(out Reply reply, out string fault, command) || reply.IsError ? reply
-            : throw new FactsException($"TRYAGAIN {node.Address}: {fault}"));
-
-    /// <summary>The condition that the manager's entries still have these values.</summary>
-    internal static Dictionary<string, string?> Unchanged(Dictionary<string, string> entries) =>
-        ((string[])[ClusterGoal.Entry, ManagerStatus.Entry, ManagerStatus.StepEntry])
-            .ToDictionary(static name => name, name => entries.GetValueOrDefault(name));
-
-    /// <summary>Goal and status, from the first node that has them. Prints nothing. Null without a fault: not managed.</summary>
-    /// <remarks>With <paramref name="readsCopy"/>, it does not wait for the shard of slot 0, and may be outdated.</remarks>
-    internal (ClusterGoal Goal, ManagerStatus Status)? Peek(out string? fault, bool readsCopy = false)
-    {
-        var quiet = ClusterLog.Quiet();
-        bool hasAnswer = false;
-        foreach (Endpoint endpoint in _members)
-        {
-            using ClusterNode? node = ClusterNode.LoadAny(endpoint, quiet, login());
-            if (node is null) continue;
-            ClusterFacts facts = FactsOf(node);
-            Dictionary<string, string>? committed = readsCopy ? null : TryRead(facts.Read, quiet);
-            if ((committed ?? TryRead(facts.ReadCopy, quiet)) is not { } entries) continue;
-            hasAnswer = true;
-            if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal) continue;
-            (_members, fault) = ([.. goal.Addresses.Select(Formation.EndpointOf).Prepend(endpoint).Distinct()], null);
-            string? status = entries.GetValueOrDefault(ManagerStatus.Entry);
-            return (goal, ManagerStatus.Shown(goal, status, ClusterClock.UnixMsOf(node), log.Commands));
-        }
-
-        fault = hasAnswer ? null : quiet.Report.Errors[^1];
-        return null;
-    }
-
     /// <summary>
     /// Commits a function of the goal and the cluster's time, which prints its refusal and returns null. It voids a step that has not
     /// begun.
     /// </summary>
-    internal bool Change(Func<ClusterGoal?, long, ClusterGoal?> change) => Commit((facts, unixMs) =>
+    internal bool Change(Func<ClusterGoal?, long, ClusterGoal?> change)
     {
-        Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
-        string? present = entries.GetValueOrDefault(ClusterGoal.Entry);
-        ClusterGoal? old = ClusterGoal.Parse(present);
-        if (change(old, unixMs) is not { } goal) return false;
-        if (present is not null && old is null) log.Warn("*** The cluster's former goal could not be read, and is replaced.");
-        Dictionary<string, string?> values = [];
-        GoalAmendment.VoidStep(values, entries, unixMs);
-        return Write(facts, present, goal, values);
-    });
+        ClusterGoal? next = null;
+        return Check(Store.Change((goal, unixMs) => next = change(goal, unixMs))) && next is not null;
+    }
 
     /// <summary>The same for a goal that exists.</summary>
     internal bool Amend(Func<ClusterGoal, long, ClusterGoal?> change) => Change((goal, unixMs) =>
     {
-        if (goal is null) log.Fail(NotManaged);
+        if (goal is null) Store.NotManaged.PrintTo(log);
         return goal is null ? null : change(goal, unixMs);
     });
 
     /// <summary>The same without the time. What older releases cannot read has to pass the <see cref="GoalGate"/>.</summary>
     public bool Amend(Func<ClusterGoal, ClusterGoal?> change) => Amend((goal, _) => change(goal));
 
-    /// <summary>The same for a change of the holds. That voids no step, and leaves the status as it is.</summary>
-    internal bool AmendHolds(Func<ClusterGoal, long, IEnumerable<SlotLease>> change) => Commit((facts, unixMs) =>
-    {
-        string? present = facts.Read(ClusterGoal.Prefix).GetValueOrDefault(ClusterGoal.Entry);
-        if (ClusterGoal.Parse(present) is not { } goal) return Refuse(NotManaged);
-        return Write(facts, present, goal with { SlotHolds = [.. change(goal, unixMs)] }, []);
-    });
-
-    private string NotManaged => $"The cluster is not managed. To switch that on: {log.Commands.Tool($"manage {member} on")}";
-
-    private static Dictionary<string, string>? TryRead(Func<string, Dictionary<string, string>> read, ClusterLog quiet)
-    {
-        try
-        {
-            return read(ClusterGoal.Prefix);
-        }
-        catch (FactsException refusal)
-        {
-            quiet.Bad(refusal.Message);
-            return null;
-        }
-    }
-
     private ManagedState? Read(NodeWatch watch, out string fault)
     {
-        (ClusterGoal, ManagerStatus)? entries = Peek(out string? error);
-        fault = error ?? NotManaged;
+        (ClusterGoal, ManagerStatus)? entries = Store.Read(out ClusterError? error);
+        fault = (error ?? Store.NotManaged).Message;
         if (entries is not var (goal, status)) return null;
         ObservedCluster cluster = watch.Observe(goal.Addresses).Cluster;
         if (cluster.Nodes.Count > 0) return new ManagedState(goal, status, cluster);
@@ -231,40 +131,11 @@ public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, Clu
         return null;
     });
 
-    /// <summary>Replaces the present goal, together with other values; null if another change has come first.</summary>
-    private bool? Write(ClusterFacts facts, string? present, ClusterGoal goal, Dictionary<string, string?> values)
+    private bool Check(ClusterError? error)
     {
-        if (GoalAmendment.Add(values, present, goal, login()) is { } refusal) return Refuse(refusal);
-        if (values[ClusterGoal.Entry] == present) return true;
-        return facts.TryAmend(values, new Dictionary<string, string?> { [ClusterGoal.Entry] = present }) ? true : null;
+        error?.PrintTo(log);
+        return error is null;
     }
 
-    // An attempt returns null if another change has come first.
-    private bool Commit(Func<ClusterFacts, long, bool?> attempt)
-    {
-        for (long startMs = Ambient.NowMs; ; Ambient.Sleep(RetryMs))
-        {
-            using ClusterNode? node = ClusterNode.LoadAny(_members[0], log, login());
-            if (node is null) return false;
-            try
-            {
-                if (attempt(FactsOf(node), ClusterClock.UnixMsOf(node)) is { } isDone) return isDone;
-            }
-            catch (FactsException refusal)
-            {
-                if (!refusal.IsTransient) return Refuse($"Node {node.Address}: {refusal.Message}");
-                if (Ambient.NowMs - startMs < PatienceMs) continue;
-                return Refuse($"The shard of slot 0 has not confirmed the change, which may still take effect.\n"
-                    + $"The last of several attempts got: {refusal.Message}\n"
-                    + $"To see why: {log.Commands.Tool($"doctor {node.Address}")}\n"
-                    + $"If its machines are lost, first run: {log.Commands.Tool($"recover {node.Address}")}");
-            }
-        }
-    }
-
-    private bool Refuse(string text)
-    {
-        log.Fail(text);
-        return false;
-    }
+    private bool Refuse(string text) => Check(new ClusterError(text));
 }

@@ -14,14 +14,14 @@ internal static class ManagedKeyMove
     {
         Endpoint[] members = [.. before.Nodes.OrderBy(static node => node.IsLost).Select(static node => node.Endpoint)];
         if (ManagerGuard.ManagedMember(members.Select(static member => $"{member}"), credentials) is not { } managed) return null;
-        var quiet = ClusterLog.Quiet(log.Commands);
-        if (new ManagedCluster(managed, credentials, quiet).Peek(out _, readsCopy: true) is { Status.Phase: ManagerPhase.Paused })
+        if (new GoalStore(managed, credentials, log.Commands).Read(out _, readsCopy: true) is { Status.Phase: ManagerPhase.Paused })
             return null;
         log.Step(">>> Waiting for the manager, which finishes the move or calls it off");
         for (long idleMs = 0; idleMs < PatienceMs; Ambient.Sleep(PollEveryMs))
         {
             long startMs = Ambient.NowMs;
-            using ClusterMap? map = members.Prepend(managed).Select(member => ClusterMap.LoadLiving(member, quiet, credentials))
+            using ClusterMap? map = members.Prepend(managed)
+                .Select(member => ClusterMap.Load(member, credentials, out _, dialsFailed: false))
                 .FirstOrDefault(static loaded => loaded is not null);
             GroupState?[] states = [.. map?.Nodes.Select(GroupState.Of) ?? []];
             if (map is not null && states.All(static state => state is { Move: null }))

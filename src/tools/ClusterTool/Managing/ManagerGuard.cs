@@ -37,7 +37,7 @@ public static class ManagerGuard
         foreach (string address in addresses)
         {
             if (!Endpoint.TryParse(address, out Endpoint endpoint)) return null;
-            using ClusterNode? node = ClusterNode.LoadAny(endpoint, ClusterLog.Quiet(), credentials);
+            using ClusterNode? node = NodeLoader.LoadAny(endpoint, credentials, out _);
             if (node is not { Others.Count: > 0 }) continue;
             return node.TryRequest(out Reply info, out _, "INFO", "facts") && ManagerStatus.In(new InfoFields(info.Text)) is not null
                 ? node.Endpoint : null;

@@ -12,7 +12,7 @@ namespace Hexad.ClusterTool;
 /// Observes nodes again and again over the same connections, all at once. A node that has failed is dialed in the background, so a dead
 /// machine delays only one observation.
 /// </summary>
-internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
+internal sealed class NodeWatch(Credentials credentials) : IDisposable
 {
     private readonly Dictionary<string, ClusterNode> _open = [];
     private readonly Dictionary<string, Task<ClusterNode?>> _dialing = [];
@@ -67,7 +67,6 @@ internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
 
     private static (ClusterNode, ObservedNode)? Ask(ClusterNode? node)
     {
-        node?.ReportTo(ClusterLog.Quiet());
         if (node?.LoadView() == true && node.Observe([.. NodeFit.Options, "cluster-machine"]) is { MissingAnswer: null } observed)
             return (node, observed with { Location = LocationOf(observed) });
         node?.Dispose();
@@ -79,7 +78,7 @@ internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
         node.Options.GetValueOrDefault("cluster-machine") is [_, ..] machine ? machine : node.Location.Machine);
 
     private ClusterNode? Dial(string address) =>
-        Endpoint.TryParse(address, out Endpoint endpoint) ? ClusterNode.Load(endpoint, ClusterLog.Quiet(), credentials()) : null;
+        Endpoint.TryParse(address, out Endpoint endpoint) ? NodeLoader.Load(endpoint, credentials, out _) : null;
 
     private void Redial(string address) => _dialing[address] = Ambient.Start(() => Dial(address));
 

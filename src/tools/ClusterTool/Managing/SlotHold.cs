@@ -82,17 +82,17 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
     private static long Draw(int count) => BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % count;
 
     // The manager looks at a new goal when its step is over.
-    private static bool AwaitManager(ManagedCluster cluster) =>
-        Polling.Until(() => cluster.Peek(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, PollEveryMs);
+    private static bool AwaitManager(GoalStore cluster) =>
+        Polling.Until(() => cluster.Read(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, PollEveryMs);
 
-    private ManagedCluster Cluster(int patienceMs) => new(member, request.Credentials, ClusterLog.Quiet()) { PatienceMs = patienceMs };
+    private GoalStore Cluster(int patienceMs) => new(member, request.Credentials, log.Commands) { PatienceMs = patienceMs };
 
     private void Take()
     {
-        ManagedCluster cluster = Cluster(ShortPatienceMs);
-        if (cluster.Peek(out string? fault, readsCopy: true) is not var (copy, _))
+        GoalStore cluster = Cluster(ShortPatienceMs);
+        if (cluster.Read(out ClusterError? error, readsCopy: true) is not var (copy, _))
         {
-            if (fault is not null) log.Warn($"{NotHeld} {fault}");
+            if (error is not null) log.Warn($"{NotHeld} {error.Message}");
             return;
         }
 
@@ -102,7 +102,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         {
             isMoveDue = goal.IsMoveDue;
             return isMoveDue ? goal.SlotHolds : Request(goal, unixMs).SlotHolds;
-        });
+        }) is null;
         if (isMoveDue) TakeBetweenMoves();
         else if (!isHeld) log.Warn(NotHeld);
         else if (_stage == Stage.Requested) _stage = Stage.Taken;
@@ -116,16 +116,16 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         static bool HasExclusive(IEnumerable<SlotLease> holds) => holds.Any(static hold => hold.Id >= FirstExclusiveId);
         if (!HasExclusive(_earlierHolds)) return;
         log.Step(">>> Waiting until a rebalance has ended or is interrupted. If it was killed, that takes up to three minutes...");
-        ManagedCluster cluster = Cluster(LongPatienceMs);
+        GoalStore cluster = Cluster(LongPatienceMs);
         long readAtMs = Ambient.NowMs;
         for (bool isRunning = true; isRunning; Ambient.Sleep(PollEveryMs))
         {
             // This changes nothing. It reads the committed holds with the cluster's time.
-            bool isRead = cluster.Peek(out _, readsCopy: true) is not null && cluster.AmendHolds((goal, unixMs) =>
+            bool isRead = cluster.Read(out _, readsCopy: true) is not null && cluster.AmendHolds((goal, unixMs) =>
             {
                 isRunning = HasExclusive(goal.WithoutExpiredHolds(unixMs).SlotHolds);
                 return goal.SlotHolds;
-            });
+            }) is null;
             if (isRead) readAtMs = Ambient.NowMs;
             if (Ambient.NowMs - readAtMs < StepMs) continue;
             log.Warn("*** The cluster has not confirmed the end of the rebalance.");
@@ -138,8 +138,8 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
     private void TakeBetweenMoves()
     {
         log.Step(">>> Asking the manager to move no slots until this command has ended...");
-        ManagedCluster cluster = Cluster(LongPatienceMs);
-        if (cluster.Amend(Request))
+        GoalStore cluster = Cluster(LongPatienceMs);
+        if (cluster.Amend(Request) is null)
         {
             if (_stage == Stage.None) return;
             _stage = Stage.Taken;
@@ -164,18 +164,19 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
     /// <summary>Returns whether the last renewal has succeeded. A hold that <c>resume</c> has ended does not return.</summary>
     private bool Renew(CancellationToken ended)
     {
-        ManagedCluster cluster = Cluster(ShortPatienceMs);
+        GoalStore cluster = Cluster(ShortPatienceMs);
         bool isRenewed = true;
         while (!ended.IsCancellationRequested)
         {
-            // Peek learns the other nodes, and chooses one that responds.
-            bool hasGoal = cluster.Peek(out _, readsCopy: true) is not null;
+            // A read learns the other nodes, and chooses one that responds.
+            bool hasGoal = cluster.Read(out _, readsCopy: true) is not null;
             if (_stage == Stage.Taken && !IsAnswerOverdue)
             {
                 isRenewed = hasGoal && cluster.AmendHolds((goal, unixMs) =>
-                    goal.SlotHolds.Select(hold => hold.Id == _id ? SlotLease.Beginning(_id, unixMs) : hold));
+                    goal.SlotHolds.Select(hold => hold.Id == _id ? SlotLease.Beginning(_id, unixMs) : hold)) is null;
             }
-            else if (_isMissing && hasGoal && !IsAnswerOverdue && cluster.AmendHolds((goal, unixMs) => Request(goal, unixMs).SlotHolds))
+            else if (_isMissing && hasGoal && !IsAnswerOverdue
+                && cluster.AmendHolds((goal, unixMs) => Request(goal, unixMs).SlotHolds) is null)
             {
                 (_stage, _isMissing) = (Stage.Taken, false);
             }
@@ -186,21 +187,21 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         return isRenewed;
     }
 
-    private bool TryRelease() => _stage == Stage.None || Cluster(patienceMs: 0).AmendHolds((goal, _) => OtherHolds(goal));
+    private bool TryRelease() => _stage == Stage.None || Cluster(patienceMs: 0).AmendHolds((goal, _) => OtherHolds(goal)) is null;
 
     // The command works on until this returns. A hold that is not released by then expires.
     private void ReleaseAtSignal() => Ambient.Wait(Ambient.Start(TryRelease), SignalMs);
 
     private void AwaitMoves()
     {
-        using ClusterMap? map = ClusterMap.Load(member, ClusterLog.Quiet(), request.Credentials);
+        using ClusterMap? map = ClusterMap.Load(member, request.Credentials, out _);
         if (map is not null) _ = new SlotImport(map, log, request).AwaitOthers();
     }
 
     /// <summary>Each node with its primary and its slots; null if the cluster does not respond.</summary>
     private HashSet<string>? Roles()
     {
-        using ClusterMap? map = ClusterMap.Load(member, ClusterLog.Quiet(), request.Credentials);
+        using ClusterMap? map = ClusterMap.Load(member, request.Credentials, out _);
         return map?.Nodes.Select(static node => $"{node.Id} {node.View.MasterId} {Layout.Text(node.Slots, brackets: false)}").ToHashSet();
     }
 }

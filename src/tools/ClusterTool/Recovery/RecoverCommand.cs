@@ -183,8 +183,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private void RecordLosses(Endpoint? member)
     {
         if (_unrecorded.Count == 0 || member is null) return;
-        var cluster = new ManagedCluster(member, request.Credentials, ClusterLog.Quiet()) { PatienceMs = 0 };
-        if (cluster.AmendLosses(entry => KeyLoss.With(entry, _unrecorded))) _unrecorded.Clear();
+        var cluster = new GoalStore(member, request.Credentials, log.Commands) { PatienceMs = 0 };
+        if (cluster.AmendLosses(entry => KeyLoss.With(entry, _unrecorded)) is null) _unrecorded.Clear();
     }
 
     private int End()

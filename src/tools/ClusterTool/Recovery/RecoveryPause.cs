@@ -21,8 +21,8 @@ internal sealed class RecoveryPause(Credentials credentials, ClusterLog log)
     {
         _before ??= new ObservedCluster(nodes);
         if (_isPaused || OwnerIn(nodes) is not { } owner) return;
-        _isPaused = new ManagedCluster(owner, credentials, ClusterLog.Quiet()) { PatienceMs = 0 }
-            .Amend((goal, unixMs) => goal with { ToolPauseUntilUnixMs = _untilUnixMs ??= unixMs + PauseMs });
+        _isPaused = new GoalStore(owner, credentials, log.Commands) { PatienceMs = 0 }
+            .Amend((goal, unixMs) => goal with { ToolPauseUntilUnixMs = _untilUnixMs ??= unixMs + PauseMs }) is null;
         if (!_isPaused) return;
         log.Step(">>> The manager is paused until this command has succeeded, or for an hour. To end that sooner: "
             + log.Commands.Tool($"manage {owner} resume"));

@@ -41,7 +41,7 @@ internal sealed record ToolCall(ClusterRequest Request, ClusterLog Log)
         {
             using var session = new NodeSession(line.Machine, nodes);
             session.Connect();
-            using ClusterNode? node = ClusterNode.Load(session.Node, ClusterLog.Quiet(), line.Machine.Login);
+            using ClusterNode? node = NodeLoader.Load(session.Node, line.Machine.Login, out _);
             if (node is { Others.Count: > 0 }) return session.Node;
             nodes.Remove(session.Node);
         }

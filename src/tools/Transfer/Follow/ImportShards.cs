@@ -17,8 +17,7 @@ public sealed record ImportShards(bool IsImporting, bool IsOpening, long KeyCoun
     /// <exception cref="IOException">A shard does not answer.</exception>
     public static ImportShards Of(Endpoint node, Credentials login)
     {
-        var log = ClusterLog.Quiet();
-        using ClusterNode entrance = ClusterNode.LoadAny(node, log, login) ?? throw new IOException(log.Report.ErrorLine);
+        using ClusterNode entrance = NodeLoader.LoadAny(node, login, out ClusterError? error) ?? throw new IOException(error!.Line);
         using var target = new ImportTarget(entrance, new ClusterRequest { Command = "import", Credentials = login });
         try
         {

@@ -99,8 +99,8 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
             BackupAssignment own = BackupActions.OwnBackup(node);
             var log = new ClusterLog(console, CommandText.Verbs);
             RestoreRehearsal rehearsal = BackupActions.RehearsalOf(own, node, log);
-            string[] result = rehearsal.Run(own.Target, new()) == 0
-                ? ["0", $"{rehearsal.Restored.KeyCount}", $"{rehearsal.Restored.UnixMs}"] : ["1", log.Report.ErrorLine];
+            string[] result = rehearsal.RunInFolder(own.Target) is not { } error
+                ? ["0", $"{rehearsal.Restored.KeyCount}", $"{rehearsal.Restored.UnixMs}"] : ["1", error.Line];
             console.Flush();
             return [.. result, Encoding.UTF8.GetString(output.ToArray())];
         }

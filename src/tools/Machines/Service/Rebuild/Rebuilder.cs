@@ -64,9 +64,9 @@ internal sealed class Rebuilder(MachineDirectory machine)
             Theft = TheftRecord.Of(machine),
             Bucket = (S3Store.IsAddress(plan.Point.Place) ? BackupTarget.StoredOptions(machine) : null) ?? new BucketOptions(),
         };
-        if (!new WholeRestore(request, log).Run(node.Node, plan.Point)) throw new MachineException(log.Report.ErrorLine);
+        if (new WholeRestore(request, log).Run(node.Node, plan.Point) is { } error) throw new MachineException(error.Line);
         // No client has been admitted, so a hold is that of an attempt which was killed.
-        if (isRepeated && !new ManagedCluster(node.Node, machine.Login, ClusterLog.Quiet()).ReleaseHolds())
+        if (isRepeated && new GoalStore(node.Node, machine.Login, log.Commands).ReleaseHolds() is not null)
             log.Warn("*** An earlier attempt may still hold the slots in place. That expires within three minutes.");
         return plan.Advance(machine, RebuildStage.Admitting);
     }
@@ -79,10 +79,10 @@ internal sealed class Rebuilder(MachineDirectory machine)
 
     private void Import(byte[] settings, NodeSession session)
     {
-        var log = ClusterLog.Quiet();
-        using ClusterNode? node = ClusterNode.LoadAny(session.Node, log, machine.Login);
-        node?.SetTimeout(ImportTimeoutMs);
-        if (node?.CallAll([["CLUSTER"u8.ToArray(), "SETTINGS"u8.ToArray(), "IMPORT"u8.ToArray(), settings]]) is null)
-            throw new MachineException(log.Report.ErrorLine);
+        using ClusterNode node = NodeLoader.LoadAny(session.Node, machine.Login, out ClusterError? error)
+            ?? throw new MachineException(error!.Line);
+        node.SetTimeout(ImportTimeoutMs);
+        if (node.CallAll([["CLUSTER"u8.ToArray(), "SETTINGS"u8.ToArray(), "IMPORT"u8.ToArray(), settings]]) is null)
+            throw new MachineException(node.TakeError()!.Line);
     }
 }

@@ -94,9 +94,9 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
         if (RegionShape.Read(OwnId, node) is not { } own) return;
         Division? next = own.Follow([.. others.Select(static region => region.Id)], _shapes, isStandby);
         if (next == own.Goal.Division) return;
-        var cluster = new ManagedCluster(node.Node, machine.Login, log);
-        if (!cluster.Amend(goal => goal.Division == own.Goal.Division ? goal with { Division = next } : goal))
-            throw new MachineException($"This region cannot take part in the division. {log.Report.ErrorLine}");
+        ClusterError? error = new GoalStore(node.Node, machine.Login, log.Commands)
+            .Amend((goal, _) => goal.Division == own.Goal.Division ? goal with { Division = next } : goal);
+        if (error is not null) throw new MachineException($"This region cannot take part in the division. {error.Line}");
     }
 
     private void Publish(Round round)
@@ -199,7 +199,8 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
         bool needsAddress = view.IsSourceOf(round.Status) && LacksSource(round.Status, own);
         if (!isOutdated && !needsAddress) return;
         Endpoint clientPort = regions.Exchange([.. view.Region.Services.OrderBy(at => at.Host != view.Node.Host)], []).ClientPort;
-        if (needsAddress) _ = regions.Standby(round.Log).Run(round.Node.Node, clientPort);
+        // The log has the error, the standby's own findings show the lost source, and the next round tries again.
+        if (needsAddress) _ = Procedures.ChangeSourceAddress(round.Node.Node, clientPort, machine.Login, round.Log);
     }
 
     // A machine of this region may have got the former address of the source.

@@ -32,8 +32,8 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         _nodes.Dispose();
     }
 
-    /// <summary>Makes the new cluster a standby, with the users and options of its source. False after an error, which is logged.</summary>
-    public bool BecomeStandby(List<Endpoint> source, ClusterLog log, Action whileCopying)
+    /// <summary>Makes the new cluster a standby, with the users and options of its source. Returns null, or the error.</summary>
+    public ClusterError? BecomeStandby(List<Endpoint> source, ClusterLog log, Action whileCopying)
     {
         (List<Endpoint> services, Endpoint clientPort) = Exchange(source, []);
         Endpoint[] firstNodes = [.. services.Select(static at => at with { Port = at.Port - MachineSettings.BusOffset + 1 })];
@@ -51,9 +51,7 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         bool followsMemory = machine.Settings.IsSingleShard || backlogBytes == MachineSettings.BacklogBytesFor(sourceBytes);
         if (followsMemory && backlogBytes > machine.Settings.BacklogBytes)
             _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{machine.Settings.BacklogBytes}");
-        StandbyCommand command = Standby(log);
-        command.Copying += whileCopying;
-        return command.Ensure(machine.Nodes[0], clientPort) == 0;
+        return Procedures.BecomeStandby(machine.Nodes[0], clientPort, machine.Login, log, whileCopying);
     }
 
     /// <summary>One round of the <see cref="RegionUpkeep"/>.</summary>
@@ -138,9 +136,6 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         return [machine.Settings.Cluster, string.Join(' ', OwnServices()), $"{ClientPort}",
             .. KnownRegion.AllIn(_nodes.Facts).Select(static region => $"{region.Id} {string.Join(' ', region.Services)}")];
     }
-
-    public StandbyCommand Standby(ClusterLog log) =>
-        new(new ClusterRequest { Command = "standby", Credentials = machine.Login, Yes = true }, log);
 
     /// <summary>Each of two regions stores the machines of the other. <paramref name="known"/> gets the further ones of that.</summary>
     public (List<Endpoint> Services, Endpoint ClientPort) Exchange(List<Endpoint> region, Dictionary<string, KnownRegion> known)

@@ -66,7 +66,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         IsPending(machine) ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
 
     // The cluster that has accepted this machine.
-    private ManagedCluster? _cluster;
+    private GoalStore? _cluster;
 
     private volatile ClusterLog? _foundingLog;
 
@@ -173,8 +173,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal));
         List<Endpoint> source = Read(SourceFile);
         DividedSettings.RequireShapeOfSource(machine, source);
-        if (new ManagedCluster(machine.Nodes[0], machine.Login, log).Form(goal, !settings.IsCache && source.Count == 0) is { } error)
-            throw new MachineException(error);
+        Require(new Formation(goal, machine.Login, log).Run(logsChanges: !settings.IsCache && source.Count == 0));
         // The cluster stores it, so those of earlier releases keep their size, and their room for data.
         if (settings.IsSingleShard) _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{settings.BacklogBytes}");
         Preset.Apply(machine, _nodes);
@@ -184,7 +183,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             var copying = new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source.");
             _state = _failures.Begin(copying);
             using var regions = new Regions(machine);
-            Require(regions.BecomeStandby(source, log, whileCopying: () => _state = copying), log);
+            Require(regions.BecomeStandby(source, log, whileCopying: () => _state = copying));
         }
 
         IEnumerable<Endpoint> RunningNodes() =>
@@ -217,7 +216,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             }
 
             Endpoint member = Enter(contact.Host, _nodes.HaveMet ? null : MachineAt(machine.Settings, Self.Host));
-            _cluster = new ManagedCluster(member, machine.Login, log);
+            _cluster = new GoalStore(member, machine.Login, log.Commands);
         }
 
         if (!_nodes.KnowSlots || _nodes.Facts.ReadCopy(ClusterGoal.Entry).Count == 0)
@@ -255,9 +254,9 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         foreach (Endpoint node in nodes) _nodes.Call(node, "CONFIG", "SET", "primary-port-closed", "no");
     }
 
-    private static void Require(bool hasSucceeded, ClusterLog log)
+    private static void Require(ClusterError? error)
     {
-        if (!hasSucceeded) throw new MachineException(string.Join(' ', log.Report.Errors));
+        if (error is not null) throw new MachineException(error.Line);
     }
 
     private static void Write(MachineDirectory machine, string name, IEnumerable<Endpoint> services) =>
