@@ -8,7 +8,7 @@ namespace Hexad.Machines;
 /// <summary>Measures this machine for its <see cref="MachineReport"/>.</summary>
 internal static class OwnReport
 {
-    public static MachineReport Measure(MachineDirectory machine, IReadOnlyList<string> failures)
+    public static MachineReport Measure(MachineDirectory machine, IReadOnlyList<DutyFailure> failures)
     {
         IMachineSystem system = MachineSystem.Current;
         DiskSpace disk = Enumerable.Range(0, machine.Settings.NodeCount).Select(machine.DataFolder).Where(Files.FolderExists)
