@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Core;
@@ -410,60 +409,10 @@ public sealed class ClusterNode : IDisposable
     public bool InDatabasesWithKeys(Func<bool> action) =>
         InEachDatabase(_ => (_databases > 1 && TryRequest(out Reply size, out string _, "DBSIZE") && size.Integer == 0) || action());
 
-    /// <summary>The number of keys in a slot; -1 after an error.</summary>
-    public long CountKeys(int slot) => Count("CLUSTER", "COUNTKEYSINSLOT", slot.ToString());
-
-    /// <summary>Those of these slots of which this node has keys; null after an error.</summary>
-    public SlotSet? SlotsWithKeys(int[] slots)
-    {
-        var found = new SlotSet();
-        byte[][][] commands = Array.ConvertAll(slots, static slot =>
-            (byte[][])["CLUSTER"u8.ToArray(), "COUNTKEYSINSLOT"u8.ToArray(), Encoding.ASCII.GetBytes(slot.ToString())]);
-        return InDatabasesWithKeys(() =>
-        {
-            List<Reply>? counts = CallAll(commands, NeedsReadOnly);
-            if (counts?.Exists(NeedsReadOnly) == true) counts = Do("READONLY") ? CallAll(commands) : null;
-            if (counts is null) return false;
-            for (int i = 0; i < slots.Length; i++)
-                if (counts[i].Integer > 0) found.Add(slots[i]);
-            return true;
-        }) ? found : null;
-    }
-
-    /// <summary>The number of all keys; -1 after an error.</summary>
-    public long CountKeys()
-    {
-        // A node of a single shard refuses DBSIZE until it has a role, and a standby until it has its first copy.
-        if (!IsSingleShard && StandbyGuard.StateOf(this) != StandbyState.Copying) return Count("DBSIZE");
-        return Ask(out Reply info, "INFO", "keyspace")
-            ? InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys"))
-            : -1;
-    }
-
     internal void Complain(Reply reply, string fault)
     {
         if (reply.IsError) Fail(Refusal(fault));
         else ReportLoss(fault);
-    }
-
-    // The primary of a durable shard that has stopped counts its keys only for clients that accept old data.
-    private static bool NeedsReadOnly(Reply reply) => reply.IsError && reply.StartsWith("CLUSTERDOWN "u8);
-
-    private long Count(params string[] command)
-    {
-        long count = 0;
-        return InEachDatabase(_ =>
-        {
-            if (!TryRequest(out Reply reply, out string fault, command))
-            {
-                bool isStopped = NeedsReadOnly(reply);
-                if (!isStopped) Complain(reply, fault);
-                if (!isStopped || !Ask(out reply, "READONLY") || !Ask(out reply, command)) return false;
-            }
-
-            count += reply.Integer;
-            return true;
-        }) ? count : -1;
     }
 
     /// <summary>Sets the state of a slot to IMPORTING, MIGRATING or NODE; false after an error.</summary>
