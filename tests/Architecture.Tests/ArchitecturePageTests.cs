@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
@@ -27,6 +28,19 @@ public sealed partial class ArchitecturePageTests
         select $"{NameOf(project)} refers to {NameOf(reference)}");
 
     [Fact]
+    public void The_diagram_of_the_tools_has_every_project_before_those_that_it_uses()
+    {
+        string diagram = Page.Split("## The tools")[1].Split("```")[1];
+        Dictionary<string, int> places = Repository.Files("*.csproj", "src/tools").ToDictionary(NameOf, tool => PlaceIn(diagram, tool));
+        Assert.DoesNotContain(places, static place => place.Value < 0);
+        Assert.Empty(
+            from project in Repository.Files("*.csproj", "src/tools")
+            from used in Reference().Matches(Repository.Read(project)).Select(static match => NameOf(match.Groups[1].Value))
+            where places.GetValueOrDefault(used, int.MaxValue) < places[NameOf(project)]
+            select $"{NameOf(project)} refers to {used}");
+    }
+
+    [Fact]
     public void The_table_of_directories_has_every_project() => Assert.Empty(
         from project in Repository.Files("*.csproj", "src")
         let directory = $"`src/{project.Split('/')[1]}`"
@@ -42,8 +56,10 @@ public sealed partial class ArchitecturePageTests
 
     private static string NameOf(string project) => Path.GetFileNameWithoutExtension(project);
 
-    private static int PlaceOf(string project) =>
-        Regex.Match(Diagram, $@"\b{NameOf(project)}\b") is { Success: true } found ? found.Index : -1;
+    private static int PlaceOf(string project) => PlaceIn(Diagram, project);
+
+    private static int PlaceIn(string diagram, string project) =>
+        Regex.Match(diagram, $@"\b{NameOf(project)}\b") is { Success: true } found ? found.Index : -1;
 
     [GeneratedRegex(@"<ProjectReference Include=""([^""]+)""")]
     private static partial Regex Reference();
