@@ -26,9 +26,8 @@ internal sealed class RegionRoles
     {
         using var node = NodeSession.ForVerb(line.Machine, [ToolCall.AnyMember(line)]);
         (_line, _observation) = (line, new RegionObservation(line.Machine, node));
-        _states =
-            QuickCalls.Ask(line.Machine, _observation.All.SelectMany(_observation.ViewsOf).Select(static view => view.Node), TimeoutMs,
-            ["CLUSTER", "STANDBY", "STATUS"]);
+        _states = QuickCalls.Ask(line.Machine, _observation.All.SelectMany(_observation.ViewsOf).Select(static view => view.Node),
+            TimeoutMs, ["CLUSTER", "STANDBY", "STATUS"]);
     }
 
     /// <summary>The region that the verb acts on.</summary>
