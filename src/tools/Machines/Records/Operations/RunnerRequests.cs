@@ -42,7 +42,7 @@ internal static class RunnerRequests
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            bool isUnknown = e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal);
+            bool isUnknown = e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
             return isUnknown ? RunnerSupport.TooOld : RunnerSupport.Silent;
         }
     }
