@@ -7,6 +7,8 @@ using Hexad.Control;
 using Hexad.Life;
 using Hexad.Machines;
 
+using Operation = Hexad.Control.Operation;
+
 namespace Hexad.Tools.Tests;
 
 /// <summary>A single shard on three simulated machines, on which a test runs verbs and works of its own.</summary>
