@@ -39,6 +39,8 @@ public sealed partial class MachineLayerTests
     [InlineData("object M() => new Upper();", true)]
     [InlineData("bool M(object it) => it is not Upper;", true)]
     [InlineData("object M() => new Other { Upper = other.Upper + \"Upper\" };", false)]
+    [InlineData("Upper Upper => Upper.Empty;", true)]
+    [InlineData("record Inner(string Upper) { int M() => Upper.Length; }", false)]
     public void The_check_tells_types_from_members_and_text(string member, bool isUse) =>
         Assert.Equal(isUse, SourceText.PossibleTypeNames($"class Lower {{ {member} }}").Contains("Upper"));
 

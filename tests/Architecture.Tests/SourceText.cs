@@ -54,13 +54,21 @@ internal static class SourceText
                 _ => null,
             }).OfType<string>();
 
-    /// <summary>The names that a file uses where a type is possible.</summary>
-    public static IEnumerable<string> PossibleTypeNames(string text) =>
-        Parse(text).DescendantNodes().OfType<SimpleNameSyntax>()
-            .Where(static name => SyntaxFacts.IsInNamespaceOrTypeContext(name)
-                || name.Parent is ConstantPatternSyntax
-                || (name.Parent is MemberAccessExpressionSyntax access && access.Expression == name))
-            .Select(static name => name.Identifier.Text).Distinct();
+    /// <summary>The names that a file uses where a type is possible. Before a dot, a property of the file hides a type.</summary>
+    public static IEnumerable<string> PossibleTypeNames(string text)
+    {
+        SyntaxNode[] nodes = [.. Parse(text).DescendantNodes()];
+        HashSet<string> properties =
+        [
+            .. nodes.OfType<PropertyDeclarationSyntax>().Select(static property => property.Identifier.Text),
+            .. nodes.OfType<ParameterSyntax>().Select(static parameter => parameter.Identifier.Text),
+        ];
+        return nodes.OfType<SimpleNameSyntax>().Where(MayBeType).Select(static name => name.Identifier.Text).Distinct();
+
+        bool MayBeType(SimpleNameSyntax name) => name.Parent is MemberAccessExpressionSyntax access
+            ? access.Expression == name && !properties.Contains(name.Identifier.Text)
+            : name.Parent is ConstantPatternSyntax || SyntaxFacts.IsInNamespaceOrTypeContext(name);
+    }
 
     private static SyntaxNode Parse(string text) => Parsed.GetOrAdd(text, static t => CSharpSyntaxTree.ParseText(t, Options).GetRoot());
 }

@@ -76,7 +76,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
 
         request.Import.Progress.Step = "waiting until the cluster has caught up";
         CatchUp();
-        // This comes last, since a look waits for silent members, and all that changes from here on is left for the pause.
+        // This comes last: an observation waits for silent members, and all later changes are left for the pause.
         _comparison?.Narrow(AwaitOffsets, LimitsPause ? ComparesUntilMs : long.MaxValue);
         return _view;
     }

@@ -44,7 +44,7 @@ internal sealed class RivalCheck(SourceServer source, ClusterRequest request, Cl
         return written;
     }
 
-    /// <summary>Takes each look while the cut-over waits, and returns it without the servers that are ignored.</summary>
+    /// <summary>Checks each observation while the cut-over waits, and returns it without the servers that are ignored.</summary>
     /// <exception cref="ImportException">The operator has declined.</exception>
     public SourceView Review(SourceView view, SourceCopy copy)
     {

@@ -252,7 +252,7 @@ internal sealed class Follower
 
         _loadedAtMs = Ambient.NowMs;
         Store();
-        // A look from before the snapshot may not know its history.
+        // An observation from before the snapshot may not know its history.
         Adopt(_source.Observe(Copy, ObserveTimeoutMs));
     }
 

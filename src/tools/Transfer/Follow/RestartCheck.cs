@@ -16,7 +16,7 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
 {
     private const int SampleKeys = 5_000, KeysPerRead = 64;
 
-    // A refused process is not compared again at each look.
+    // A refused process is not compared again at each observation.
     private readonly HashSet<string> _refusedRuns = [];
 
     /// <summary>Gives a copy the new history of its primary if that has the data. Returns why that is not known yet, or null.</summary>

@@ -81,7 +81,7 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
     /// <summary>The names of the shard's libraries and indexes, if the source has other shards too.</summary>
     public ImmutableHashSet<string> Definitions { get; init; } = [];
 
-    /// <summary>The length of the primary's append-only file at the last look; 0 without one.</summary>
+    /// <summary>The length of the primary's append-only file at the last observation; 0 without one.</summary>
     public long AppendOnlyBytes { get; init; }
 
     public SourceFiles Files { get; init; }
@@ -127,7 +127,7 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
     public CopiedHistory HistoryAt(SourceInfo server)
     {
         if (Position is not { } copied) return CopiedHistory.Lost;
-        // The stream can be ahead of the last look at its primary. Another process can have the id from an old dump.
+        // The stream can be ahead of the last observation of its primary. Another process can have the id from an old dump.
         if (server.ReplicationId == copied.ReplicationId)
             return WasPrimary(server) || server.Offset >= copied.Offset ? CopiedHistory.Kept : CopiedHistory.Lost;
         if (server.FormerId == copied.ReplicationId)

@@ -50,7 +50,7 @@ internal sealed class ShardStream(ShardCopy copy) : IDisposable
 
     public bool Owns(byte[] key) => Copy.HasAllSlots || Copy.Slots.Has(SlotIndex.Of(key).Value);
 
-    /// <summary>Takes the result of a look at the source, and ends a link that does not fit it.</summary>
+    /// <summary>Takes an observation of the source, and ends a link that does not fit it.</summary>
     public void Adopt(PlannedCopy planned)
     {
         ShardCopy former = Copy;

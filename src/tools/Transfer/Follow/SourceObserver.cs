@@ -6,7 +6,7 @@ using Hexad.Durability;
 
 namespace Hexad.Transfer;
 
-/// <summary>One look at a source. It begins with the typed address and the stored members, and asks the servers that those name.</summary>
+/// <summary>Observes a source once: the given address, the stored members, and then the servers that those list.</summary>
 internal sealed class SourceObserver(SourceServer source, SourceCopy copy, int timeoutMs)
 {
     private const int MaxChain = 8;

@@ -33,7 +33,7 @@ internal sealed record Ledger
     public IReadOnlyList<SecretEntry> Secrets { get; private init; } = [];
 
     /// <summary>Those that are not revoked.</summary>
-    public IEnumerable<Pin> Pins => AllPins.Where(static pin => pin.Standing == KeyStanding.Pinned);
+    public IEnumerable<Pin> Pins => AllPins.Where(static pin => pin.Standing == KeyTrust.Pinned);
 
     /// <summary>Whether it has had a change for all regions, which proves that none has a machine of release 0.6.0.</summary>
     public bool IsInUseEverywhere => Generation.Length > 0 || Secrets.Any(static secret => secret.Region.Length == 0);
@@ -92,7 +92,7 @@ internal sealed record Ledger
     /// <summary>Null unless the key is pinned.</summary>
     public Pin? PinOf(string key) => Pins.FirstOrDefault(pin => pin.Key == key);
 
-    public KeyStanding StandingOf(string key) => Array.Find(AllPins, pin => pin.Key == key)?.Standing ?? KeyStanding.Unknown;
+    public KeyTrust TrustOf(string key) => Array.Find(AllPins, pin => pin.Key == key)?.Standing ?? KeyTrust.Unknown;
 
     /// <summary>Stands for the versions of the secrets with this <see cref="SecretEntry.Region"/>.</summary>
     public string DigestOf(string region) => Hash($"{Generation} {string.Join(' ', Secrets.Where(secret => secret.Region == region))}");
@@ -132,23 +132,23 @@ internal sealed record Ledger
     public Ledger WithPin(Pin pin) => this with { AllPins = Latest(AllPins.Append(pin)) };
 
     /// <summary>Pins a key whose owner has only proved a shared secret. That changes no pin, and gives no machine a second.</summary>
-    public Ledger Introduce(Pin pin) => StandingOf(pin.Key) switch
+    public Ledger Introduce(Pin pin) => TrustOf(pin.Key) switch
     {
-        KeyStanding.Pinned => this,
-        KeyStanding.Revoked => throw new MachineException($"The key of {pin.Service.Host} has been revoked."),
+        KeyTrust.Pinned => this,
+        KeyTrust.Revoked => throw new MachineException($"The key of {pin.Service.Host} has been revoked."),
         _ when Pins.Any(known => known.Id == pin.Id) => throw new MachineException($"{pin.Service.Host} is known with another key."),
-        _ => WithPin(pin with { Standing = KeyStanding.Pinned, Revision = 0 }),
+        _ => WithPin(pin with { Standing = KeyTrust.Pinned, Revision = 0 }),
     };
 
     public Ledger Revoke(Func<Pin, bool> isOut) =>
-        this with { AllPins = Array.ConvertAll(AllPins, pin => isOut(pin) ? pin with { Standing = KeyStanding.Revoked } : pin) };
+        this with { AllPins = Array.ConvertAll(AllPins, pin => isOut(pin) ? pin with { Standing = KeyTrust.Revoked } : pin) };
 
     /// <summary>A ledger with exactly these keys and secrets. It replaces this generation and the named ones, at any version.</summary>
     public Ledger NextGeneration(IEnumerable<Pin> pins, IEnumerable<string> replaced, IEnumerable<SecretEntry> secrets) => new Ledger
     {
         Generation = Convert.ToHexStringLower(Ambient.RandomBytes(GenerationBytes)),
         ReplacedGenerations = [.. replaced.Append(Generation).Union(ReplacedGenerations).Except([""])],
-        AllPins = Latest(pins.Select(static pin => pin with { Standing = KeyStanding.Pinned, Revision = 0, UnknownWords = "" })),
+        AllPins = Latest(pins.Select(static pin => pin with { Standing = KeyTrust.Pinned, Revision = 0, UnknownWords = "" })),
     }.With(secrets);
 
     public Ledger Merge(Ledger other)
@@ -181,5 +181,5 @@ internal sealed record Ledger
 
     // A machine that is behind may have pinned a key for a service key that is revoked. An honest owner introduces itself again.
     private IEnumerable<Pin> PinsThatCountFor(Ledger other) => AllPins.Where(pin => !other.ServiceKeyVersion.IsAfter(ServiceKeyVersion)
-        || pin.Standing == KeyStanding.Revoked || other.StandingOf(pin.Key) != KeyStanding.Unknown);
+        || pin.Standing == KeyTrust.Revoked || other.TrustOf(pin.Key) != KeyTrust.Unknown);
 }

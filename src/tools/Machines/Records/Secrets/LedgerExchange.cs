@@ -120,8 +120,8 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
     {
         if (contact is not { Ledger: { } theirs, Pin: { } pin }) return contact;
         // An earlier reply of this pass may have shut its sender out.
-        KeyStanding standing = Ledger.StandingOf(pin.Key);
-        if (standing == KeyStanding.Revoked || (standing == KeyStanding.Unknown && Ledger.Generation != sent.Generation))
+        KeyTrust trust = Ledger.TrustOf(pin.Key);
+        if (trust == KeyTrust.Revoked || (trust == KeyTrust.Unknown && Ledger.Generation != sent.Generation))
             return new Contact(contact.Service, ContactState.Stranger, $"The key of {contact.Service.Host} has been revoked.");
         Ledger = Ledger.Merge(theirs);
         return theirs.Generation == Ledger.Generation ? contact with { Pin = Ledger.PinOf(pin.Key) ?? pin }
@@ -163,7 +163,7 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
         Pin? pin = ledger.PinOf(theirKey);
         try
         {
-            if (pin is null || ownStanding != Codes.Of(KeyStanding.Pinned)) pin = Introduce(Ask, service, ledger, theirKey);
+            if (pin is null || ownStanding != Codes.Of(KeyTrust.Pinned)) pin = Introduce(Ask, service, ledger, theirKey);
         }
         catch (MachineException e)
         {

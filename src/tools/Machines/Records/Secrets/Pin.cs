@@ -9,8 +9,8 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>How a <see cref="Ledger"/> knows a key.</summary>
-internal enum KeyStanding
+/// <summary>Whether a <see cref="Ledger"/> trusts a key.</summary>
+internal enum KeyTrust
 {
     Unknown,
     Pinned,
@@ -27,7 +27,7 @@ internal enum KeyStanding
 /// <param name="SinceUnixMs">When it has made the pin.</param>
 internal sealed record Pin(string Key, string Cluster, string Id, Endpoint Service, long SinceUnixMs)
 {
-    public KeyStanding Standing { get; init; } = KeyStanding.Pinned;
+    public KeyTrust Standing { get; init; } = KeyTrust.Pinned;
 
     /// <summary>The machine raises it with each change.</summary>
     public long Revision { get; init; }
@@ -48,7 +48,7 @@ internal sealed record Pin(string Key, string Cluster, string Id, Endpoint Servi
         text.Split(' ')
             is [var key, var cluster, var id, var place, var since, var code, var revision, var shared, var regional, .. var unknown]
         && !text.Any(char.IsControl) && MachineKey.IsPublicKey(key) && Endpoint.TryParse(place, out Endpoint service)
-        && JoinToken.IsAddress(service.Host) && Codes.Parse<KeyStanding>(code) is { } standing and not KeyStanding.Unknown
+        && JoinToken.IsAddress(service.Host) && Codes.Parse<KeyTrust>(code) is { } standing and not KeyTrust.Unknown
             ? new Pin(key, cluster, id, service, Ledger.NumberIn(since))
             {
                 Standing = standing,

@@ -19,7 +19,7 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
 
     private readonly LocalNodes _nodes = new(machine);
     private readonly NodeSession _node = new(machine, machine.Nodes);
-    private RegionUpkeep? _upkeep;
+    private RegionMaintenance? _upkeep;
 
     /// <summary>The address at which another region follows this machine.</summary>
     public Endpoint ClientPort =>
@@ -54,8 +54,8 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         return Procedures.BecomeStandby(machine.Nodes[0], clientPort, machine.Login, log, whileCopying);
     }
 
-    /// <summary>One round of the <see cref="RegionUpkeep"/>.</summary>
-    public void Maintain(ClusterLog log) => (_upkeep ??= new RegionUpkeep(machine, this, _nodes)).Run(_node, log);
+    /// <summary>One round of the <see cref="RegionMaintenance"/>.</summary>
+    public void Maintain(ClusterLog log) => (_upkeep ??= new RegionMaintenance(machine, this, _nodes)).Run(_node, log);
 
     /// <summary>Exchanges the lists of machines with a region that has moved; false if none answers at this address yet.</summary>
     public bool TryMeet(string address)

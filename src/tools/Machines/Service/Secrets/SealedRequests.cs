@@ -15,7 +15,7 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
 
     private string Address => machine.Settings.Address;
 
-    public string[] AnswerKey(string callerKey) => [store.EnsureKey().Public, Codes.Of(store.Read().StandingOf(callerKey))];
+    public string[] AnswerKey(string callerKey) => [store.EnsureKey().Public, Codes.Of(store.Read().TrustOf(callerKey))];
 
     public string[] AnswerIntroduction(Pin caller, string proof)
     {

@@ -47,9 +47,9 @@ internal static class MendCommand
         if (token.Cluster != machine.Settings.Cluster) throw new MachineException("The token is that of another cluster.");
 
         Invitation invitation = Invitation.Fetch(token);
-        KeyStanding? standing = Readmission.StandingAt(invitation, machine);
-        if (isRefused || standing == KeyStanding.Revoked || (standing == KeyStanding.Unknown && damaged.Length == 0))
-            return Rejoin(line, token, invitation, standing ?? KeyStanding.Unknown);
+        KeyTrust? trust = Readmission.TrustAt(invitation, machine);
+        if (isRefused || trust == KeyTrust.Revoked || (trust == KeyTrust.Unknown && damaged.Length == 0))
+            return Rejoin(line, token, invitation, trust ?? KeyTrust.Unknown);
         if (damaged.Length == 0)
         {
             line.Print("No secret of this machine is damaged, and the cluster knows its key.");
@@ -64,13 +64,13 @@ internal static class MendCommand
     }
 
     // A running service would write its old ledger again.
-    private static int Rejoin(CommandLine line, JoinToken token, Invitation invitation, KeyStanding standing)
+    private static int Rejoin(CommandLine line, JoinToken token, Invitation invitation, KeyTrust trust)
     {
         MachineDirectory machine = line.Machine;
         void Write()
         {
             if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
-            else Readmission.Rejoin(machine, invitation, standing);
+            else Readmission.Rejoin(machine, invitation, trust);
         }
 
         bool isCutOff = !DamagedSecrets.NamesOn(machine).Contains(MachineSecrets.BusSecret)

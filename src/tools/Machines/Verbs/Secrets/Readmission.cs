@@ -43,12 +43,12 @@ internal static class Readmission
     }
 
     /// <summary>How the machine that has answered a token knows this one's key; null if it runs release 0.6.0.</summary>
-    public static KeyStanding? StandingAt(Invitation invitation, MachineDirectory machine)
+    public static KeyTrust? TrustAt(Invitation invitation, MachineDirectory machine)
     {
         try
         {
             string[] reply = Peers.Send(invitation.Services[0], invitation.Tls, SealedProtocol.Key, MachineKey.Find(machine)?.Public ?? "");
-            return Codes.Parse<KeyStanding>(reply.ElementAtOrDefault(1) ?? "");
+            return Codes.Parse<KeyTrust>(reply.ElementAtOrDefault(1) ?? "");
         }
         catch (MachineException e) when (LedgerExchange.IsOfOldRelease(e.Message))
         {
@@ -57,11 +57,11 @@ internal static class Readmission
     }
 
     /// <summary>Forgets all keys and versions, and takes the secrets of the cluster. The service must restart afterwards.</summary>
-    public static void Rejoin(MachineDirectory machine, Invitation invitation, KeyStanding standing)
+    public static void Rejoin(MachineDirectory machine, Invitation invitation, KeyTrust trust)
     {
         // Its old ledger may pin a stolen key, which must not get what comes next.
         MachineDirectory.Delete(SecretStore.FileOf(machine));
-        if (standing == KeyStanding.Revoked) MachineDirectory.Delete(MachineKey.FileOf(machine));
+        if (trust == KeyTrust.Revoked) MachineDirectory.Delete(MachineKey.FileOf(machine));
         // The service key comes last, so that an interrupted command leaves the machine shut out, and can be repeated.
         IEnumerable<string> names = machine.ReadSecrets().Keys.Union(invitation.Secrets.Keys).Where(MachineSecrets.HasChecksum)
             .OrderBy(static name => name == MachineSecrets.ServiceKey);

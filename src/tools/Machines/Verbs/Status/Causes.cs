@@ -7,7 +7,7 @@ using static Hexad.Control.FindingCode;
 
 namespace Hexad.Machines;
 
-/// <summary>Which findings follow from which. One that has another cause after all stands alone as soon as the first is mended.</summary>
+/// <summary>Groups findings under their likely cause. A finding that outlasts that cause is then reported on its own.</summary>
 internal static class Causes
 {
     private static readonly FindingCode[] OfMissingCopies =

@@ -31,7 +31,7 @@ internal sealed class ConfirmedRegion(MachineDirectory machine, AccessList confi
 
     public ListedMachine[] Machines { get; } = [.. confirmed.Of(AccessKind.Machine).Select(static it => ListedMachine.Parse(it.Value))];
 
-    /// <summary>Those that have run at the last look.</summary>
+    /// <summary>The nodes that were running at the last observation.</summary>
     public List<Endpoint> Nodes { get; set; } = [];
 
     /// <summary>Reads an address of the goal.</summary>

@@ -205,7 +205,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         rotation.Finish(name);
     }
 
-    // An open connection can add a login for the next one, so the last look comes after the last connection has ended.
+    // An open connection can add a login for the next one, so the last check comes after the last connection has ended.
     private void Clean()
     {
         for (int count = 0; count < MaxCleanings; count++)

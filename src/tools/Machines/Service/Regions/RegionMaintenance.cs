@@ -11,7 +11,7 @@ namespace Hexad.Machines;
 /// The duty of the manager's machine towards the other regions. In each round it visits them: it learns what they know, takes the users
 /// of the source, and delivers a pending fence. The nodes know only one address of their source, and this knows all.
 /// </summary>
-internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, LocalNodes nodes) : IDisposable
+internal sealed class RegionMaintenance(MachineDirectory machine, Regions regions, LocalNodes nodes) : IDisposable
 {
     private const int LateMs = 10_000, SilentPauseMs = 30_000, RegisterAfterMs = 60_000;
 
