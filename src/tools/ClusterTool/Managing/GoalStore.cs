@@ -105,6 +105,24 @@ public sealed class GoalStore(Endpoint member, Credentials login, CommandText co
     public ClusterError? Delete() =>
         Commit(static (facts, _) => facts.TryAmend(Unchanged([]), new Dictionary<string, string?>()) ? null : Conflict);
 
+    /// <summary>Returns the goal with an observation of its nodes, or null and the reason. It needs no quorum.</summary>
+    public ManagedState? Observe(out string fault)
+    {
+        using var watch = new NodeWatch(login);
+        return Observe(watch, out fault);
+    }
+
+    internal ManagedState? Observe(NodeWatch watch, out string fault)
+    {
+        (ClusterGoal, ManagerStatus)? entries = Read(out ClusterError? error);
+        fault = (error ?? NotManaged).Message;
+        if (entries is not var (goal, status)) return null;
+        ObservedCluster cluster = watch.Observe(goal.Addresses).Cluster;
+        if (cluster.Nodes.Count > 0) return new ManagedState(goal, status, cluster);
+        fault = $"No member responds at these addresses: {string.Join(", ", goal.Addresses)}.";
+        return null;
+    }
+
     internal static ClusterFacts FactsOf(ClusterNode node) => new(command =>
         node.TryRequest(out Reply reply, out string fault, command) || reply.IsError ? reply
             : throw new FactsException($"TRYAGAIN {node.Address}: {fault}"));

@@ -71,8 +71,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials login, ClusterLo
     /// <summary>Observes the cluster. That works without a quorum too, from a node's own copy of the goal.</summary>
     public ManagedState? Read()
     {
-        using var watch = new NodeWatch(login);
-        ManagedState? state = Read(watch, out string fault);
+        ManagedState? state = Store.Observe(out string fault);
         if (state is null) log.Fail(fault);
         return state;
     }
@@ -84,7 +83,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials login, ClusterLo
         HashSet<string> printed = [];
         for (long progressMs = Ambient.NowMs; ; Ambient.Sleep(PollEveryMs))
         {
-            ManagedState? state = Read(watch, out string fault);
+            ManagedState? state = Store.Observe(watch, out string fault);
             if (state is not null && isDone(state)) return true;
             string text = state is null ? fault : $"{state.Status.Phase}: {state.Status.Text}";
             bool isNew = printed.Add(text);
@@ -115,17 +114,6 @@ public sealed class ManagedCluster(Endpoint member, Credentials login, ClusterLo
 
     /// <summary>The same without the time. What older releases cannot read has to pass the <see cref="GoalGate"/>.</summary>
     public bool Amend(Func<ClusterGoal, ClusterGoal?> change) => Amend((goal, _) => change(goal));
-
-    private ManagedState? Read(NodeWatch watch, out string fault)
-    {
-        (ClusterGoal, ManagerStatus)? entries = Store.Read(out ClusterError? error);
-        fault = (error ?? Store.NotManaged).Message;
-        if (entries is not var (goal, status)) return null;
-        ObservedCluster cluster = watch.Observe(goal.Addresses).Cluster;
-        if (cluster.Nodes.Count > 0) return new ManagedState(goal, status, cluster);
-        fault = $"No member responds at these addresses: {string.Join(", ", goal.Addresses)}.";
-        return null;
-    }
 
     private bool AmendMachines(Func<ClusterGoal, ClusterGoal?> change) => Amend(goal =>
     {

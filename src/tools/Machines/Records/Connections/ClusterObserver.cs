@@ -1,5 +1,4 @@
 using System;
-using System.IO;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -10,9 +9,6 @@ namespace Hexad.Machines;
 internal static class ClusterObserver
 {
     /// <summary>Observes the cluster of a node that has just answered.</summary>
-    public static ManagedState StateAt(NodeSession node, MachineDirectory machine, CommandText commands)
-    {
-        var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), commands);
-        return new ManagedCluster(node.Node, machine.Login, log).Read() ?? throw new MachineException(log.Report.ErrorLine);
-    }
+    public static ManagedState StateAt(NodeSession node, MachineDirectory machine, CommandText commands) =>
+        new GoalStore(node.Node, machine.Login, commands).Observe(out string fault) ?? throw new MachineException(fault);
 }

@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Transfer;
@@ -47,4 +46,8 @@ internal sealed class ImportObservation(Dictionary<string, string> entries)
     /// <summary>False if the goal has changed since it was read.</summary>
     public bool TryStore(NodeSession node, WorkerReport report) =>
         node.Facts.TryAmend(new Dictionary<string, string?> { [WorkerReport.Entry] = report.Replacing(Report).Encode() }, SameGoal);
+
+    /// <summary>Stores a goal and returns it. It throws if the goal has changed since this observation.</summary>
+    public ImportGoal Store(NodeSession node, ImportGoal next) =>
+        TryStore(node, next) ? next : throw new MachineException("The import has changed meanwhile. Run this command again.");
 }

@@ -23,7 +23,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         (ClusterRequest request, SourceAccess access) = ReadSource();
         SourceSecrets.RequireFit(access);
         _gate.RequireNoRefusal();
-        ImportRequests.RequireKnownToAll(Machine);
+        ImportSetup.RequireKnownToAll(Machine);
         ImportObservation observation = ImportObservation.Read(node);
         ImportGoal? present = observation.Goal is { IsActive: true } active ? active : null;
         var shards = ImportShards.Of(node.Node, Machine.Login);
@@ -41,10 +41,10 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         bool replacesCopy = isImporting && present is null && !shards.IsOpening;
         if (method != ImportMethod.Stream && !IsSingleCopyAccepted(method, replacesCopy)) return 1;
         _gate.Pass();
-        if (method == ImportMethod.File && !ImportRequests.CanServiceRead(Machine, access.Location)) return CopyHere(request, present);
+        if (method == ImportMethod.File && !ImportSetup.CanServiceRead(Machine, access.Location)) return CopyHere(request, present);
 
         ImportStage stage = present is { IsEnding: true } ? present.Stage : isImporting ? ImportStage.Running : ImportStage.Starting;
-        ImportGoal goal = ImportRequests.NewGoal(Machine, node, access, method, stage) with
+        ImportGoal goal = ImportSetup.NewGoal(Machine, node, access, method, stage) with
         {
             CopiesSettings = request.WithSettings,
             AcceptsLoss = request.AcceptLoss && method == ImportMethod.Scan,

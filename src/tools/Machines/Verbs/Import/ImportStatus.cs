@@ -65,8 +65,8 @@ internal sealed class ImportStatus(ImportObservation observation, CommandText co
     public Finding? Obstacle(ImportGoal goal)
     {
         Finding Stuck(string reason, Remedy remedy) => Finding.Fault(FindingCode.ImportStuck, goal.Machine,
-            $"The import from {goal.Source} does not go on.", reason.TrimEnd('.') + ".", observation.IsOpening
-                ? remedy : remedy + GivingUp);
+            $"The import from {goal.Source} does not go on.", reason.TrimEnd('.') + ".",
+            observation.IsOpening ? remedy : remedy + GivingUp);
 
         if (goal.Stage == ImportStage.Unknown) return Stuck("Its goal is damaged, or of a later release", "Upgrade this machine.");
         if (goal.Stage == ImportStage.Stopped) return Stuck(goal.Outcome, "When that is mended, copy again: " + Chosen());

@@ -40,17 +40,12 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             new("--no-compare", "", "Cuts over without comparing the data"),
             new("--accept-loss", "", "Cuts over although the source is lost or cannot be closed, or ends a scan although it changes"),
             new("--dry-run", "", "Shows the report or the plan, and changes nothing"),
-            new("--yes", "", "Asks no questions"),
+            Consent.Yes,
             VerbRun.Json,
         ], Run)
     { Example = "redis://10.0.0.9:6379 --password-file old-password\n--cut-over" };
 
     private string Address => line.Machine.Settings.Address;
-
-    /// <summary>Stores an order, unless the goal has changed since it was examined.</summary>
-    public static ImportGoal Order(NodeSession node, ImportObservation observation, ImportGoal next) =>
-        observation.TryStore(node, next) ? next
-        : throw new MachineException("The import has changed meanwhile. Run this command again.");
 
     private static int Run(CommandLine line)
     {
@@ -92,8 +87,9 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         }
 
         if (line.Has("--call-off")) return CallOff(observation, goal);
-        return line.Has("--cut-over") ? CutOver(observation, goal) : line.Has("--drop-copy")
-            ? DropCopy(observation, goal) : Retry(observation, goal);
+        return line.Has("--cut-over") ? CutOver(observation, goal)
+            : line.Has("--drop-copy") ? DropCopy(observation, goal)
+            : Retry(observation, goal);
     }
 
     private int Recall(ImportGoal over)
@@ -116,10 +112,10 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         if (goal.Stage == ImportStage.Stopped)
         {
             ImportGoal again = goal.In(ImportStage.Running).On(goal.Home ?? Address);
-            return Await(Order(node, observation, again with { AcceptsLoss = line.Has("--accept-loss") }));
+            return Await(observation.Store(node, again with { AcceptsLoss = line.Has("--accept-loss") }));
         }
 
-        return Await(observation.Report is { HasFailed: true } && !goal.IsEnding ? Order(node, observation, goal.On(goal.Machine)) : goal);
+        return Await(observation.Report is { HasFailed: true } && !goal.IsEnding ? observation.Store(node, goal.On(goal.Machine)) : goal);
     }
 
     private int CutOver(ImportObservation observation, ImportGoal goal)
@@ -138,7 +134,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             SkipsComparison = line.Has("--no-compare"),
         };
         // A worker that is busy with another order has to begin again.
-        if (next != goal) next = Order(node, observation, goal.Stage == ImportStage.Running ? next : next.On(goal.Machine));
+        if (next != goal) next = observation.Store(node, goal.Stage == ImportStage.Running ? next : next.On(goal.Machine));
         log.Step(">>> Cutting over. The service finishes or undoes that, also if this command is ended.");
         log.Line($"To withdraw the order: {line.Typed("import --call-off")}");
         return Await(next);
@@ -168,7 +164,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
 
         // The present worker may still open the cluster. The next one reports only when that has ended, and reopens the source.
         ImportGoal next = goal.In(ImportStage.Running, "Another command has called the cut-over off.") with { AcceptsLoss = false };
-        next = Order(node, observation, next.On(goal.Home ?? goal.Machine));
+        next = observation.Store(node, next.On(goal.Home ?? goal.Machine));
         log.Step(">>> The order is withdrawn. Waiting until the import goes on.");
         return Await(next);
     }
@@ -185,7 +181,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         if (goal.IsEnding || observation.Report?.Reading.Phase != ImportPhase.NeedsConsent)
             throw new MachineException($"The import does not wait for that consent. See: {line.Typed("status")}");
         return line.Has("--dry-run") ? ShowPlan($"Drop the imported keys whose history {goal.Source} has lost, and copy what it has now")
-            : Await(Order(node, observation, goal.On(goal.Machine) with { DropsCopy = true }));
+            : Await(observation.Store(node, goal.On(goal.Machine) with { DropsCopy = true }));
     }
 
     private int Cancel(ImportObservation observation)
@@ -194,9 +190,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         if (observation.Goal is not { IsActive: true } goal)
         {
             if (!shards.IsImporting && !observation.HasOpenCutOver && observation.Goal is { Stage: ImportStage.Cancelled } over)
-            {
                 return Recall(over);
-            }
             ClusterRequest request = SourceSecrets.RequestWithoutSource(line.Machine);
             request = request with { Yes = line.Has("--yes"), DryRun = line.Has("--dry-run") };
             return new ClusterImport(request with { Import = request.Import with { Cancels = true } }, log).Run(node.Node);
@@ -210,7 +204,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             log.Warn("*** The source has lost its history: this may be the only copy.");
         if (!line.Has("--yes") && !Question.IsAccepted(log, $"{plan}? (type 'yes' to accept): ")) return 1;
         // On the same machine, the worker that copies has ended before the next begins.
-        return Await(Order(node, observation, goal.In(ImportStage.Cancelling).On(goal.NeedsWorker ? goal.Machine : Address)));
+        return Await(observation.Store(node, goal.In(ImportStage.Cancelling).On(goal.NeedsWorker ? goal.Machine : Address)));
     }
 
     private ImportShards Shards() => ImportShards.Of(node.Node, line.Machine.Login);
