@@ -3,6 +3,7 @@ using System.Linq;
 using System.Text;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Life;
 using Hexad.Machines;
 
