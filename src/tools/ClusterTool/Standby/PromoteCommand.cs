@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Hexad.Client;
 using Hexad.Control;
@@ -7,6 +8,9 @@ namespace Hexad.ClusterTool;
 /// <summary>promote host:port — opens a standby, or a source amid a switch, for writes after the other side is lost.</summary>
 public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
 {
+    /// <summary>Runs when the operator has accepted the plan, before the order that opens the side.</summary>
+    public Action? BeforeOpening { get; init; }
+
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run(Endpoint endpoint)
     {
@@ -47,6 +51,7 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
 
     private bool Perform(Side side, Order order)
     {
+        if (order.Arguments is not ["FENCE", ..]) BeforeOpening?.Invoke();
         CloseMovingKeys(side, warns: false);
         return side.Perform(order);
     }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using Hexad.Client;
@@ -10,16 +11,27 @@ namespace Hexad.ClusterTool;
 /// A source or a standby, reached at one address: any node, or a load balancer. The node that answers acts for its whole cluster. Every
 /// call here can be repeated, and is, through failovers and lost connections. The methods print their errors.
 /// </summary>
-internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog log) : IDisposable
+public sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog log) : IDisposable
 {
     private const int RetryMs = 20, LongestRetryMs = 500, SilentMs = 2_000;
 
     // Twice the default of cluster-call-timeout, for which the node tries by itself.
     private const int ReplyTimeoutMs = 60_000;
+
+    // A machine that loses its power closes no connection. So another entrance is tried early, with twice the time.
+    private const int FirstReplyTimeoutMs = 5_000;
+
     private ClusterNode? _node;
+    private int _entranceIndex;
     private bool _hasAnnouncedWait;
 
     public Endpoint Endpoint => endpoint;
+
+    /// <summary>The addresses that lead to this side. The next one is used when a connection has failed.</summary>
+    public IReadOnlyList<Endpoint> Entrances { get; init; } = [endpoint];
+
+    /// <summary>The name of its connections, by which a later command can close them; null for none.</summary>
+    public string? ClientName { get; init; }
 
     /// <summary>The connection; null before <see cref="Open"/>, and after a call that has lost it.</summary>
     public ClusterNode? Node => _node;
@@ -45,6 +57,10 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
         if (status is null) log.Bad($"[ERR] {endpoint} is in a state that this program does not know. Use the program of its release.");
         return status;
     }
+
+    /// <summary>Adds the name of its stream to a state; null after an error.</summary>
+    public SwitchSide? WithStream(StandbyStatus? status) =>
+        status is not null && Changes() is { } changes ? new($"{this}", status, InfoText.Field(changes, "changes_stream")) : null;
 
     /// <summary>INFO changes; null after an error.</summary>
     public string? Changes() => Ask(out Reply info, "INFO", "changes") ? info.Text : null;
@@ -73,11 +89,31 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
     public bool AskStandby(out Reply reply, params string[] words) => Ask(out reply, ["CLUSTER", "STANDBY", .. words]);
 
     /// <summary>Sends a command until it has a final reply, or the patience is over.</summary>
-    public bool Ask(out Reply reply, params string[] command)
+    public bool Ask(out Reply reply, params string[] command) => Ask(out reply, () => command);
+
+    /// <summary>
+    /// The same for a command with a condition. <paramref name="prepare"/> checks that before each attempt, and returns null after an
+    /// error. The connection is older than the check, so closing it stops a command that is delayed after its check.
+    /// </summary>
+    public bool Ask(out Reply reply, Func<string[]?> prepare)
     {
         long start = Ambient.Timestamp;
-        while (!Try(out reply, out string fault, command))
+        int timeoutMs = Entrances.Count > 1 ? FirstReplyTimeoutMs : ReplyTimeoutMs;
+        while (true)
         {
+            (reply, string fault) = (Reply.Null(), "it does not respond");
+            if (Connect() is { } node)
+            {
+                if (prepare() is not { } command) return false;
+                long sentMs = Ambient.NowMs;
+                if (node == _node && Try(node, command, timeoutMs, out reply, out fault)) return true;
+                if (timeoutMs < ReplyTimeoutMs && Ambient.NowMs - sentMs >= timeoutMs)
+                {
+                    timeoutMs = Math.Min(2 * timeoutMs, ReplyTimeoutMs);
+                    continue;
+                }
+            }
+
             TimeSpan waited = Ambient.Elapsed(start);
             bool isDown = reply.IsError && reply.StartsWith("CLUSTERDOWN"u8);
             if (!IsTransient(reply) || waited.TotalSeconds >= request.PatienceSeconds)
@@ -94,8 +130,6 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
             if (isDown || waited.TotalMilliseconds >= SilentMs) AnnounceWait();
             Ambient.Sleep((int)Math.Clamp(waited.TotalMilliseconds / 10, RetryMs, LongestRetryMs));
         }
-
-        return true;
     }
 
     public void Dispose() => _node?.Dispose();
@@ -119,17 +153,27 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
         return Ambient.ResultOf(call);
     }
 
-    private bool Try(out Reply reply, out string fault, string[] command)
+    private ClusterNode? Connect()
     {
-        (reply, fault) = (Reply.Null(), "it does not respond");
-        _node ??= ClusterNode.Connect(endpoint, ClusterLog.Quiet(), request.Credentials);
-        if (_node is null) return false;
-        _node.SetTimeout(ReplyTimeoutMs);
-        (bool isDone, reply, fault) = Request(_node, command);
-        if (isDone) return true;
-        if (reply.IsError) return false;
-        _node.Dispose();
+        if (_node is not null) return _node;
+        _node = ClusterNode.Connect(Entrances[_entranceIndex], ClusterLog.Quiet(), request.Credentials);
+        if (_node is null || (ClientName is { } name && !_node.TryRequest(out _, out _, "CLIENT", "SETNAME", name))) LeaveEntrance();
+        return _node;
+    }
+
+    private bool Try(ClusterNode node, string[] command, int timeoutMs, out Reply reply, out string fault)
+    {
+        node.SetTimeout(timeoutMs);
+        (bool isDone, reply, fault) = Request(node, command);
+        // A node that is cut off from the others keeps replying with errors.
+        if (!isDone && (!reply.IsError || (Entrances.Count > 1 && IsTransient(reply)))) LeaveEntrance();
+        return isDone;
+    }
+
+    private void LeaveEntrance()
+    {
+        _node?.Dispose();
         _node = null;
-        return false;
+        _entranceIndex = (_entranceIndex + 1) % Entrances.Count;
     }
 }

@@ -1,8 +1,16 @@
+using System;
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
 using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.ClusterTool;
+
+/// <summary>A switch that has passed its checks and its question.</summary>
+/// <param name="Stage">Where it goes on.</param>
+/// <param name="Via">The address at which the old side is to follow the new one.</param>
+/// <param name="Stream">The stream of changes that ends with it.</param>
+public sealed record ApprovedSwitch(SwitchStage Stage, Endpoint Via, string Stream);
 
 /// <summary>switch from to — exchanges the roles of a source and its standby, without loss and without a copy.</summary>
 public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
@@ -11,9 +19,8 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
     private const long LongestLagMs = 1000;
     private const int LagPatienceMs = 10_000;
 
-    // The source's last stamp, and then that of the promotion.
-    private long _stamp;
-    private long? _sealedAt;
+    /// <summary>Has the approved steps carried out elsewhere, and returns the exit code. Null runs them in this process.</summary>
+    public Func<ApprovedSwitch, int>? Submit { get; init; }
 
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run(Endpoint source, Endpoint standby)
@@ -29,21 +36,24 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (plan.Stage == SwitchStage.Begin && !IsReady(from, to, via)) return Stop("The switch has not begun.");
         if (plan.Stage is SwitchStage.Seal or SwitchStage.Follow) log.Note("*** An earlier run was interrupted. This one finishes it.");
         WarnOfAddress(plan.Stage, old, to, via);
-        _stamp = next.Status.Stamp;
         List<Step> steps = StandbySteps.Switch(plan.Stage, old, next, $"{via}");
         foreach (Step step in steps) log.Line(step.Text);
         bool isUnnamed = plan.Stage == SwitchStage.Seal && old.Status.Successor.Length == 0;
         if (isUnnamed) log.Warn($"[WARNING] The seal of {from} names no successor. Make sure that no other standby accepts writes.");
         string? question = plan.Stage == SwitchStage.Begin || isUnnamed ? "Switch now? (type 'yes' to accept): " : null;
-        int exitCode = new PlanRun(request, log) { Perform = order => Perform(order, plan.Stage, from, to, via) }
-            .Run(new Plan(steps) { Question = question, IsShown = true });
-        if (exitCode != 0 && plan.Stage == SwitchStage.Begin && _sealedAt is null) return exitCode;
-        if (request.DryRun) return exitCode;
-        return exitCode == 0 ? Conclude(from, to) : Explain(from, to);
+        log.Report.Steps.AddRange(steps);
+        int exitCode = new PlanRun(request, log).Run(new Plan([]) { Question = question, IsShown = true });
+        if (exitCode != 0 || request.DryRun) return exitCode;
+
+        // The question may have waited for long.
+        bool checksAgain = plan.Stage == SwitchStage.Begin && !request.Yes;
+        if (checksAgain && (from.Status() is null || to.Status() is null || !IsReady(from, to, via))) return 1;
+        if (Submit is not null && steps.Count > 0) return Submit(new ApprovedSwitch(plan.Stage, via, next.Status.SourceStream));
+        using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, log.Interrupted);
+        return new SwitchRun(from, to, request, log).Run(plan.Stage, old, next, via) == SwitchStage.Done ? 0 : 1;
     }
 
-    private static SwitchSide? Observe(Side side) => side.Open() is { } status && side.Changes() is { } changes
-        ? new SwitchSide($"{side}", status, InfoText.Field(changes, "changes_stream")) : null;
+    private static SwitchSide? Observe(Side side) => side.WithStream(side.Open());
 
     private int ExplainUnseen(Side from, Side to)
     {
@@ -121,44 +131,6 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         Finding[] findings = [.. SideFindings.OfMembers(all), .. SideFindings.OfLibraries(old), .. SideFindings.OfUsers(all)];
         foreach (Finding finding in findings) Fail(finding.ToLine());
         return findings.Length == 0;
-    }
-
-    private bool Perform(Order order, SwitchStage stage, Side from, Side to, Endpoint via)
-    {
-        string[] arguments = [.. order.Arguments];
-        if (arguments[^1] == StandbySteps.LastStamp) arguments[^1] = $"{_stamp}";
-        if (arguments is ["SEAL", ..] && stage == SwitchStage.Begin)
-        {
-            // The question may have waited for long.
-            if (!request.Yes && !(from.Status() is not null && to.Status() is not null && IsReady(from, to, via))) return false;
-            _sealedAt = Ambient.Timestamp;
-        }
-
-        if (arguments is ["FOLLOW", .., "AFTER", _] && !new LastReaders(from, request, log).Await()) return false;
-        if (!(order.Address == $"{from}" ? from : to).AskStandby(out Reply reply, arguments)) return false;
-        if (arguments is ["SEAL" or "PROMOTE", ..]) _stamp = reply.Integer;
-        if (arguments is ["PROMOTE", ..] && _sealedAt is { } at)
-            log.Line($"Writes have paused for {StandbyText.Seconds((long)Ambient.Elapsed(at).TotalMilliseconds)}.");
-        return true;
-    }
-
-    private int Conclude(Side from, Side to)
-    {
-        if (from.Status() is not { } status) return 1;
-        log.Report.Results.Add([("writes", $"{to}"), ("standby", $"{from}"), ("stamp", _stamp)]);
-        log.Good($"[OK] {to} accepts writes, and has all that {from} had. Send the clients there.\n{log.Commands.Role($"{from}", status)}");
-        return 0;
-    }
-
-    // After a failed step, the states are not asked for: the side that has failed would keep the operator waiting again.
-    private int Explain(Side from, Side to)
-    {
-        if (log.Report.Errors is [.., PlanRun.NotConfirmed]) return 1;
-        log.Bad(log.Report.Steps[log.Report.DoneSteps].Action == "follow"
-            ? $"[ERR] {to} accepts writes, and has all that {from} had. It has no standby yet: mend the cause, and run this command again."
-            : $"[ERR] The switch is not finished, and both sides may refuse writes. Run this command again. If {to} is lost, and no "
-                + $"client can write there, this opens the old side: {log.Commands.Tool($"promote {from}")}");
-        return 1;
     }
 
     private bool Fail(string text)
