@@ -15,6 +15,9 @@ internal sealed record RegionView(KnownRegion Region, Endpoint Node, Dictionary<
     /// <summary>Whether the node is known to be a primary without slots, which only repeats the role of the shards.</summary>
     public bool IsSpare { get; init; }
 
+    /// <summary>The ordinary ports of all nodes that it knows; empty if it was not asked.</summary>
+    public Endpoint[] KnownNodes { get; init; } = [];
+
     public RegionProfile Profile => RegionProfile.Parse(Entries.GetValueOrDefault(RegionProfile.Entry), Region.Id);
 
     /// <summary>False if another cluster has got the address. A region lists only others.</summary>

@@ -97,8 +97,7 @@ internal sealed record Ledger
         pin.SharedDigest == DigestOf("") && (pin.Cluster != ownCluster || pin.RegionalDigest == DigestOf(ownCluster));
 
     /// <summary>With a claim that is after all versions so far.</summary>
-    public Ledger Claimed() =>
-        this with { Claim = new SecretVersion(HighestClaim + 1, BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))), 0) };
+    public Ledger Claimed(int rotation = 0) => this with { Claim = SecretVersion.First(HighestClaim + 1, rotation) };
 
     /// <summary>With these secrets, as the next step of the present claim.</summary>
     public Ledger With(params IEnumerable<SecretEntry> secrets)

@@ -10,6 +10,13 @@ namespace Hexad.Machines;
 /// <summary>Orders changes: by the claim of their command, by its random number if two have claimed at once, and by its steps.</summary>
 internal readonly record struct SecretVersion(long Claim, long Author, long Step)
 {
+    /// <summary>The <see cref="RotationRequest.Number"/> in the upper half of the author; 0 for other commands.</summary>
+    public int Rotation => (int)(Author >> 32);
+
+    /// <summary>The first version of a claim. Two workers of one rotation differ in the random half of the author.</summary>
+    public static SecretVersion First(long claim, int rotation) =>
+        new(claim, ((long)rotation << 32) | BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))), 0);
+
     public static SecretVersion Parse(string text) => text.Split('.') is [var claim, var author, var step]
         ? new SecretVersion(Ledger.NumberIn(claim), Ledger.NumberIn(author), Ledger.NumberIn(step))
         : throw new MachineException("The version of a secret cannot be read.");

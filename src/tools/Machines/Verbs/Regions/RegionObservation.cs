@@ -79,12 +79,16 @@ internal sealed class RegionObservation
             ["CLUSTER", "FACTS", action, KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"], ["CLUSTER", "NODES"]);
     }
 
-    private static RegionView ViewOf(KnownRegion region, Endpoint node, Reply[] replies) =>
-        new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields($"{replies[1].Text}\n{replies[2].Text}"))
+    private static RegionView ViewOf(KnownRegion region, Endpoint node, Reply[] replies)
+    {
+        if (!NodeView.TryParse(replies[3].Text, out List<NodeView> nodes)) nodes = [];
+        return new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields($"{replies[1].Text}\n{replies[2].Text}"))
         {
-            IsSpare = NodeView.TryParse(replies[3].Text, out List<NodeView> nodes)
-                && nodes.Exists(static it => it is { IsMyself: true, IsSlave: false, Slots.Count: 0 }),
+            IsSpare = nodes.Exists(static it => it is { IsMyself: true, IsSlave: false, Slots.Count: 0 }),
+            KnownNodes = [.. nodes.Where(static it => it is { Host.Length: > 0, Port: > 0 })
+                .Select(static it => new Endpoint(it.Host, it.Port))],
         };
+    }
 
     // A spare hears of a new role a second after the shards. It counts only if their nodes are silent or cut off.
     private IEnumerable<RegionView> Witnesses(KnownRegion region)

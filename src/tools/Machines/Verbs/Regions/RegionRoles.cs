@@ -106,6 +106,12 @@ internal sealed class RegionRoles
     public Endpoint NodeOf(KnownRegion region) =>
         ViewOf(region)?.Node ?? throw new MachineException($"The region {region.Name} does not answer at {region.Addresses}.");
 
+    /// <summary>The ordinary ports of all its nodes; none if it does not answer.</summary>
+    public Endpoint[] NodesOf(KnownRegion region) => ViewOf(region)?.KnownNodes ?? [];
+
+    public SwitchRegion ForSwitch(KnownRegion region) => new(
+        region.Id, LabelOf(region), ClientPortOf(region), NodesOf(region), ViewOf(region)?.Entries.GetValueOrDefault(RoleFence.Entry));
+
     /// <summary>The port for clients on the same machine.</summary>
     public Endpoint ClientPortOf(KnownRegion region)
     {

@@ -1,0 +1,140 @@
+// The work of "hexad switch". The roles of the shards show where it goes on. The stage is the step that it has last tried.
+//
+//   the source accepts writes    the first worker seals it; one that takes over ends the switch, which has changed nothing
+//   the source is sealed         any worker finishes the switch
+//   anything else                a later command has decided, and the switch ends
+//
+// No worker opens the source again, since the standby may accept writes already. Only the operator can know that it is lost.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+internal sealed class SwitchWork : IDisposable
+{
+    private const string Sealing = "seal", Promoting = "promote", Following = "follow";
+    private const string Superseded = "A later command has decided the roles of the regions, so this switch has ended.";
+    private const int ProbeMs = 3000;
+
+    private readonly OperationContext _context;
+    private readonly SwitchRequest _request;
+    private readonly ClusterRequest _options;
+    private readonly ClusterLog _log;
+    private readonly Side _source, _standby;
+
+    private SwitchWork(OperationContext context, SwitchRequest request, HashSet<string> liveHosts)
+    {
+        (_context, _request) = (context, request);
+        _log = new ClusterLog(context.Log.Console, context.Log.Commands with { RegionAt = RegionAt }) { Report = context.Log.Report };
+        _options = new ClusterRequest
+        {
+            Command = MachineVerbs.Switch,
+            Credentials = Machine.Login,
+            AcceptGap = request.AcceptsGap,
+            PatienceSeconds = request.PatienceSeconds,
+        };
+        (_source, _standby) = (SideOf(request.Source, liveHosts), SideOf(request.Standby, liveHosts));
+    }
+
+    private MachineDirectory Machine => _context.Machine;
+
+    public static int Run(OperationContext context)
+    {
+        context.Operation.RequireSignature(context.Machine);
+        var request = SwitchRequest.In(context.Operation);
+        // A former worker may have passed its checks, and be about to send an order.
+        HashSet<string> liveHosts = RoleFence.CloseConnections(context.Machine, [.. request.Source.Nodes, .. request.Standby.Nodes]);
+        using var work = new SwitchWork(context, request, liveHosts);
+        return SupersededException.Handle(context, () => work.Finish(liveHosts));
+    }
+
+    public void Dispose()
+    {
+        _source.Dispose();
+        _standby.Dispose();
+    }
+
+    private int Finish(HashSet<string> liveHosts)
+    {
+        if (!StoreToken(_source, _request.Source) || !StoreToken(_standby, _request.Standby)) return 1;
+        // The worker of an earlier switch is stopped only by these tokens, so it may have connected again.
+        RoleFence.CloseConnections(Machine, _request.Source.Nodes.Concat(_request.Standby.Nodes).Where(at => liveHosts.Contains(at.Host)));
+        if (_source.WithStream(_source.Status()) is not { } source || _standby.WithStream(_standby.Status()) is not { } standby) return 1;
+        var plan = SwitchPlan.Of(source, standby, _log.Commands);
+        if (standby.Status.SourceStream != _request.Stream) throw new SupersededException(Superseded);
+        if (plan.Stage == SwitchStage.Refused) throw new SupersededException(plan.Refusal);
+        if (plan.Stage == SwitchStage.Begin && _context.Operation.Stage != "") throw NotBegun();
+
+        SwitchStage reached = new SwitchRun(_source, _standby, _options, _log) { Prepare = Prepare }
+            .Run(plan.Stage, source, standby, _request.Via ?? _request.Standby.Entrance);
+        if (reached == SwitchStage.Begin || (reached == SwitchStage.Seal && HasRefusedSeal())) _context.Store(stage: "");
+        return reached == SwitchStage.Done ? 0 : 1;
+    }
+
+    private string[]? Prepare(string[] order)
+    {
+        (string stage, string progress) = order switch
+        {
+            ["PROMOTE", ..] => (Promoting, $"promoting {_request.Standby.Label}"),
+            ["FOLLOW", .., "AFTER", _] => (Following, $"making {_request.Source.Label} the standby"),
+            _ => (Sealing, $"sealing {_request.Source.Label}"),
+        };
+        _context.ReportProgress(progress);
+        // This also proves that no other worker has taken over.
+        _context.Store(stage);
+        if (!HoldsToken(_standby, _request.Standby) || !HoldsToken(_source, _request.Source)) return null;
+        if (stage == Following) return [.. StandbySteps.Follow($"{_source}", $"{ChooseVia()}", order[^2..]).Arguments];
+
+        // The cluster tool and older releases change roles without a token.
+        if (_source.Status() is not { } source) return null;
+        if (stage == Promoting && (!source.IsSealed || source.Stamp > InfoFields.NumberIn(order[^1])))
+            throw new SupersededException(Superseded);
+        if (IsOpen(source) && (Ambient.UnixMs > _request.SealByUnixMs || _context.Cancellation.IsCancellationRequested)) throw NotBegun();
+        return order;
+    }
+
+    private static bool IsOpen(StandbyStatus? status) => status is { State: StandbyState.None or StandbyState.Promoted };
+
+    private SupersededException NotBegun() =>
+        new($"The switch was interrupted, and {_request.Source.Label} still takes the writes. Run this command again.");
+
+    private bool StoreToken(Side side, SwitchRegion region)
+    {
+        string[] condition = region.Token is { } former ? ["IF", RoleFence.Entry, former] : ["IFNOT", RoleFence.Entry];
+        return side.Ask(out _, ["CLUSTER", "FACTS", "AMEND", "SET", RoleFence.Entry, _request.Token, .. condition])
+            && HoldsToken(side, region);
+    }
+
+    // False after an error, which is in the log.
+    private bool HoldsToken(Side side, SwitchRegion region)
+    {
+        if (!side.Ask(out Reply entries, "CLUSTER", "FACTS", "GET", RoleFence.Entry)) return false;
+        if (SwitchRequest.IsSuperseded(_context.Operation, region.Id, entries.Find(RoleFence.Entry)?.Text))
+            throw new SupersededException(Superseded);
+        return true;
+    }
+
+    // The machine that the verb has chosen may be the one that was lost.
+    private Endpoint ChooseVia() => _request.Via
+        ?? _request.Standby.Entrances.FirstOrDefault(at => QuickCalls.Ask(Machine, [at], ProbeMs, ["PING"]).Count > 0)
+        ?? _request.Standby.Entrance;
+
+    private bool HasRefusedSeal() => QuickCalls.Ask(Machine, _request.Source.Entrances, ProbeMs, ["CLUSTER", "STANDBY", "STATUS"]).Values
+        .Any(static replies => IsOpen(StandbyStatus.Of(name => replies[0].Find(name)?.Text)));
+
+    // If this machine hangs, nobody can close a connection to its own nodes. So the other machines come first.
+    private Side SideOf(SwitchRegion region, HashSet<string> liveHosts) => new(region.Entrance, _options, _log)
+    {
+        Entrances = [.. region.Entrances.OrderBy(at => (!liveHosts.Contains(at.Host), at.Host == Machine.Settings.Address))],
+        ClientName = RoleFence.ClientName,
+    };
+
+    private (string Name, bool IsOwn)? RegionAt(string address) =>
+        Array.Find([_request.Source, _request.Standby], region => region.Entrances.Any(at => $"{at}" == address)) is { } found
+            ? (found.Label, found.Id == Machine.Settings.Cluster) : null;
+}
