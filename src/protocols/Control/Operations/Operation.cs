@@ -18,14 +18,17 @@ namespace Hexad.Control;
 /// <summary>An entry of the shared document. It has no secret, since users of the database can read it.</summary>
 public sealed record Operation(string Id, OperationKind Kind)
 {
-    /// <summary>The id follows it in the name of the entry.</summary>
-    public const string EntryPrefix = "manager-operation:";
+    /// <summary>The id follows it. Unlike the manager's entries, these need the right to change users, since a restore can.</summary>
+    public const string EntryPrefix = "operation:";
 
     /// <summary>A worker renews its record at least this often, and is given up after a silence of this length.</summary>
     public const int HeartbeatMs = 2000, SilenceMs = 15_000;
 
     /// <summary>The limit of an encoded record.</summary>
     public const int MaxBytes = 96 << 10;
+
+    /// <summary>The error of a work that has stopped on request.</summary>
+    public const string Interrupted = "It was interrupted.";
 
     private const string ArgumentPrefix = "argument.";
 
@@ -47,6 +50,9 @@ public sealed record Operation(string Id, OperationKind Kind)
     public string Owner { get; init; } = "";
 
     public long Attempt { get; init; }
+
+    /// <summary>The number of workers since the operator's last command.</summary>
+    public long Claims { get; init; }
 
     public long StartedUnixMs { get; init; }
 
@@ -76,6 +82,18 @@ public sealed record Operation(string Id, OperationKind Kind)
 
     public bool HasEnded => State is OperationState.Done or OperationState.Cancelled;
 
+    /// <summary>Such as <c>restore 5f3a9c01 on 10.0.0.1</c>.</summary>
+    public string Title => Kind switch
+    {
+        OperationKind.Unknown => "operation",
+        OperationKind.Theft => "rotation after a theft",
+        OperationKind.CutOver => "cut-over",
+        _ => Codes.Of(Kind).Replace('-', ' '),
+    } + (Id == "" ? "" : $" {Id}") + (Owner == "" ? "" : $" on {Owner}");
+
+    /// <summary>The silence after which neither a takeover nor a restart of its service is expected any more.</summary>
+    public int AbandonedAfterMs => Place == OperationPlace.Terminal ? SilenceMs : 4 * SilenceMs;
+
     private EntryFields Stored { get; init; } = EntryFields.None;
 
     /// <summary>An argument, or null.</summary>
@@ -102,6 +120,7 @@ public sealed record Operation(string Id, OperationKind Kind)
             Place = fields.Choice<OperationPlace>("place"),
             Owner = fields["owner"] ?? "",
             Attempt = fields.Number("attempt") ?? 0,
+            Claims = fields.Number("claims") ?? 0,
             StartedUnixMs = fields.Number("started") ?? 0,
             RenewedUnixMs = fields.Number("renewed") ?? 0,
             PausedMs = fields.Number("paused-ms") ?? 0,
@@ -117,7 +136,7 @@ public sealed record Operation(string Id, OperationKind Kind)
     public string Encode() => Stored.EncodeWith(
     [
         ("kind", Kind), ("state", State), ("stage", Stage), ("command", string.Join('\0', Command)),
-        ("place", Place), ("owner", Owner), ("attempt", Attempt),
+        ("place", Place), ("owner", Owner), ("attempt", Attempt), ("claims", Claims),
         ("started", StartedUnixMs), ("renewed", RenewedUnixMs), ("paused-ms", PausedMs),
         ("progress", Progress), ("output-start", Output.Start), ("output", Output.Encode()),
         ("exit-code", ExitCode), ("error", Error), ("result", Result),
@@ -140,7 +159,7 @@ public sealed record Operation(string Id, OperationKind Kind)
     {
         Invariant.That(IsActive);
         long pausedMs = Math.Max(PausedMs, unixMs - RenewedUnixMs);
-        return this with { Owner = machine, Attempt = Attempt + 1, RenewedUnixMs = unixMs, PausedMs = pausedMs };
+        return this with { Owner = machine, Attempt = Attempt + 1, Claims = Claims + 1, RenewedUnixMs = unixMs, PausedMs = pausedMs };
     }
 
     /// <summary>As the operator's command submits it, for the first time or again.</summary>
@@ -149,6 +168,7 @@ public sealed record Operation(string Id, OperationKind Kind)
         State = OperationState.Running,
         Attempt = Attempt + 1,
         RenewedUnixMs = unixMs,
+        Claims = 0,
         PausedMs = 0,
         Output = Output.Cleared(),
         ExitCode = null,
@@ -165,4 +185,16 @@ public sealed record Operation(string Id, OperationKind Kind)
 
     /// <summary>Whether it needs a worker, and has not heard of one for long.</summary>
     public bool IsSilent(long unixMs) => IsActive && RenewedUnixMs > 0 && unixMs - RenewedUnixMs > SilenceMs;
+
+    public bool IsAbandoned(long unixMs) => IsSilent(unixMs) && unixMs - RenewedUnixMs > AbandonedAfterMs;
+
+    public bool NeedsOperator(long unixMs) => State is OperationState.Failed or OperationState.Unknown || IsAbandoned(unixMs);
+
+    public Operation AskedToCancel() => State == OperationState.Running ? this with { State = OperationState.Cancelling } : this;
+
+    /// <summary>Ends it as it is, and fences its worker.</summary>
+    public Operation Dismissed(long unixMs) =>
+        HasEnded ? this : this with { State = OperationState.Cancelled, Attempt = Attempt + 1, RenewedUnixMs = unixMs };
+
+    public bool IsRepeatedBy(Operation other) => !HasEnded && Kind == other.Kind && Command.SequenceEqual(other.Command);
 }

@@ -8,12 +8,28 @@ public enum OperationKind
 
     Join,
     Drain,
-    Resize,
+
+    /// <summary>A join and a drain in one change, after which the goal has both.</summary>
+    Succession,
+
+    MemoryGrowth,
+    ReplicaChange,
+    Reshard,
+
+    /// <summary>A change of size that leaves less room for the data.</summary>
+    Shrink,
+
     Division,
     Rebalance,
 
     /// <summary>A command of the cluster tool, such as a backup, that keeps the slots in place.</summary>
     SlotHold,
+
+    /// <summary>A command of the cluster tool that has paused the manager.</summary>
+    ManualChange,
+
+    /// <summary>The first copy of a standby.</summary>
+    StandbyCopy,
 
     Import,
     CutOver,

@@ -26,6 +26,9 @@ public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, Clu
     /// <summary>For how long a change is repeated while the shard of slot 0 commits nothing.</summary>
     public int PatienceMs { get; init; } = 15_000;
 
+    /// <summary>Runs before each attempt to change the goal, and returns the values that other entries must have for it.</summary>
+    public Func<Dictionary<string, string?>>? Conditions { get; set; }
+
     /// <summary>Makes a cluster of empty nodes, with durable shards, the known key groups, shared settings and this goal.</summary>
     /// <returns>Null, or the error in one line. The next call continues with what the nodes have stored.</returns>
     public string? Form(ClusterGoal goal, bool logsChanges = true)
@@ -236,7 +239,9 @@ public sealed class ManagedCluster(Endpoint member, Func<Credentials> login, Clu
     {
         if (GoalAmendment.Add(values, present, goal, login()) is { } refusal) return Refuse(refusal);
         if (values[ClusterGoal.Entry] == present) return true;
-        return facts.TryAmend(values, new Dictionary<string, string?> { [ClusterGoal.Entry] = present }) ? true : null;
+        Dictionary<string, string?> conditions = Conditions?.Invoke() ?? [];
+        conditions[ClusterGoal.Entry] = present;
+        return facts.TryAmend(values, conditions) ? true : null;
     }
 
     // An attempt returns null if another change has come first.

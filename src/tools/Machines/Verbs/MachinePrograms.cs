@@ -20,7 +20,8 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
     [
         ("Set up a cluster", [Create, Init, Join, Token]),
         ("Connect applications", [ConnectCommand.Command, UserCommand.Command, ClientsCommand.Command, CertificateCommand.Command]),
-        ("Operate", [StatusCommand.Command, Service, RotateCommand.Command, ManagerVerb.Command, ChangesVerb.Command]),
+        ("Operate", [StatusCommand.Command, OperationsVerb.Command, Service, RotateCommand.Command, ManagerVerb.Command,
+            ChangesVerb.Command]),
         ("Change the cluster", [ScaleVerb.Command, DrainCommand.Command, AddressCommand.Command, KeyGroupsVerb.Command,
             RebalanceVerb.Command]),
         ("Back up and move data", [BackupCommands.Backup, RestoreVerb.Command, ImportVerb.Command, ExportVerb.Command]),
@@ -149,6 +150,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private int ControlService(CommandLine line)
     {
+        if (OperationWorker.IsVerb(line.Argument)) return new OperationWorker(line.Machine, line.Console).Run(line.Argument!);
         if (line.Argument is not ("start" or "stop" or "restart" or "check" or "run" or "wait" or "duties" or ImportWorker.Verb))
             throw MachineException.Usage("Name what to do: start, stop, restart, check, run or wait.");
         if (line.Has(VerbRun.Json.Name) && line.Argument is "run" or "duties" or ImportWorker.Verb)

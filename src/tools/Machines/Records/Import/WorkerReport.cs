@@ -1,4 +1,5 @@
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Machines;
 
@@ -21,6 +22,9 @@ internal sealed record WorkerReport(string Worker, long UnixMs, ImportReading Re
     /// <summary>What the cut-over is doing, or null.</summary>
     public string? Step { get; init; }
 
+    /// <summary>The lines and choices of later releases.</summary>
+    private EntryFields Unknown { get; init; } = EntryFields.None;
+
     public static WorkerReport? Parse(string? text)
     {
         if (text is null) return null;
@@ -33,15 +37,20 @@ internal sealed record WorkerReport(string Worker, long UnixMs, ImportReading Re
             LagBytes = fields.Number("lag-bytes") ?? 0,
             Reason = fields["reason"] ?? "",
         };
-        return new WorkerReport(fields["worker"] ?? "", fields.Number("time") ?? 0, reading)
+        var report = new WorkerReport(fields["worker"] ?? "", fields.Number("time") ?? 0, reading)
         {
             HasFailed = fields.Has("failed"),
             IsCutOff = fields.Has("cut-off"),
             Step = fields["step"],
         };
+        return report with { Unknown = fields.Beyond(report.Encode()) };
     }
 
-    public string Encode() => EntryFields.Encode(("worker", Worker), ("time", UnixMs), ("phase", Reading.Phase), ("keys", Reading.KeyCount),
+    /// <summary>With the unknown lines of the report that it replaces.</summary>
+    public WorkerReport Replacing(WorkerReport? former) => former is null ? this : this with { Unknown = former.Unknown.Without("phase ") };
+
+    public string Encode() => Unknown.EncodeWith(
+        ("worker", Worker), ("time", UnixMs), ("phase", Reading.Phase), ("keys", Reading.KeyCount),
         ("total-keys", Reading.TotalKeys), ("lag-ms", Reading.LagMs), ("lag-bytes", Reading.LagBytes), ("reason", Reading.Reason),
         ("failed", HasFailed), ("cut-off", IsCutOff), ("step", Step));
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
@@ -33,8 +34,8 @@ internal sealed class OperationRun(CommandLine line, NodeSession node, ClusterLo
     };
 
     /// <summary>The running or failed operation with the same kind and command, or null.</summary>
-    public Operation? Find(Operation wanted) => Operation.AllIn(node.KnownEntries(Operation.EntryPrefix))
-        .FindLast(stored => !stored.HasEnded && stored.Kind == wanted.Kind && stored.Command.SequenceEqual(wanted.Command));
+    public Operation? Find(Operation wanted) =>
+        Operation.AllIn(node.KnownEntries(Operation.EntryPrefix)).FindLast(stored => stored.IsRepeatedBy(wanted));
 
     /// <summary>
     /// Returns the exit code of the work. If the same command is running, it attaches to that. If that has failed or is abandoned, it is
@@ -43,7 +44,79 @@ internal sealed class OperationRun(CommandLine line, NodeSession node, ClusterLo
     /// </summary>
     public int Run(Operation wanted)
     {
-        using var lease = new OperationLease(null, wanted with { Place = OperationPlace.Terminal });
-        return (WorkHere ?? OperationWorks.Of(wanted.Kind)!)(new OperationContext(line.Machine, lease, log));
+        MachineDirectory machine = line.Machine;
+        IEnumerable<string> members = node.KnownGoal()?.Machines.Select(static member => member.Name) ?? [];
+        Dictionary<string, RunnerSupport> runners = RunnerRequests.Ask(machine, members.Append(wanted.Owner), wanted.Kind);
+        if (runners.ContainsValue(RunnerSupport.TooOld)) return RunUnrecorded(wanted);
+        if (runners[wanted.Owner] == RunnerSupport.Silent || wanted.Place == OperationPlace.Terminal)
+            wanted = wanted with { Place = OperationPlace.Terminal, Owner = machine.Settings.Address };
+
+        var submission = new OperationSubmission(line, node, wanted);
+        for (Operation? abandoned = null; ;)
+        {
+            if (!submission.AwaitTurn()) return RunUnrecorded(wanted);
+            // From here on, a signal must not leave the operation running.
+            using Interruption? interruption = OnInterrupt == OnInterrupt.Cancel ? new Interruption() : null;
+            (SubmissionOutcome outcome, Operation operation) = submission.Submit(abandoned);
+            if (outcome is SubmissionOutcome.Overtaken or SubmissionOutcome.Unstorable)
+            {
+                if (interruption is { HasOccurred: true }) return interruption.ExitCode;
+                if (outcome == SubmissionOutcome.Overtaken) continue;
+                break;
+            }
+
+            if (outcome == SubmissionOutcome.Attached) log.Note($"*** This command is under way already, as the {operation.Title}.");
+            else if (operation.Place == OperationPlace.Terminal) return RunHere(operation, interruption);
+            else RunnerRequests.Ask(machine, [operation.Owner], operation.Kind);
+
+            var watch = new OperationWatch(line, node, log);
+            operation = watch.Follow(operation, interruption);
+            if (interruption is { HasOccurred: true } && operation.ExitCode != 0) return Interrupted(operation, interruption);
+            if (outcome == SubmissionOutcome.Stored || !operation.IsActive) return watch.Conclude(operation);
+            abandoned = operation;
+        }
+
+        log.Warn("*** The cluster cannot record this operation, so it ends with this command.");
+        return RunUnrecorded(wanted);
+    }
+
+    private OperationWork WorkOf(Operation operation) => WorkHere ?? OperationWorks.Of(operation.Kind)!;
+
+    private int RunUnrecorded(Operation wanted)
+    {
+        using var lease = new OperationLease(null, wanted.Submitted(Ambient.UnixMs) with { Place = OperationPlace.Terminal });
+        return WorkOf(wanted)(new OperationContext(line.Machine, lease, log));
+    }
+
+    private int RunHere(Operation operation, Interruption? interruption)
+    {
+        var lease = OperationLease.For(line.Machine, operation);
+        try
+        {
+            int? exitCode = new OperationAttempt(line.Machine, lease, log, () => operation.Output).Run(WorkOf(operation), MustLeave);
+            return exitCode != 0 && interruption is { HasOccurred: true } ? Interrupted(operation, interruption) : exitCode ?? 1;
+        }
+        catch (FencedException e)
+        {
+            throw new MachineException(e.Message);
+        }
+
+        bool MustLeave()
+        {
+            if (interruption is { HasOccurred: true }) lease.Cancel();
+            return interruption is { IsOverdue: true };
+        }
+    }
+
+    private int Interrupted(Operation operation, Interruption interruption)
+    {
+        if (operation is { IsActive: true, Place: not OperationPlace.Terminal })
+        {
+            string cancel = line.Typed($"{OperationStatus.Verb} {operation.Id} --cancel");
+            log.Warn($"*** The {operation.Title} has not stopped yet. To make sure that it does: {cancel}");
+        }
+
+        log.Interrupted();
+        return interruption.ExitCode;
     }
 }

@@ -91,11 +91,15 @@ internal static class StatusCommand
             ofCluster = ofCluster.Select(size.WithNextStep).Concat(size.All());
             var import = new ImportStatus(ImportObservation.Known(node), commands, Ambient.UnixMs);
             ofCluster = import.Amend(ofCluster);
+            List<OperationStatus> operations = Listed(OperationObservation.Known(machine, node, report.State.Cluster));
+            ofCluster = ofCluster.Concat(operations.Select(it => it.ToFinding(commands)).OfType<Finding>());
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets];
-            var observation = new Observation([.. report.Overview(), .. import.Overview, ""], findings, report.MayShowHandover)
+            IEnumerable<string> ofOperations = operations.Select(static it => $"Work:     {it.Summary}");
+            var observation = new Observation([.. report.Overview(), .. import.Overview, .. ofOperations, ""], findings,
+                report.MayShowHandover)
             {
-                Results = report.Results().Concat(import.Results),
+                Results = report.Results().Concat(import.Results).Concat(operations.Select(static it => it.Result)),
                 FollowsLongCommand = report.FollowsLongCommand,
             };
             return node.FallbackReason is { } reason ? Unconfirmed(observation, reason, commands) : observation;
@@ -116,6 +120,10 @@ internal static class StatusCommand
                 : Finding.Fault(FindingCode.ServiceStopped, address, Problem, reason, startThis);
         }
     }
+
+    // An import has a line and a result of its own.
+    private static List<OperationStatus> Listed(OperationObservation operations) =>
+        OperationStatus.Of(operations.Unfinished.Where(static it => it.Kind != OperationKind.Import), Ambient.UnixMs);
 
     // A node's copy may lack the last command, so it cannot prove that all is well. Usually another finding names the cause.
     private static Observation Unconfirmed(Observation observation, string reason, CommandText commands)

@@ -1,0 +1,60 @@
+using System;
+using System.Linq;
+using System.Text.Json;
+
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Carries the report of a work to the verb that watches it, in the format of <c>--json</c>.</summary>
+internal static class OperationResult
+{
+    private const int MaxBytes = 32 << 10;
+
+    /// <summary>The report's failure stands for an exception that has ended the work.</summary>
+    public static string Encode(ClusterReport report, int exitCode)
+    {
+        string whole = report.Write("", isDryRun: false, exitCode);
+        if (Uri.EscapeDataString(whole).Length <= MaxBytes) return whole;
+        var brief = new ClusterReport { Warnings = { "The report is too large to be stored. See the service's log." } };
+        if (report.Failure is var (code, message)) brief.Failure = (code, OperationOutput.Shortened(message));
+        if (report.Errors.Count > 0) brief.Errors.Add(OperationOutput.Shortened(report.ErrorLine));
+        return brief.Write("", isDryRun: false, exitCode);
+    }
+
+    /// <summary>Adds it to a verb's report, and throws the exception that has ended the work.</summary>
+    public static void Replay(string result, ClusterReport report, CommandText commands)
+    {
+        if (result == "") return;
+        using var document = JsonDocument.Parse(result);
+        JsonElement root = document.RootElement;
+        report.Steps.AddRange(root.GetProperty("plan").EnumerateArray().Select(StepOf));
+        report.DoneSteps += root.GetProperty("done_steps").GetInt32();
+        report.Results.AddRange(root.GetProperty("result").EnumerateArray().Select(FactsOf));
+        report.Warnings.AddRange(TextsOf(root.GetProperty("warnings")));
+        report.Errors.AddRange(TextsOf(root.GetProperty("errors")));
+        if (root.TryGetProperty("findings", out _)) report.Findings = FindingJson.Read(root, commands, machine: null);
+        if (!root.TryGetProperty("error", out JsonElement error)) return;
+        ErrorCode code = Codes.Parse<ErrorCode>(error.GetProperty("code").GetString()) ?? ErrorCode.Failed;
+        throw new MachineException($"{error.GetProperty("message")}", code);
+    }
+
+    // The action and the text come first.
+    private static Step StepOf(JsonElement step) =>
+        new($"{step.GetProperty("action")}", $"{step.GetProperty("text")}") { Facts = FactsOf(step)[2..] };
+
+    private static string[] TextsOf(JsonElement array) => [.. array.EnumerateArray().Select(static text => $"{text}")];
+
+    private static (string, object?)[] FactsOf(JsonElement facts) =>
+        [.. facts.EnumerateObject().Select(static fact => (fact.Name, ValueOf(fact.Value)))];
+
+    private static object? ValueOf(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Null => null,
+        JsonValueKind.True or JsonValueKind.False => value.GetBoolean(),
+        JsonValueKind.Number when value.TryGetInt64(out long number) => number,
+        JsonValueKind.Array => TextsOf(value),
+        _ => $"{value}",
+    };
+}
