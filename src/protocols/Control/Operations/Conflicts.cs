@@ -83,6 +83,9 @@ public static class Conflicts
         _ => Conflict.None,
     };
 
+    /// <summary>Whether a kind also changes other regions, so that their operations and its own count for each other.</summary>
+    public static bool SpansRegions(OperationKind kind) => kind is Switch or Rotation;
+
     /// <summary>Nothing waits for an operation that does not end by itself.</summary>
     public static Conflict With(Operation other, OperationKind wanted, long unixMs) => Between(other.Kind, wanted) switch
     {

@@ -23,11 +23,12 @@ internal static class AuditLog
     /// <param name="machine">This machine.</param>
     /// <param name="action">What has happened, without any secret.</param>
     /// <param name="origin">In the service: the address of the caller. Null in a command that was typed on this machine.</param>
-    public static void Write(MachineDirectory machine, string action, string? origin = null)
+    /// <param name="user">In the worker of an operation: the <see cref="Operator"/> of its command.</param>
+    public static void Write(MachineDirectory machine, string action, string? origin = null, string? user = null)
     {
         try
         {
-            if (origin is null) Peers.CallOwn(machine, Request, $"{action}, by {Operator}");
+            if (origin is null) Peers.CallOwn(machine, Request, $"{action}, by {user ?? Operator}");
             else Append(machine, $"{action} from {origin}");
         }
         catch (Exception e) when (MachineException.IsExpected(e))
@@ -58,7 +59,7 @@ internal static class AuditLog
     /// <summary>A token is named by its expiration, so that a join can be traced to whoever has issued its token.</summary>
     public static string NameOf(JoinToken token) => $"a token that expires at {TimeText.Of(token.ExpirationUnixSeconds * 1000)}";
 
-    private static string Operator => Ambient.Variable("SUDO_USER") is { Length: > 0 } caller
+    public static string Operator => Ambient.Variable("SUDO_USER") is { Length: > 0 } caller
         ? $"{caller} as {MachineSystem.Current.UserName}" : MachineSystem.Current.UserName;
 
     private static string OneLine(string text) => string.Concat(text.Select(static c => char.IsControl(c) ? ' ' : c));

@@ -57,7 +57,8 @@ internal sealed class OperationObservation(Dictionary<string, string> entries)
         Task<OperationObservation> reading = Ambient.Start(() =>
         {
             using NodeSession node = NodeSession.ToCluster(machine);
-            return Of(machine, EntriesFrom(node.KnownEntries), []);
+            return Of(machine, EntriesFrom(node.KnownEntries), [])
+                .With(RegionOperations.Concerning(OperationKind.Stop, machine, node, timeoutMs / 3));
         });
         try
         {
@@ -75,6 +76,9 @@ internal sealed class OperationObservation(Dictionary<string, string> entries)
         string? Changed(string? text) => text is null ? null : change(Operation.Parse(id, text)).Encode();
         return node.Facts.Update(Operation.EntryPrefix + id, Changed) is { } stored ? Operation.Parse(id, stored) : null;
     }
+
+    /// <summary>Adds unfinished operations of other regions.</summary>
+    public OperationObservation With(IEnumerable<Operation> others) => new(entries) { Elsewhere = [.. Elsewhere, .. others] };
 
     public bool HasRoomFor(Operation submitted)
     {

@@ -9,6 +9,8 @@ internal static class OperatorShell
 {
     private const string Before = "shell.before", After = "shell.after", Cli = "shell.cli", Zone = "shell.zone";
 
+    public static readonly string[] Arguments = [Before, After, Cli, Zone];
+
     public static Operation NoteIn(Operation operation, CommandText commands) => operation.With(
         (Before, commands.MachineFrame.Before), (After, commands.MachineFrame.After),
         (Cli, commands.Program("cli")), (Zone, Ambient.Variable("TZ")));

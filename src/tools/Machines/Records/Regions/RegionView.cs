@@ -18,6 +18,9 @@ internal sealed record RegionView(KnownRegion Region, Endpoint Node, Dictionary<
     /// <summary>The ordinary ports of all nodes that it knows; empty if it was not asked.</summary>
     public Endpoint[] KnownNodes { get; init; } = [];
 
+    /// <summary>The committed records of its region; null if it was not asked, or has no quorum.</summary>
+    public List<Operation>? Operations { get; init; }
+
     public RegionProfile Profile => RegionProfile.Parse(Entries.GetValueOrDefault(RegionProfile.Entry), Region.Id);
 
     /// <summary>False if another cluster has got the address. A region lists only others.</summary>

@@ -15,6 +15,8 @@ internal static class OperationWorks
     /// <summary>Null if this release cannot run the kind.</summary>
     public static OperationWork? Of(OperationKind kind) => kind switch
     {
+        OperationKind.Switch => SwitchWork.Run,
+        OperationKind.Rotation => RotationWork.Run,
         _ => null,
     };
 }

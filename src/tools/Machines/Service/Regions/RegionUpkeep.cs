@@ -121,7 +121,7 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
         [
             () => DeliverFence(round, view, other), () => FollowUsers(round, view, other), () => Learn(round, view),
             () => ExchangeMachines(round, view),
-            () => NoteShape(round, view, other),
+            () => NoteShape(round, view, other), () => DismissSupersededSwitches(round, view),
         ];
         List<string> failures = [];
         foreach (Action step in steps)
@@ -148,6 +148,17 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
             $"{status.EraOfPromotion}");
         round.Node.Call("CLUSTER", "STANDBY", "NOFENCE");
         round.Log.Line($"The former source, the region {view.Region.Name}, refuses writes now.");
+    }
+
+    // The later command could not reach this region. A running switch notices that by itself.
+    private static void DismissSupersededSwitches(Round round, RegionView view)
+    {
+        bool IsSuperseded(Operation operation) => operation.State == OperationState.Failed
+            && SwitchRequest.IsSuperseded(operation, view.Region.Id, view.Entries.GetValueOrDefault(RoleFence.Entry));
+
+        if (!Operation.AllIn(round.Node.Facts.ReadCopy(Operation.EntryPrefix)).Exists(IsSuperseded)) return;
+        foreach (Operation ended in RegionOperations.Dismiss(round.Node, IsSuperseded))
+            round.Log.Line($"The {ended.Title} has ended, since a later command has decided the role of {view.Region.Name}.");
     }
 
     private bool HasPendingFence(Endpoint node) =>

@@ -29,7 +29,9 @@ internal sealed class Rotation(MachineDirectory machine, Action<string, Func<Ord
     public static string NewValue(string name) => name == MachineSecrets.Authority
         ? CertificateAuthority.Create(Ambient.Time.GetUtcNow()).Pem.TrimEnd('\n') : Convert.ToHexStringLower(Ambient.RandomBytes(20));
 
-    public bool HasBegun(string name) => machine.AcceptedSecrets(name).Length > 1;
+    public static bool HasBegun(MachineDirectory machine, string name) => machine.AcceptedSecrets(name).Length > 1;
+
+    public bool HasBegun(string name) => HasBegun(machine, name);
 
     /// <summary>Whether a rotation of the password has stopped before round 2, and so before it has printed the new one.</summary>
     public static bool AwaitsNewPassword(MachineDirectory machine) =>

@@ -38,7 +38,7 @@ internal sealed class RotationWork(OperationContext context, RotationRequest req
             ReplaceWithRetries(name);
         }
 
-        AuditLog.WriteFor(request.Operator, _machine, $"finished '{string.Join(' ', context.Operation.Command)}'");
+        AuditLog.Write(_machine, $"finished '{string.Join(' ', context.Operation.Command)}'", user: request.Operator);
         foreach (string warning in Change.AbsenceWarnings(context.Log.Commands))
         {
             context.Log.Report.Warnings.Add(warning);
@@ -57,7 +57,7 @@ internal sealed class RotationWork(OperationContext context, RotationRequest req
                 Replace(name);
                 return;
             }
-            catch (Exception e) when (MachineException.IsExpected(e) && e is not FencedException)
+            catch (Exception e) when (MachineException.IsExpected(e))
             {
                 endMs ??= Ambient.NowMs + PatienceMs;
                 // Release 0.6.0 has no versions, which would show what is done.
@@ -88,5 +88,5 @@ internal sealed class RotationWork(OperationContext context, RotationRequest req
         if (request.OwnEntry(Change.Ledger, name) is not { IsRotating: false }) Change.CommitRound(name, round());
     }
 
-    private SecretChange NewChange() => new(_machine, regions.AllServices) { Rotation = request };
+    private SecretChange NewChange() => new(_machine, regions.AllServices) { Request = request };
 }

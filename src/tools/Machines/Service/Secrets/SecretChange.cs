@@ -9,6 +9,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Machines;
@@ -29,12 +30,18 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
     /// <summary>The machines that lack the last step.</summary>
     public IEnumerable<Contact> Absent => IsUnsealed ? [] : _contacts.Where(static contact => contact.State != ContactState.Reached);
 
+    /// <summary>The rotation that it belongs to, which ends with a <see cref="SupersededException"/> after a later command.</summary>
+    public RotationRequest? Request { get; init; }
+
+    /// <summary>Release 0.6.0 cannot catch up, so all machines are needed while one runs it, or might.</summary>
+    public bool IsUnsealed { get; private set; }
+
+    /// <summary>As the last exchange has left it.</summary>
+    public Ledger Ledger => IsUnsealed ? Ledger.Empty : Exchange.Ledger;
+
     private LedgerExchange Exchange { get => field ??= new LedgerExchange(machine); set; }
 
     private IEnumerable<Contact> Reached => _contacts.Where(static contact => contact.State == ContactState.Reached);
-
-    // Release 0.6.0 cannot catch up, so all machines are needed while one runs it, or might.
-    private bool IsUnsealed { get; set; }
 
     /// <summary>For secrets that only this cluster has, such as the login of its bucket.</summary>
     public static SecretChange ForRegion(MachineDirectory machine, NodeSession node) =>
@@ -50,9 +57,12 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
         _contacts = Exchange.Spread(listed);
         IsUnsealed = UnsealedStore.IsNeeded(Exchange.Ledger, _contacts);
         if (IsUnsealed) return;
+        // A claim would disturb the later command.
+        RequireNoLaterCommand();
         if (region.Length == 0) AwaitServicesOfRunningNodes(listed);
         RequireMajority();
-        if (Exchange.Ledger.Claim != _claim) Publish(Exchange.Ledger.Claimed());
+        if (Exchange.Ledger.Claim != _claim) Publish(Exchange.Ledger.Claimed(Request?.Number ?? 0));
+        RequireNoLaterCommand();
         if (region.Length > 0) return;
         // The last round may have been interrupted, or have missed a machine that is back now.
         foreach (Contact behind in Reached.Where(contact => contact.Pin!.SharedDigest != Exchange.Ledger.DigestOf("")))
@@ -71,19 +81,21 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
     public void Share(string name, Func<OrderedDictionary<string, string>> round)
     {
         Begin();
-        if (IsUnsealed) ShareUnsealed(round());
-        else Commit([SecretEntry.InFiles(machine, name, round())]);
+        CommitRound(name, round());
     }
 
-    /// <summary>Names the machines that lack the change, on standard error.</summary>
-    public void WarnOfAbsent(CommandLine line)
+    /// <summary>The part of <see cref="Share"/> that follows <see cref="Begin"/>.</summary>
+    public void CommitRound(string name, OrderedDictionary<string, string> files)
     {
-        foreach (Contact absent in Absent)
-        {
-            string outlook = absent.State == ContactState.Silent ? "It catches up when it is back" : absent.Reason.TrimEnd('.');
-            line.Warn($"{absent.Service.Host} has not confirmed this. {outlook}. See '{line.Typed("status")}'.");
-        }
+        if (IsUnsealed) ShareUnsealed(files);
+        else Commit([SecretEntry.InFiles(machine, name, files)]);
     }
+
+    /// <summary>Names the machines that lack the change.</summary>
+    public IEnumerable<string> AbsenceWarnings(CommandText commands) =>
+        from absent in Absent
+        let outlook = absent.State == ContactState.Silent ? "It catches up when it is back" : absent.Reason.TrimEnd('.')
+        select $"{absent.Service.Host} has not confirmed this. {outlook}. See '{commands.ForMachine("status").Text}'.";
 
     // All go through the machines in one order, for Rotation.RequireNoOther.
     private void ShareUnsealed(IReadOnlyDictionary<string, string> secrets) =>
@@ -150,6 +162,12 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
         IEnumerable<Endpoint> nodes = Enumerable.Range(1, machine.Settings.NodeCount)
             .Select(number => contact.Service with { Port = contact.Service.Port - MachineSettings.BusOffset + number });
         return QuickCalls.Ask(machine, nodes, NodeTimeoutMs, ["PING"]).Count > 0;
+    }
+
+    private void RequireNoLaterCommand()
+    {
+        if (Request?.IsSupersededIn(Ledger) == true)
+            throw new SupersededException("A later command has changed the same secrets, so this rotation has ended.");
     }
 
     private void RequireMajority()

@@ -47,7 +47,7 @@ internal static class BucketSetup
         change.Begin();
         line.Print(SavedSecrets.Notice);
         change.Store(BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name), line.Print));
-        change.WarnOfAbsent(line);
+        foreach (string warning in change.AbsenceWarnings(line.Commands)) line.Warn(warning);
         new BlueprintWriter(machine, node).WriteFirst(target, line.Print);
     }
 

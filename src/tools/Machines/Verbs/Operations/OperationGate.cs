@@ -8,7 +8,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>Applies the <see cref="Conflicts"/> for a verb: it waits, asks or refuses. The session may be with another region.</summary>
+/// <summary>Applies the <see cref="Conflicts"/> for a verb: it waits, asks or refuses. It also asks the other regions.</summary>
 internal sealed class OperationGate(CommandLine line, NodeSession node, OperationKind wanted)
 {
     private const int PollMs = 500, OutageMs = 60_000;
@@ -59,7 +59,8 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
     {
         try
         {
-            return OperationObservation.Read(line.Machine, node);
+            List<Operation> ofOtherRegions = RegionOperations.Concerning(wanted, line.Machine, node);
+            return OperationObservation.Read(line.Machine, node).With(ofOtherRegions);
         }
         catch (Exception e) when (e is MachineException or FactsException)
         {

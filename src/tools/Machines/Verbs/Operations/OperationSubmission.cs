@@ -31,7 +31,7 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
     private OperationGate Gate => field ??= new OperationGate(line, node, wanted.Kind)
     {
         Others = seen => seen.Recorded.Exists(it => it.IsRepeatedBy(wanted) && !it.NeedsOperator(Ambient.UnixMs)) ? []
-            : seen.Unfinished.Where(it => !it.IsRepeatedBy(wanted)),
+            : seen.Unfinished.Where(it => !it.IsRepeatedBy(wanted) || !seen.Recorded.Exists(own => own.Id == it.Id)),
     };
 
     /// <summary>Waits or asks until nothing is in the way; false if the cluster commits nothing.</summary>

@@ -25,9 +25,20 @@ internal static class OperationsVerb
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         var observation = OperationObservation.Known(line.Machine, node);
-        if (line.Argument is null) return Show(line, observation.Recorded.Where(static it => it.HasEnded).Concat(observation.Unfinished));
-        Operation operation = observation.Recorded.Find(it => it.Id == line.Argument)
+        bool IsMeant(Operation operation) => operation.Id == line.Argument;
+        if (observation.Recorded.Find(IsMeant) is { } own) return Handle(line, node, own);
+        List<RegionOperations> regions = RegionOperations.OfOthers(line.Machine, node);
+        IEnumerable<Operation> shared = regions.SelectMany(static it => it.Recorded).Where(static it => Conflicts.SpansRegions(it.Kind));
+        if (line.Argument is null)
+            return Show(line, [.. observation.Recorded.Where(static it => it.HasEnded), .. observation.Unfinished, .. shared]);
+        RegionOperations region = regions.Find(it => it.Recorded.Exists(IsMeant))
             ?? throw new MachineException($"The cluster has no operation with that id. To list them: {line.Typed(OperationStatus.Verb)}");
+        using var other = new NodeSession(line.Machine, [region.Node]);
+        return Handle(line, other, region.Recorded.First(IsMeant));
+    }
+
+    private static int Handle(CommandLine line, NodeSession node, Operation operation)
+    {
         if (line.Has(Dismiss.Name))
             return Show(line, [OperationObservation.Amend(node, operation.Id, stored => Dismissed(line, stored)) ?? operation]);
 

@@ -34,6 +34,11 @@ internal sealed class RegionObservation
 
     public IEnumerable<KnownRegion> All => Others.Prepend(Own);
 
+    /// <summary>The unfinished operations of the other regions that change this one too.</summary>
+    public IEnumerable<Operation> SharedOperations => Others
+        .SelectMany(region => ViewsOf(region).FirstOrDefault(static view => view.Operations is not null)?.Operations ?? [])
+        .Where(static operation => !operation.HasEnded && Conflicts.SpansRegions(operation.Kind));
+
     public bool SeesWriter => All.Any(TakesWrites);
 
     /// <summary>What <c>hexad status</c> adds to the findings of <c>doctor</c>, which knows one address of a former source.</summary>
@@ -70,13 +75,17 @@ internal sealed class RegionObservation
     // Committed entries replace a node's copy. Both are requested at once, so that a region without a quorum costs only one timeout.
     private static Dictionary<Endpoint, Reply[]> Ask(MachineDirectory machine, Endpoint[] nodes)
     {
-        Task<Dictionary<Endpoint, Reply[]>> committed = Ambient.Start(() => AskWith("GET"));
+        Task<Dictionary<Endpoint, Reply[]>> committed =
+            Ambient.Start(() => AskWith("GET", ["CLUSTER", "FACTS", "GET", Operation.EntryPrefix]));
         Dictionary<Endpoint, Reply[]> answers = AskWith("COPY");
         foreach ((Endpoint node, Reply[] replies) in Ambient.ResultOf(committed)) answers[node] = replies;
         return answers;
 
-        Dictionary<Endpoint, Reply[]> AskWith(string action) => QuickCalls.Ask(machine, nodes, TimeoutMs,
-            ["CLUSTER", "FACTS", action, KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"], ["CLUSTER", "NODES"]);
+        Dictionary<Endpoint, Reply[]> AskWith(string action, params string[][] more) => QuickCalls.Ask(machine, nodes, TimeoutMs,
+        [
+            ["CLUSTER", "FACTS", action, KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"], ["CLUSTER", "NODES"],
+            .. more,
+        ]);
     }
 
     private static RegionView ViewOf(KnownRegion region, Endpoint node, Reply[] replies)
@@ -85,6 +94,7 @@ internal sealed class RegionObservation
         return new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields($"{replies[1].Text}\n{replies[2].Text}"))
         {
             IsSpare = nodes.Exists(static it => it is { IsMyself: true, IsSlave: false, Slots.Count: 0 }),
+            Operations = replies.Length > 4 ? Operation.AllIn(new ClusterFacts(_ => replies[4]).Read()) : null,
             KnownNodes = [.. nodes.Where(static it => it is { Host.Length: > 0, Port: > 0 })
                 .Select(static it => new Endpoint(it.Host, it.Port))],
         };

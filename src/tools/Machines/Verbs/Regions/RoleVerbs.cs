@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -25,14 +26,15 @@ internal static class RoleVerbs
     private static readonly Flag ListLost = new(MachineVerbs.ListLost, "", "Only lists its writes that the promoted region lacks");
 
     public static readonly MachineCommand Switch = new(MachineVerbs.Switch, Argument, $"""
-        Moves the writes to a standby region, without loss. Its source becomes the standby. After an interruption, repeat the command.
+        Moves the writes to a standby region, without loss. Its source becomes the standby.
+        The service does the work, and goes on if this command or its machine is lost.
         {WhichRegion}
         """, [Via, AcceptGap, ToolCall.Patience, .. ToolCall.Flags], RunSwitch)
     { Example = "west --dry-run\nwest" };
 
     public static readonly MachineCommand Promote = new(MachineVerbs.Promote, Argument, $"""
         Lets a standby region take the writes after its source is lost. It first shows which writes it may lack.
-        The former source is made to refuse writes as soon as it can be reached.
+        The former source is made to refuse writes as soon as it can be reached. A running switch ends.
         {WhichRegion}
         """, [AcceptLoss, NoFence, Beside, Via, ToolCall.Patience, .. ToolCall.Flags], RunPromote)
     { Example = "--dry-run\nwest" };
@@ -45,7 +47,10 @@ internal static class RoleVerbs
 
     private static int RunSwitch(CommandLine line)
     {
+        using var node = NodeSession.ToCluster(line.Machine);
+        if (!line.Has(ToolCall.DryRun.Name)) EarlierOperations.Await(line, node, OperationKind.Switch);
         var roles = new RegionRoles(line);
+        var operation = new SwitchOperation(line, roles);
         KnownRegion next = roles.Subject;
         if (roles.Others is []) throw new MachineException("There is no other region. 'hexad create --standby-of' sets one up.");
         var tool = ToolCall.Of(line, [AcceptGap], roles.Commands);
@@ -58,6 +63,7 @@ internal static class RoleVerbs
         Endpoint entrance = roles.ClientPortOf(next);
         if (HasAllWrites(roles))
         {
+            if (!tool.Request.DryRun) operation.ReplaceFailed(node);
             line.Report.Results.Add([("writes", $"{entrance}")]);
             tool.Log.Good($"[OK] The region {roles.Describe(next)} takes the writes already. Nothing was changed.");
             if (line.Argument is null) line.Print($"To move them away: {line.Typed($"switch {roles.LabelOf(roles.Others[0])}")}");
@@ -77,8 +83,9 @@ internal static class RoleVerbs
 
         tool.Log.Step($">>> The writes are to move from {roles.Describe(former)} to {roles.Describe(next)}.");
         line.ShowProgress("Switching");
-        tool = tool with { Request = tool.Request with { Via = line.Value(Via.Name) ?? roles.AddressForStandbys(next) } };
-        int exitCode = tool.Run("switch", roles.ClientPortOf(former), $"{entrance}");
+        tool = tool with { Request = tool.Request with { Via = line.Value(Via.Name) } };
+        string[] flags = tool.Request.Via is { } given ? [Via.Name, given] : [];
+        int exitCode = operation.Run(node, former, tool, tool.Request.AcceptGap ? [.. flags, AcceptGap.Name] : flags);
         if (exitCode != 0 && roles.StatusOf(former) is null)
             line.Print($"{LackOfShard(roles, former)} Or give that region up: {line.Typed($"promote {roles.LabelOf(next)}")}");
         return Conclude(line, roles, exitCode);
@@ -151,7 +158,18 @@ internal static class RoleVerbs
 
         tool.Log.Step($">>> The region {roles.Describe(region)} is to take the writes.");
         line.ShowProgress("Promoting");
-        return Conclude(line, roles, tool.Run("promote", roles.ClientPortOf(region)));
+        var switches = new SwitchOperation(line, roles);
+        KnownRegion[] decided = line.Has(NoFence.Name) ? [region] : [region, .. roles.Others];
+        // Such a region needs no opening, but a switch may be about to seal it.
+        if (roles.TakesWrites(region) && !tool.Request.DryRun) switches.Supersede(decided);
+        var promotion = new PromoteCommand(tool.Request, tool.Log) { BeforeOpening = EndSwitches };
+        return Conclude(line, roles, promotion.Run(roles.ClientPortOf(region)));
+
+        void EndSwitches()
+        {
+            switches.Supersede(decided);
+            if (!line.Has(NoFence.Name)) switches.RequireNoNewWriter();
+        }
     }
 
     private static void WarnOfSilentRivals(CommandLine line, RegionRoles roles)

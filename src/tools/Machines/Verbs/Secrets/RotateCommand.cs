@@ -1,14 +1,16 @@
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad rotate</c> replaces a secret on all machines of all regions, while they serve.</summary>
+/// <summary><c>hexad rotate</c> chooses the rounds for the <see cref="RotationWork"/>, and prints what the clients need.</summary>
 internal static class RotateCommand
 {
     public static readonly MachineCommand Command = new("rotate", "password|authority|secrets", """
-        Replaces a secret on all machines, also those of a second region. If it is interrupted, run it again.
+        Replaces a secret on all machines, also those of a second region.
+        The service does the work, and goes on if this command or its machine is lost.
         Most machines of each region must run. The others catch up.
           password    The password of applications. The old one works until --finish.
           authority   The certificate authority. The old one signs until --finish.
@@ -33,98 +35,89 @@ internal static class RotateCommand
         if (MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
         line.ShowProgress($"Replacing the {name}");
         using var regions = new Regions(machine);
-        if (line.Has("--forget-other-regions"))
-        {
-            using var node = new NodeSession(machine, machine.Nodes);
-            Regions.Forget(node.Call);
-        }
+        using var node = NodeSession.ToCluster(machine);
+        if (line.Has("--forget-other-regions")) Regions.Forget(node.Call);
+        EarlierOperations.Await(line, node, OperationKind.Rotation);
 
         var change = new SecretChange(machine, regions.AllServices);
         change.Begin();
-        string command = $"rotate {name}{(line.Has("--finish") ? " --finish" : "")}";
-        AuditLog.Write(machine, $"began '{command}'");
-        var rotation = new Rotation(machine, change);
-        if (name == "secrets" || !line.Has("--finish")) NameEarlierRotation(line, rotation, name);
-        Rotate(line, rotation, regions, name);
-        AuditLog.Write(machine, $"finished '{command}'");
-        change.WarnOfAbsent(line);
+        string[] arguments = line.Has("--finish") ? [name, "--finish"] : [name];
+        AuditLog.Write(machine, $"began 'rotate {string.Join(' ', arguments)}'");
+        string[] names = name == "secrets" ? Rotation.Internal : [name];
+        RotationRounds rounds = ChooseRounds(line, node, names);
+        string? ending = rounds == RotationRounds.Finish ? CheckFinish(line, node, name) : null;
+
+        var request = new RotationRequest(names, rounds, change.Ledger.Claim, Ledger.Hash(change.Ledger.Generation), AuditLog.Operator);
+        var run = new OperationRun(line, node, line.Log(line.Commands));
+        Operation operation = request.StoredIn(run.New(OperationKind.Rotation, arguments)).SignedBy(machine);
+        EarlierOperations.Replace(line, node, it => it.Kind == OperationKind.Rotation && RotationRequest.NamesIn(it).SequenceEqual(names));
+        // Without the ledger's versions, no other worker could tell which rounds are done.
+        if (run.Run(change.IsUnsealed ? operation with { Place = OperationPlace.Terminal } : operation) is not 0 and var exitCode)
+            return exitCode;
+
+        line.Print(ending ?? Conclusion(line, name, rounds));
+        if (rounds == RotationRounds.Finish && name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
         return 0;
     }
 
-    private static void NameEarlierRotation(CommandLine line, Rotation rotation, string name)
+    private static RotationRounds ChooseRounds(CommandLine line, NodeSession node, string[] names)
     {
-        if (!(name == "secrets" ? Rotation.Internal.Any(rotation.HasBegun) : rotation.HasBegun(name))) return;
-        using var node = new NodeSession(line.Machine, line.Machine.Nodes);
-        // The operator has revoked the password that the earlier rotation has printed.
-        if (name == MachineSecrets.Password && !Rotation.AwaitsNewPassword(line.Machine) && !UserPasswords.IsValid(line.Machine, node))
+        MachineDirectory machine = line.Machine;
+        RotationRounds rounds = names switch
         {
-            rotation.OfferFresh(name);
-            return;
-        }
+            [_] when line.Has("--finish") => RotationRounds.Finish,
+            [MachineSecrets.Password] => RotationRounds.Switch,
+            [MachineSecrets.Authority] when !machine.Certificates.AreOwn => RotationRounds.Offer,
+            _ => RotationRounds.All,
+        };
+        if (rounds == RotationRounds.Finish || !names.Any(name => Rotation.HasBegun(machine, name))) return rounds;
+        // The operator has revoked the password that the earlier rotation has printed.
+        if (rounds == RotationRounds.Switch && !Rotation.AwaitsNewPassword(machine) && !UserPasswords.IsValid(machine, node))
+            return RotationRounds.SwitchAnew;
 
         line.Console.WriteError("Note: This continues an earlier rotation, and keeps the value that it has made. If that may have "
             + "leaked, finish this rotation, and begin another.\n");
+        return rounds;
     }
 
-    private static void Rotate(CommandLine line, Rotation rotation, Regions regions, string name)
+    // The new value comes from this machine's files, and never through the record.
+    private static string Conclusion(CommandLine line, string name, RotationRounds rounds)
     {
         MachineDirectory machine = line.Machine;
-        string finish = line.Typed($"rotate {name} --finish");
-        if (name == "secrets")
+        if (name == "secrets") return "The secrets between nodes and between machines are new, and all earlier tokens are invalid.";
+        if (rounds == RotationRounds.All)
         {
-            foreach (string secret in Rotation.Internal)
-            {
-                line.ShowProgress($"Replacing the {secret}");
-                rotation.Offer(secret);
-                rotation.Finish(secret);
-            }
+            return "The authority between the machines' services is new. Clients and nodes use yours: to change that, edit "
+                + $"{machine.SecretFile(MachineSecrets.OwnAuthority)} on each machine, and restart its service.";
+        }
 
-            line.Print("The secrets between nodes and between machines are new, and all earlier tokens are invalid.");
-        }
-        else if (line.Has("--finish"))
-        {
-            Finish(line, rotation, name);
-            if (name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
-        }
-        else if (name == MachineSecrets.Password)
-        {
-            rotation.Switch(name);
-            line.Print($"{ClientAccess.Report(line)}\nGive all clients this new password. Then run '{finish}'.");
-        }
-        else if (machine.Certificates.AreOwn)
-        {
-            rotation.Offer(name);
-            rotation.Finish(name);
-            line.Print("The authority between the machines' services is new. Clients and nodes use yours: to change that, edit "
-                + $"{machine.SecretFile(MachineSecrets.OwnAuthority)} on each machine, and restart its service.");
-        }
-        else
-        {
-            rotation.Offer(name);
-            line.Print($"{machine.TrustFile} now has the old and the new authority. Give it to all clients. Then run '{finish}'.");
-        }
+        if (!Rotation.HasBegun(machine, name) || (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine)))
+            throw new MachineException($"The other machines have a new {name}, but this one has not. Repeat the command on another.");
+        string finish = line.Typed($"rotate {name} --finish");
+        return name == MachineSecrets.Password
+            ? $"{ClientAccess.Report(line)}\nGive all clients this new password. Then run '{finish}'."
+            : $"{machine.TrustFile} now has the old and the new authority. Give it to all clients. Then run '{finish}'.";
     }
 
-    private static void Finish(CommandLine line, Rotation rotation, string name)
+    // Returns what is printed after the last round.
+    private static string CheckFinish(CommandLine line, NodeSession node, string name)
     {
         MachineDirectory machine = line.Machine;
         string begin = line.Typed($"rotate {name}");
-        string result = rotation.HasBegun(name) ? $"Only the new {name} is accepted now."
+        string result = Rotation.HasBegun(machine, name) ? $"Only the new {name} is accepted now."
             : $"There is only one {name}. To replace it, run '{begin}'.";
-        using var node = new NodeSession(machine, machine.Nodes);
         if (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine))
         {
             ConfirmUnprintedPassword(line);
         }
-        else if (name == MachineSecrets.Password && rotation.HasBegun(name) && !UserPasswords.IsValid(machine, node))
+        else if (name == MachineSecrets.Password && Rotation.HasBegun(machine, name) && !UserPasswords.IsValid(machine, node))
         {
             if (UserPasswords.HasOnlyFormer(machine, node))
                 throw new MachineException($"The new password has been revoked, so clients would have no password. First run '{begin}'.");
             result = $"The new password has been revoked, so only those that were set by hand remain. To replace them, run '{begin}'.";
         }
 
-        rotation.Finish(name);
-        line.Print(result);
+        return result;
     }
 
     // A script may have taken the new password from the files, so only an operator is asked.

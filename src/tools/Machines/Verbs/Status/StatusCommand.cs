@@ -91,7 +91,8 @@ internal static class StatusCommand
             ofCluster = ofCluster.Select(size.WithNextStep).Concat(size.All());
             var import = new ImportStatus(ImportObservation.Known(node), commands, Ambient.UnixMs);
             ofCluster = import.Amend(ofCluster);
-            List<OperationStatus> operations = Listed(OperationObservation.Known(machine, node, report.State.Cluster));
+            List<OperationStatus> operations =
+                Listed(OperationObservation.Known(machine, node, report.State.Cluster).With(regions?.SharedOperations ?? []));
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToFinding(commands)).OfType<Finding>());
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets];

@@ -72,6 +72,8 @@ internal sealed class ConfirmedRegion(MachineDirectory machine, AccessList confi
     public void RestoreFacts(IReadOnlyCollection<string> confirmedRegions, Action<string> differs)
     {
         using NodeSession node = Connect();
+        // The ledger has stopped them already.
+        RegionOperations.Dismiss(node, static operation => operation.Kind == OperationKind.Rotation);
         string? ports = confirmed.Of(AccessKind.Ports).FirstOrDefault()?.Value;
         if (node.Facts.Get(ClientPorts.Entry) != ports)
         {
