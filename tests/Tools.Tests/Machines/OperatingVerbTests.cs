@@ -29,7 +29,8 @@ public sealed class OperatingVerbTests
         foreach ((string name, int to, int from, string step) in ((string, int, int, string)[])[("west", 5, 2, "PROMOTE"),
             ("east", 2, 5, "AFTER")])
         {
-            VirtualTool first = machines.Begin(from, $"switch {name} --yes");
+            // The cluster tool leaves no record, so only the operator can finish its switch.
+            VirtualTool first = machines.Begin(from, $"cli --cluster switch 10.1.0.{from}:6379 10.1.0.{to}:6379 --cluster-yes");
             first.BeforeSend = (_, bytes) =>
             {
                 if (Encoding.Latin1.GetString(bytes).Contains($"\n{step}\r")) first.Abort();

@@ -45,9 +45,12 @@ public sealed class SecretChangeTests
 
         Assert.Contains("no new password", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", "rotate password --finish")));
         Assert.Contains("is not undone", failure);
-        Assert.DoesNotContain("--finish", machines.Type(1, "status --wait 30"));
+        string status = machines.Type(1, "status", exitCode: 1);
+        Assert.Contains("To go on: hexad rotate password", status);
+        Assert.DoesNotContain("--finish", status);
         Assert.Equal(old, machines.FileOn(1, "secrets/password"));
         Assert.Contains("no new password", machines.Type(1, "rotate password --finish"));
         Assert.NotEqual(old, machines.FileOn(3, "secrets/password"));
+        machines.Type(1, "status --wait 30");
     });
 }

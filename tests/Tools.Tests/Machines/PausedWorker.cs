@@ -1,0 +1,54 @@
+using System;
+using System.Text;
+
+using Hexad.Client;
+using Hexad.Life;
+
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>A command whose operation has been paused just before its worker sends a request.</summary>
+internal sealed record PausedWorker(VirtualTool Terminal, VirtualTool Worker)
+{
+    /// <summary>Pauses before the first request with this argument.</summary>
+    public static PausedWorker Begin(SimulatedMachines machines, int number, string command, string argument) =>
+        Begin(machines, number, command, request => request.Contains($"\n{argument}\r"));
+
+    public static PausedWorker Begin(SimulatedMachines machines, int number, string command, Func<string, bool> isMeant)
+    {
+        VirtualTool? paused = null;
+        machines.World.HexadStarted += Watch;
+        VirtualTool terminal = machines.Begin(number, command);
+        Ambient.Host!.Wait(() => paused is not null || terminal.HasEnded, 120_000);
+        machines.World.HexadStarted -= Watch;
+        Assert.True(paused is not null, $"No worker has sent the request: {terminal.Output}");
+        return new PausedWorker(terminal, paused);
+
+        void Watch(VirtualTool tool)
+        {
+            if (tool.Arguments is not ["service", var verb, ..] || !OperationWorker.IsVerb(verb)) return;
+            tool.BeforeSend = (_, request) =>
+            {
+                if (paused is not null || !isMeant(Encoding.Latin1.GetString(request))) return;
+                (paused = tool).SetPaused(true);
+                tool.Wait(() => !tool.IsPaused, -1);
+            };
+        }
+    }
+
+    /// <summary>Waits until no region has a running operation, and checks a condition meanwhile.</summary>
+    public static void AwaitEnd(SimulatedMachines machines, int number, Action? check = null) => Assert.True(Polling.Until(() =>
+    {
+        check?.Invoke();
+        VirtualTool list = machines.Begin(number, "operations");
+        return list.WaitForExit(60_000) && list.ExitCode == 0 && !list.Output.Contains("running");
+    }, 240_000, 1000));
+
+    /// <summary>Lets the worker go on until it exits.</summary>
+    public void Resume()
+    {
+        Worker.SetPaused(false);
+        Assert.True(Worker.WaitForExit(240_000));
+    }
+}

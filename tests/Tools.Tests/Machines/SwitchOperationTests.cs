@@ -1,0 +1,150 @@
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Life;
+
+using Xunit;
+
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The machines 1 to 3 are the region east, and 4 to 6 are its standby west.</summary>
+[Trait("length", "long")]
+public sealed class SwitchOperationTests
+{
+    private const string SingleShard = "--single-shard", Sharded = "--nodes 1", ToWest = "switch west --yes";
+    private const string AllStages = $"{RoleFence.Entry} SEAL PROMOTE AFTER";
+    private const int East = 1, West = 4;
+
+    public enum Loss
+    {
+        Terminal,
+        MachineOfSource,
+        MachineOfStandby,
+    }
+
+    [Theory]
+    [InlineData(SingleShard, Loss.MachineOfStandby, "PROMOTE")]
+    [InlineData(SingleShard, Loss.Terminal, AllStages, Traits = ["stage", "soak"])]
+    [InlineData(SingleShard, Loss.MachineOfSource, AllStages, Traits = ["stage", "soak"])]
+    [InlineData(SingleShard, Loss.MachineOfStandby, AllStages, Traits = ["stage", "soak"])]
+    [InlineData(Sharded, Loss.Terminal, AllStages, Traits = ["stage", "soak"])]
+    [InlineData(Sharded, Loss.MachineOfSource, AllStages, Traits = ["stage", "soak"])]
+    [InlineData(Sharded, Loss.MachineOfStandby, AllStages, Traits = ["stage", "soak"])]
+    public void A_switch_is_finished_or_has_changed_nothing_after_a_loss(string shape, Loss loss, string stages) => Play(machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, shape);
+        (int source, int standby, int count) = (East, West, 0);
+        foreach (string stage in stages.Split(' '))
+        {
+            Assert.Equal($"{++count}", machines.Type(source, "cli incr count"));
+            int number = loss == Loss.MachineOfSource ? source : standby;
+            var paused = PausedWorker.Begin(machines, number, $"switch {machines[standby].Address} --yes", stage);
+            paused.Terminal.Kill();
+            if (loss == Loss.Terminal) paused.Worker.SetPaused(false);
+            else machines[number].PowerFailure();
+            PausedWorker.AwaitEnd(machines, number + 1, () => Assert.False(IsOpen(machines, standby) && IsOpen(machines, source)));
+
+            if (loss == Loss.Terminal || stage != "SEAL") (source, standby) = (standby, source);
+            Assert.Equal($"{++count}", machines.Type(source + 1, "cli incr count"));
+            Assert.Contains("following", machines.Type(standby + 1, "cli cluster standby status"));
+            if (loss != Loss.Terminal) Start(machines, number);
+            foreach (int region in (int[])[source, standby]) machines.Type(region, "status --wait 120");
+        }
+    });
+
+    [Theory]
+    [InlineData(SingleShard)]
+    [InlineData(Sharded, Traits = ["stage", "soak"])]
+    public void An_order_that_is_delayed_beyond_a_promotion_has_no_effect(string shape) => Play(machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, shape);
+        foreach (string order in (string[])["SEAL", "PROMOTE"])
+        {
+            var paused = PausedWorker.Begin(machines, West, ToWest, order);
+            machines.Type(East, "promote --dry-run");
+            Assert.Contains("running", machines.Type(East, "operations"));
+            Assert.Contains("ends with this command", machines.Type(East, "promote --yes"));
+            AssertExit(1, paused.Terminal);
+            paused.Resume();
+            AssertEastWrites(machines);
+        }
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_former_worker_seals_nothing_after_a_switch_and_its_way_back() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, SingleShard);
+        var paused = PausedWorker.Begin(machines, West, ToWest, "SEAL");
+        Assert.Contains("Waiting until the switch", machines.Type(East, ToWest));
+        Assert.Contains("east still takes the writes", AssertExit(1, paused.Terminal));
+        machines.Type(East, "switch --yes");
+        paused.Resume();
+        AssertEastWrites(machines);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_record_in_a_lost_region_does_not_act_when_that_returns_after_a_promotion() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, SingleShard);
+        PausedWorker.Begin(machines, West, ToWest, RoleFence.Entry);
+        foreach (int number in Enumerable.Range(West, 3)) machines[number].PowerFailure();
+        machines.Type(East, "promote --yes");
+        Start(machines, West, West + 1, West + 2);
+        PausedWorker.AwaitEnd(machines, West);
+        AssertEastWrites(machines);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void After_a_long_outage_of_the_standby_each_machine_names_the_command_that_goes_on() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, SingleShard);
+        var paused = PausedWorker.Begin(machines, East, $"{ToWest} --patience 5", "PROMOTE");
+        foreach (int number in Enumerable.Range(West, 3)) machines[number].PowerFailure();
+        paused.Resume();
+        Assert.Contains("hexad promote east", AssertExit(1, paused.Terminal));
+        Start(machines, West, West + 1, West + 2);
+        machines.Type(West, "status --wait 20", exitCode: 1);
+        foreach (int number in Enumerable.Range(East, 6)) Assert.Contains("hexad switch west", machines.Type(number, "status --all", 1));
+        Assert.Contains("finishes it", machines.Type(West, "switch west"));
+        foreach (int number in (int[])[West, East]) machines.Type(number, "status --wait 60");
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_record_with_an_edited_address_is_not_run() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, SingleShard);
+        var paused = PausedWorker.Begin(machines, East, ToWest, RoleFence.ClientName);
+        var editor = new VirtualTool(machines.World, static _ =>
+        {
+            using NodeSession node = NodeSession.ToCluster(new MachineDirectory(Root));
+            string id = Assert.Single(Control.Operation.AllIn(node.Facts.Read(Control.Operation.EntryPrefix))).Id;
+            OperationObservation.Amend(node, id, static stored => stored.With(("via", "10.1.0.5:6379")));
+            return 0;
+        })
+        { Machine = machines[East] };
+        AssertExit(0, editor);
+        paused.Worker.Kill();
+        Assert.Contains("is not signed", AssertExit(1, paused.Terminal));
+        AssertEastWrites(machines);
+    });
+
+    private static void Start(SimulatedMachines machines, params int[] numbers)
+    {
+        foreach (int number in numbers) machines[number].SwitchOn();
+        foreach (VirtualTool start in numbers.Select(number => machines.Begin(number, "service start")).ToList()) AssertExit(0, start);
+    }
+
+    private static bool IsOpen(SimulatedMachines machines, int region)
+    {
+        VirtualTool write = machines.Begin(region + 1, "cli -e set probe 1");
+        return write.WaitForExit(60_000) && write.ExitCode == 0;
+    }
+
+    private static void AssertEastWrites(SimulatedMachines machines)
+    {
+        foreach (int number in (int[])[East, West]) machines.Type(number, "status --wait 60");
+        Assert.Equal((true, false), (IsOpen(machines, East), IsOpen(machines, West)));
+    }
+}
