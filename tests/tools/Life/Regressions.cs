@@ -40,8 +40,8 @@ internal static class Regressions
         new("rotation-without-one", Sharded("RotateWithoutOne"), ManagedEvent.RotationMissed),
         new("lost-expirations", SingleShard("RestoreAfterFlush --plant RestoreWithoutExpirations"), Rule.NoFalseOk),
         new("abandoned-restore", SingleShard("AbandonRestore"), KnownFault.HalfRestoreIsOk),
-        new("abandoned-rotation", SingleShard("AbandonRotation"), KnownFault.AbandonedRotationStaysOpen),
-        new("abandoned-switch", SingleShard("AbandonSwitch"), KnownFault.AbandonedSwitchStaysSealed),
+        new("abandoned-rotation", SingleShard("AbandonRotation"), ManagedEvent.CommandAbandoned),
+        new("abandoned-switch", SingleShard("AbandonSwitch"), ManagedEvent.CommandAbandoned),
         new("rotation-during-restore", SingleShard("RotationDuringRestore"), KnownFault.RotationEndsRestore),
     ];
 
@@ -56,9 +56,9 @@ internal static class Regressions
         new("unsent-history", Sharded("LeaveFailingBucket"), ManagedEvent.UnsentHistoryKept),
         new("stuck-backup", Sharded("CutOffFromBucket"), ManagedEvent.BackupTakenOver),
         new("abandoned-drain", SingleShard("AbandonDrain"), ManagedEvent.CommandAbandoned, ManagedEvent.Drained),
-        new("switch-during-restore", SingleShard("SwitchDuringRestore"), KnownFault.SwitchEndsRestore),
-        new("rotation-during-switch", SingleShard("RotationDuringSwitch"), KnownFault.RotationEndsSwitch),
-        new("drain-during-rotation", SingleShard("DrainDuringRotation"), KnownFault.DrainEndsRotation),
+        new("switch-during-restore", SingleShard("SwitchDuringRestore"), ManagedEvent.CommandsOverlapped),
+        new("rotation-during-switch", SingleShard("RotationDuringSwitch"), ManagedEvent.CommandsOverlapped),
+        new("drain-during-rotation", SingleShard("DrainDuringRotation"), ManagedEvent.CommandsOverlapped),
         new("unfenced-manager", Sharded("TwoManagers --plant UnfencedManager"), Rule.NoDestruction),
         new("unsynced-secret", Sharded("RotateSecrets,RotateSecrets+Blackout --plant UnsyncedSecret"), Rule.NoDeadEnd),
         new("single-shard",

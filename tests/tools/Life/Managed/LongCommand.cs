@@ -2,6 +2,7 @@ using System;
 using System.Text;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.Life;
 
@@ -45,6 +46,19 @@ internal abstract class LongCommand(ManagedLife life)
 
     /// <summary>The known fault that explains its failure beside another command, if any.</summary>
     public virtual KnownFault ExplainFailure(Result result, LongCommand other) => KnownFault.None;
+
+    /// <summary>Waits until no operation runs. Returns whether a fault has made one fail, and <c>status</c> reports that.</summary>
+    protected bool NeedsOperatorAfterFault()
+    {
+        const int WithinMs = 240_000;
+        PrintedFinding[] findings = [];
+        ClusterLife.Eventually(Rule.NoDeadEnd, WithinMs, () =>
+        {
+            findings = PrintedFinding.AllIn(life.Operator.Type(Terminal, "status --json").Output);
+            return Array.Find(findings, static it => it.Code is FindingCode.OperationRunning or FindingCode.ClusterNotExamined)?.Problem;
+        });
+        return life.Episode.HasFaults && Array.Exists(findings, static found => found.Code == FindingCode.OperationFailed);
+    }
 
     /// <summary>Whether the command has had an effect once it has sent this request.</summary>
     protected abstract bool IsUnderWay(string request);

@@ -10,8 +10,6 @@ internal sealed class LongDrain(ManagedLife life, Server server) : LongCommand(l
 {
     private int? _stepsBefore;
 
-    public Server Leaving => server;
-
     protected override Server Terminal => server.Region.Any;
 
     protected override string Text => $"drain {server}";
@@ -48,16 +46,12 @@ internal sealed class LongRotation(ManagedLife life) : LongCommand(life)
 
     public override void CheckAbandoned()
     {
+        if (NeedsOperatorAfterFault()) return;
         Life.Mend();
         PrintedFinding? open = Array.Find(PrintedFinding.AllIn(Life.Operator.Type(Terminal, "status --json").Output),
             static found => found.Commands.Any(static command => command is { Verb: "rotate", Arguments: ["secrets", ..] }));
-        ClusterLife.Require(open is null, Rule.NoFalseOk, $"status says OK in half a rotation: {open?.Problem}",
-            KnownFault.AbandonedRotationStaysOpen);
+        ClusterLife.Require(open is null, Rule.NoFalseOk, $"status says OK in half a rotation: {open?.Problem}");
     }
-
-    public override KnownFault ExplainFailure(Result result, LongCommand other) =>
-        other is LongDrain drain && result.Output.Contains($"The service of the machine {drain.Leaving} does not answer")
-            ? KnownFault.DrainEndsRotation : KnownFault.None;
 
     protected override bool IsUnderWay(string request) =>
         Life.Members.Any(server => Rotations.SecretOf(server, MachineSecrets.ServiceKey) != _oldKey);
@@ -80,10 +74,10 @@ internal sealed class LongSwitch(ManagedLife life, Region from, Region to) : Lon
 
     public override void CheckAbandoned()
     {
-        if (Life.Insist(from.Balancer, "CLUSTER", "STANDBY", "STATUS").Find("state")!.Text != "sealed") return;
-        bool isReported = Life.Operator.Examine(from, followsAdvice: false).Any(static found => found.Code == FindingCode.SwitchUnfinished);
-        ClusterLife.Require(isReported, Rule.NoFalseOk, "status does not report an unfinished switch");
-        throw new ViolationException(Rule.NoOutage, $"{from} stays sealed", KnownFault.AbandonedSwitchStaysSealed);
+        if (NeedsOperatorAfterFault()) return;
+        string state = Life.Insist(from.Balancer, "CLUSTER", "STANDBY", "STATUS").Find("state")!.Text;
+        bool isUndone = state is "none" or "promoted" && Life.Episode.HasFaults;
+        ClusterLife.Require(state == "following" || isUndone, Rule.NoOutage, $"{from} stays {state}");
     }
 
     public override void Complete(Result result)
@@ -91,9 +85,6 @@ internal sealed class LongSwitch(ManagedLife life, Region from, Region to) : Lon
         base.Complete(result);
         Life.ExchangeRoles();
     }
-
-    public override KnownFault ExplainFailure(Result result, LongCommand other) =>
-        other is LongRotation && result.Error.Contains(": it does not respond") ? KnownFault.RotationEndsSwitch : KnownFault.None;
 
     protected override bool IsUnderWay(string request) => request.Contains("\nSEAL\r");
 }
@@ -136,7 +127,6 @@ internal sealed class LongRestore(ManagedLife life, Contents before, long before
     public override KnownFault ExplainFailure(Result result, LongCommand other) => other switch
     {
         LongRotation when result.Output.Contains("Server closed the connection") => KnownFault.RotationEndsRestore,
-        LongSwitch when result.Output.Contains("READONLY") => KnownFault.SwitchEndsRestore,
         _ => KnownFault.None,
     };
 
