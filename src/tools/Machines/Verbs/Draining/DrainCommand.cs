@@ -3,6 +3,7 @@ using System.Net;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Machines;
 
@@ -85,5 +86,5 @@ internal static class DrainCommand
     }
 
     private static bool HasStopped(MachineDirectory machine, string name) =>
-        name == machine.Settings.Address ? !MachineService.IsRunning(machine) : !ServiceHealth.Of(machine, name).Answers;
+        name == machine.Settings.Address ? !ServiceLock.IsRunning(machine) : !ServiceHealth.Of(machine, name).Answers;
 }

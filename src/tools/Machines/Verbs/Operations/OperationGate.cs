@@ -26,7 +26,7 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
     {
         var gate = new OperationGate(line, node, wanted) { Others = static observation => observation.BesideGoal };
         // Without a quorum the change fails too, and explains that.
-        if (gate.Pass() is not null) cluster.Conditions = () => gate.Pass()?.NoneBegun ?? [];
+        if (gate.Pass() is not null) cluster.RequireForChanges(() => gate.Pass()?.NoneBegun ?? []);
     }
 
     /// <summary>Returns an observation in which nothing is in the way, or null if the committed operations cannot be read.</summary>
