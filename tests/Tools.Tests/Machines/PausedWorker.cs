@@ -3,12 +3,13 @@ using System.Text;
 
 using Hexad.Client;
 using Hexad.Life;
+using Hexad.Machines;
 
 using Xunit;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>A command whose operation has been paused just before its worker sends a request.</summary>
+/// <summary>A command whose worker is paused before a request. Its heartbeat stops too, so another machine takes over.</summary>
 internal sealed record PausedWorker(VirtualTool Terminal, VirtualTool Worker)
 {
     /// <summary>Pauses before the first request with this argument.</summary>

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Text;
 
 using Hexad.Client;
+using Hexad.Machines;
 
 using Xunit;
 
@@ -13,7 +14,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class RotationOperationTests
 {
-    private const string SingleShard = "--single-shard", Sharded = "--nodes 1", Password = MachineSecrets.Password;
+    private const string SingleShard = "init --single-shard", Sharded = "init --nodes 1", Password = MachineSecrets.Password;
 
     private static readonly string[] AllNames = [.. Rotation.Internal, Password, MachineSecrets.Authority];
 
@@ -25,7 +26,7 @@ public sealed class RotationOperationTests
     [InlineData(Sharded, true, 0, 9, Traits = ["stage", "soak"])]
     public void Each_secret_changes_once_after_a_loss(string shape, bool losesMachine, int firstRound, int lastRound) => Play(machines =>
     {
-        Form(machines, shape);
+        OperationFaults.Form(machines, shape);
         for (int round = firstRound; round <= lastRound; round++)
         {
             string[] old = [.. Rotation.Internal.SelectMany(name => Accepted(machines, 2, name))];
@@ -45,7 +46,7 @@ public sealed class RotationOperationTests
     [InlineData(SingleShard, true, MachineSecrets.Authority, 1)]
     public void The_old_value_stays_until_the_finish(string shape, bool losesMachine, string name, int rounds) => Play(machines =>
     {
-        Form(machines, shape);
+        OperationFaults.Form(machines, shape);
         for (int round = 0; round <= 2; round++)
         {
             string old = Assert.Single(Accepted(machines, 2, name));
@@ -62,7 +63,7 @@ public sealed class RotationOperationTests
     {
         var journal = new StringBuilder();
         machines.World.Journal = (_, line) => journal.AppendLine(line);
-        Form(machines, SingleShard);
+        OperationFaults.Form(machines, SingleShard);
         machines.Type(1, "rotate password");
         PausedWorker paused = PausedWorker.Begin(machines, 1, "rotate password --finish", "SEALED");
         string printed = machines.Type(2, "rotate password");
@@ -80,7 +81,7 @@ public sealed class RotationOperationTests
     [Fact, Trait("stage", "soak")]
     public void A_theft_ends_a_running_rotation_without_waiting() => Play(static machines =>
     {
-        Form(machines, SingleShard);
+        OperationFaults.Form(machines, SingleShard);
         PausedWorker paused = BeginUntil(machines, "rotate password", 1);
         string code = machines.Type(2, "rotate --stolen none", exitCode: 1).Split("--confirm ")[^1].Split()[0];
         string printed = machines.Type(2, $"rotate --stolen none --confirm {code}");
@@ -93,20 +94,12 @@ public sealed class RotationOperationTests
     [Fact, Trait("stage", "soak")]
     public void The_other_region_lists_a_rotation_and_waits_for_it() => Play(static machines =>
     {
-        SimulatedRegionTests.FormPair(machines, SingleShard);
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
         PausedWorker paused = BeginUntil(machines, "rotate secrets", 3);
         Assert.Matches(@"rotation \w+ on 10.1.0.1: running", machines.Type(5, "status --wait 10"));
         Assert.Contains("Waiting until the rotation", machines.Type(5, "switch --yes"));
         AssertExit(0, paused.Terminal);
     });
-
-    private static void Form(SimulatedMachines machines, string shape)
-    {
-        machines.Type(1, $"init {shape}");
-        machines.Join(2);
-        machines.Join(3);
-        machines.Type(1, "status --wait 60");
-    }
 
     // The one in use comes first.
     private static string[] Accepted(SimulatedMachines machines, int number, string name) =>

@@ -2,6 +2,7 @@ using System.Linq;
 
 using Hexad.Client;
 using Hexad.Life;
+using Hexad.Machines;
 
 using Xunit;
 

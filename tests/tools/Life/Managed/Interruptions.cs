@@ -41,6 +41,7 @@ internal static class Interruptions
         VirtualTool tool = command.BeginAndPause();
         if (!tool.HasEnded) life.Count(ManagedEvent.CommandAbandoned);
         Result result = life.Operator.Await(tool, killAfterMs: 1);
+        command.Resume();
         life.Episode.AwaitFaults();
         if (!result.IsOk)
         {
@@ -68,7 +69,7 @@ internal static class Interruptions
         VirtualTool paused = first.BeginAndPause(), other = second.Begin();
         if (!paused.HasEnded) life.Count(ManagedEvent.CommandsOverlapped);
         other.WaitForExit(life.Dice.OneIn(3) ? life.Dice.Between(10, LongestPauseMs) : LongestPauseMs);
-        paused.SetPaused(false);
+        first.Resume();
         Result result = life.Operator.Await(paused);
         life.Check(() => ClusterLife.Require(result.IsOk || life.Episode.HasFaults, Rule.NoDeadEnd,
             $"{paused.Arguments[0]} fails beside {other.Arguments[0]}: {result.Error}", first.ExplainFailure(result, second)));

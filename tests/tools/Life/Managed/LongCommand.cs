@@ -3,6 +3,7 @@ using System.Text;
 using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Machines;
 
 namespace Hexad.Life;
 
@@ -10,6 +11,8 @@ namespace Hexad.Life;
 internal abstract class LongCommand(ManagedLife life)
 {
     private const int MostLaterRequests = 8;
+
+    private VirtualTool? _paused;
 
     protected ManagedLife Life => life;
 
@@ -26,14 +29,30 @@ internal abstract class LongCommand(ManagedLife life)
         VirtualTool tool = Begin();
         int requestsLeft = life.Dice.Between(1, MostLaterRequests);
         bool isUnderWay = false;
-        tool.BeforeSend = (_, request) =>
+        Watch(tool);
+        life.Simulator.HexadStarted += WatchWorker;
+        Ambient.Host!.Wait(() => requestsLeft <= 0 || tool.HasEnded, Timeout.Infinite);
+        life.Simulator.HexadStarted -= WatchWorker;
+        requestsLeft = 0;
+        return tool;
+
+        void Watch(VirtualTool process) => process.BeforeSend += (_, request) =>
         {
             isUnderWay = isUnderWay || IsUnderWay(Encoding.Latin1.GetString(request));
-            if (isUnderWay && --requestsLeft == 0) tool.SetPaused(true);
+            if (isUnderWay && --requestsLeft == 0) (_paused = process).SetPaused(true);
         };
-        Ambient.Host!.Wait(() => requestsLeft <= 0 || tool.HasEnded, Timeout.Infinite);
-        return tool;
+
+        // From then on the verb only watches.
+        void WatchWorker(VirtualTool process)
+        {
+            if (process.Arguments is not ["service", var verb, ..] || !OperationWorker.IsVerb(verb)) return;
+            tool.BeforeSend = null;
+            Watch(process);
+        }
     }
+
+    /// <summary>Ends the pause of the command, or of the worker of its operation.</summary>
+    public void Resume() => _paused?.SetPaused(false);
 
     /// <summary>Checks a cluster in which nobody has typed anything since the command was killed.</summary>
     public abstract void CheckAbandoned();
