@@ -62,7 +62,9 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/ReshardCommands.cs"] = (1, "The_file_of_an_interrupted_plan_is_named"),
         // A question before an overwrite that the operator has asked for.
         ["tools/Backup/Restore/DumpLoader.cs"] = (1, NoAdvice),
-        ["tools/Backup/Restore/RestoreCommand.cs"] = (3, "The_missing_keys_of_a_lost_shard_come_back"),
+        ["tools/Backup/Restore/KeyRestoreReport.cs"] = (1, "The_missing_keys_of_a_lost_shard_come_back"),
+        ["tools/Backup/Restore/RestoreGuards.cs"] = (1, NoAdvice),
+        ["tools/Backup/Restore/RestoreSource.cs"] = (1, NoAdvice),
         ["tools/Backup/Restore/RestoredDefinitions.cs"] = (2, "A_restore_prints_the_commands_that_take_an_alias"),
         // The second is no advice, but the title of a step.
         ["protocols/Control/Model/GroupLoad.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),

@@ -15,7 +15,7 @@ namespace Hexad.SharedFacts;
 public static class EntryCommand
 {
     [Command("CLUSTER|FACTS", arity: -3, Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript | Flags.NoMulti, Group.Cluster,
-        since: "8.4.0", syntax: "action:(GET | COPY | AMEND) [argument+]",
+        since: "8.4.0", syntax: "action:(GET | COPY | AMEND | FENCE) [argument+]",
         Summary = "Returns the entries that tools have stored for the whole cluster, or changes them if they have the expected values.",
         Complexity = "O(N) where N is the size of all entries and shared settings.")]
     public static void Facts(
@@ -37,7 +37,10 @@ public static class EntryCommand
         }
 
         for (int i = 3; i < call.Count; i++) arguments[i - 3] = Encoding.Latin1.GetString(call[i]);
-        bool isLocal = call.IsKeyword(2, "COPY"u8), isRead = (isLocal || call.IsKeyword(2, "GET"u8)) && arguments.Length <= 1;
+        // FENCE name line. Its read brings this node's copy up to date, which closes the connections of earlier claims.
+        bool isFence = call.IsKeyword(2, "FENCE"u8) && arguments.Length == 2;
+        bool isLocal = call.IsKeyword(2, "COPY"u8);
+        bool isRead = isFence || ((isLocal || call.IsKeyword(2, "GET"u8)) && arguments.Length <= 1);
         string prefix = SharedDocument.ToolPrefix + arguments.FirstOrDefault();
         Amendment? amendment = isRead ? new Amendment() : call.IsKeyword(2, "AMEND"u8) ? Parse(arguments) : null;
         if (amendment is null) call.Reply.Error(ErrorReplies.Syntax);
@@ -49,7 +52,8 @@ public static class EntryCommand
             session.Wait();
             calls!.Soon(() => facts!.Amend(amendment, amended => session.EndWait(reply =>
             {
-                if (isRead) List(reply, amended.Document, prefix);
+                if (isFence) reply.Integer(facts.Fences.TrySet(session, prefix, arguments[1]) ? 1 : 0);
+                else if (isRead) List(reply, amended.Document, prefix);
                 else reply.Integer(amended.HasFitted ? 1 : 0);
             }), error => session.EndWait(reply => reply.Error(error))));
         }

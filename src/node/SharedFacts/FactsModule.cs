@@ -55,6 +55,7 @@ public sealed class FactsModule : IModule
         _amendments = new Amendments(node, calls, _copy);
         _inheritance = new Inheritance(node, cluster, calls, changes, standby, _copy);
         _manager = new ManagerInfo(node, _copy);
+        Fences = new ConnectionFences(serving, _copy);
         var grants = new Grants(users);
         _reporter = new GrantReporter(node, serving, calls, standby, grants);
         Registry = new Registry(node, calls, _copy, _amendments, new ReportedGrants(calls, _copy, _amendments, grants));
@@ -93,6 +94,8 @@ public sealed class FactsModule : IModule
     internal NodeSettings OwnSettings { get; }
 
     internal StartGate Gate { get; }
+
+    internal ConnectionFences Fences { get; }
 
     // The primary of slot 0, or else one that knows the role and the log.
     private ClusterNode? Informant =>

@@ -14,10 +14,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 {
     private readonly PlanRun _run = new(request, log);
 
-    internal static void WarnOfKeptKeys(KeyImport import, ClusterLog log)
+    internal static void WarnOfKeptKeys(long keptCount, ClusterLog log)
     {
-        if (import.KeptCount == 0) return;
-        log.Warn($"*** {import.KeptCount} keys were in the cluster already, as after an interrupted run, and keep their values. "
+        if (keptCount == 0) return;
+        log.Warn($"*** {keptCount} keys were in the cluster already, as after an interrupted run, and keep their values. "
             + $"With {log.Option("replace")}, this command overwrites them, and so undoes what clients have written to them since.");
     }
 
@@ -173,7 +173,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     /// <summary>backup-check folder — see <see cref="BackupCheck"/>; returns the exit code.</summary>
     public int CheckBackup(string folder) => Read(folder, CheckBackup);
 
-    private int Read(string place, Func<string, BackupFiles, int> command) => !IsUsable(place) ? 1
+    /// <summary>Runs a command on the backup in a directory, file or bucket; returns its exit code.</summary>
+    public int Read(string place, Func<string, BackupFiles, int> command) => !IsUsable(place) ? 1
         : S3Store.IsAddress(place) ? BucketFiles.Use(place, request.Bucket, log, command)
         : command(place, BackupFiles.OnDisk);
 

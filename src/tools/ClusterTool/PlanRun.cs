@@ -27,26 +27,40 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
     /// <summary>Carries out a plan; returns the exit code.</summary>
     public int Run(Plan plan)
     {
+        if (!Propose(plan)) return 1;
+        if (request.DryRun) return 0;
+        using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, log.Interrupted);
+        return Execute(plan) ? 0 : 1;
+    }
+
+    /// <summary>Shows a plan, and asks its question. Returns false if the user declines.</summary>
+    public bool Propose(Plan plan)
+    {
         log.Report.Steps.AddRange(plan.Steps);
         foreach (string warning in plan.Steps.SelectMany(static step => step.Warnings)) log.Warn(warning);
         if (!plan.IsShown && (request.DryRun || log.Console.OutputIsTerminal)) Show(plan);
         if (request.DryRun)
         {
             if (!request.Import.BeginsAfterwards) log.Line("Nothing was changed.");
-            return 0;
+            return true;
         }
 
         if (plan.Question is { } question && !request.Yes && !Question.IsAccepted(log, question))
         {
             log.Report.Errors.Add(NotConfirmed);
-            return 1;
+            return false;
         }
 
+        return true;
+    }
+
+    /// <summary>Runs the steps of an accepted plan; false after an error, which is printed.</summary>
+    public bool Execute(Plan plan)
+    {
         if (plan.Unit is { } unit) _progress = new Progress(log, unit, plan.Steps.Sum(static step => step.Size));
-        using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, log.Interrupted);
         bool isDone = plan.Steps.All(Run);
         _progress?.End();
-        return isDone ? 0 : 1;
+        return isDone;
     }
 
     /// <summary>

@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
@@ -31,13 +30,15 @@ internal static class SavedSettings
     }
 
     /// <summary>The step that replaces those of a cluster. It comes last, since the tool's own user may have other rights then.</summary>
-    public static PlanStep Import(ClusterNode node, byte[] settings, IReadOnlyList<string> machineUsers, ClusterLog log) =>
+    public static PlanStep Import(ClusterMap map, byte[] saved, ClusterRequest request, ClusterLog log) =>
         new("settings", "Replace the users and the shared options with those of the backup", () =>
         {
+            ClusterNode node = map.Nodes[0];
+            if (MemorySettings.Fit(saved, map, isOnMachine: request.Credentials.Machine is not null, log) is not { } settings) return false;
             if (!node.Ask(out Reply users, "ACL", "LIST") || !node.Ask(out Reply own, "ACL", "WHOAMI")
                 || !node.Ask(out Reply option, "CONFIG", "GET", "masteruser")) return false;
             string ofNodes = option.Elements is [_, { Bytes.Length: > 0 } name] ? TextOf(name) : "default";
-            var restored = RestoredUsers.Of(settings, users.Elements.Select(TextOf), [ofNodes, TextOf(own)], machineUsers);
+            var restored = RestoredUsers.Of(settings, users.Elements.Select(TextOf), [ofNodes, TextOf(own)], request.MachineUsers);
             if (node.CallAll([["CLUSTER"u8.ToArray(), "SETTINGS"u8.ToArray(), "IMPORT"u8.ToArray(), restored.Settings]]) is null)
                 return false;
             log.Line("The cluster has the users and options of the backup, and shares them.");

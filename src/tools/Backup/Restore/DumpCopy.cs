@@ -96,6 +96,7 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
 
     private bool Send()
     {
+        import.BeforeBatch?.Invoke();
         (_sent, _next) = (_next, _sent);
         foreach ((ClusterNode target, RestoreBatch batch) in _sent.Where(static it => it.Value.Count > 0))
         {
@@ -111,7 +112,7 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
     {
         ClusterNode[] targets = [.. _awaited];
         _awaited.Clear();
-        return targets.Count(target => target.ReceiveAll(_sent[target].Count, import.IsAccepted) is { } replies
+        return targets.Count(target => target.ReceiveAll(_sent[target].Count, KeyImport.IsAccepted) is { } replies
             && import.Count(target, replies, _sent[target].ValueAt) && (database == 0 || target.Do("SELECT", "0"))) == targets.Length;
     }
 }

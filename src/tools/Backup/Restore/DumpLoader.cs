@@ -55,9 +55,12 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     }
 
     /// <summary>Runs an action with each part of a dump; false after an error, which is printed.</summary>
-    public bool ForEachPart(BackupDump dump, Func<LoadedPart, bool> action)
+    public bool ForEachPart(BackupDump dump, Func<LoadedPart, bool> action) => ForEachPart(dump, log, action);
+
+    /// <summary>The same with another log for the line that announces it.</summary>
+    public bool ForEachPart(BackupDump dump, ClusterLog stepLog, Func<LoadedPart, bool> action)
     {
-        log.Step($">>> Loading {dump.File}{(dump.Changes is null ? "" : " and the changes after it")}");
+        stepLog.Step($">>> Loading {dump.File}{(dump.Changes is null ? "" : " and the changes after it")}");
         if (!Prepare(dump)) return false;
         (DumpParts parts, Contents contents) = _prepared[dump];
         int index = 0;

@@ -26,15 +26,10 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
         return string.Join(' ', words.Append(log.Option("only-missing")));
     }
 
-    /// <summary>After a restore of the latest data: names the last flushes. The function makes a command of options.</summary>
-    public void NameLast(FlushSearch flushes, Func<string, string> commandWith)
-    {
-        foreach (Flush flush in flushes.LastOf(request))
-        {
-            log.Warn($"*** The latest data is from after a {Describe(flush)}, at {TimeText.Of(flush.Stamp)}. If that was a mistake, and "
-                + $"has not been undone yet, this brings back its keys:\n{commandWith(OptionsToUndo(flush))}");
-        }
-    }
+    /// <summary>After a restore of the latest data: warnings of the last flushes. The function makes a command of options.</summary>
+    public IEnumerable<string> OfLast(FlushSearch flushes, Func<string, string> commandWith) => flushes.LastOf(request).Select(flush =>
+        $"*** The latest data is from after a {Describe(flush)}, at {TimeText.Of(flush.Stamp)}. If that was a mistake, and "
+        + $"has not been undone yet, this brings back its keys:\n{commandWith(OptionsToUndo(flush))}");
 
     /// <summary>Warns of the databases that a restore would touch beside the flushed ones. False if the operator declines.</summary>
     public bool Confirm(int[] flushedDatabases, IEnumerable<int> restored)

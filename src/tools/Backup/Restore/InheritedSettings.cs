@@ -12,7 +12,7 @@ public sealed class InheritedSettings(byte[] saved, byte[] present)
     private const string User = "user:", DefaultUser = User + "default";
 
     // They belong to the machines.
-    private static readonly string[] OwnEntries = [User + MachineDirectory.User, "option:maxmemory", "option:repl-backlog-size"];
+    private static readonly string[] OwnEntries = [User + MachineDirectory.User, MemorySettings.Limit, MemorySettings.Backlog];
 
     private readonly SharedDocument _saved = Decode(saved), _present = Decode(present);
 

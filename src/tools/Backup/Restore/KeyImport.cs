@@ -40,6 +40,9 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>Takes the number of keys that have been looked at.</summary>
     public Action<long> Advance { get; set; } = run.Advance;
 
+    /// <summary>Is called before each batch of keys is sent.</summary>
+    internal Action? BeforeBatch { get; init; }
+
     /// <summary>The number of keys of a dump that were left out, since they have expired by the clock of the cluster.</summary>
     public long ExpiredCount { get; private set; }
 
@@ -123,11 +126,11 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         IEnumerable<(byte[], byte[])> refused = existing.Select(valueAt).Select(static it => (it.Key.ToArray(), it.Payload.ToArray()));
         if (request.OnlyMissing && !Compare(target, [.. refused])) return false;
         ParkedCount += Enumerable.Range(0, replies.Count).Count(i => !replies[i].IsError && OpenKeyMove.Owns(valueAt(i).Key.Span));
-        List<Reply> refusals = replies.FindAll(IsFull);
-        KeptCount += replies.Count(IsExisting);
+        List<Reply> refusals = replies.FindAll(reply => reply.IsError && !Accepts(IsExisting(reply)));
+        KeptCount += replies.Count(IsExisting) - refusals.Count(IsExisting);
         KeyCount += replies.Count - refusals.Count;
         if (refusals.Count == 0) return true;
-        IsOutOfMemory = true;
+        IsOutOfMemory |= refusals.Exists(IsFull);
         log.Bad($"Node {target.Address} replied with error:\n{refusals[0].Text}");
         return false;
     }
@@ -221,6 +224,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     private bool Copy(Route route, byte[][] keys)
     {
         (ClusterNode source, ClusterNode target) = (route.Source, route.Target);
+        BeforeBatch?.Invoke();
         byte[][] expiry = Words(IsOfDump ? "PEXPIRETIME" : "PTTL");
         byte[][][] questions = [.. keys.SelectMany(key => (byte[][][])[[Dump, key], [.. expiry, key]])];
         // DUMP refuses a payload of 2 GB, and MIGRATE has no limit. But the source may not know how to reach a cluster with TLS.
@@ -272,8 +276,8 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
     private static bool IsFull(Reply reply) => reply.IsError && reply.StartsWith("OOM "u8);
 
-    // A full node is reported when the other keys of the batch have been counted.
-    internal bool IsAccepted(Reply error) => IsFull(error) || Accepts(IsExisting(error));
+    // These are reported when the other keys of the batch have been counted.
+    internal static bool IsAccepted(Reply error) => IsFull(error) || IsExisting(error);
 
     // A move must not delete a value that the cluster has not taken.
     private bool Accepts(bool isExisting)

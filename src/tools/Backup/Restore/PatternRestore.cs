@@ -14,69 +14,90 @@ namespace Hexad.Backup;
 /// restore with a pattern: compares the matching keys of a backup with those of a running cluster, shows the difference, and writes only
 /// that. It keeps the names of these keys in temporary files, and loads a dump a second time to copy from it.
 /// </summary>
-internal sealed class PatternRestore(
-    ClusterRequest request, ClusterMap map, ClusterLog log, DumpLoader loader, Func<string, bool, int> finish) : IDisposable
+internal sealed class PatternRestore(ClusterRequest request, RestoreSource backup, RestoreAttempt attempt, ClusterLog log)
+    : IRestoreMethod, IDisposable
 {
     private const int ExampleCount = 5, ComparedAtOnce = 100, DeletedAtOnce = 10_000;
     private const int NoSuchKey = -2;
     private const double Megabyte = 1 << 20;
 
-    private readonly ClusterNode?[] _owners = map.Owners();
-    private readonly ClusterClock _clock = new(map.Nodes[0]);
-    private readonly PlanRun _run = new(request, log);
+    private readonly ClusterMap _map = attempt.Map;
+    private readonly ClusterNode?[] _owners = attempt.Map.Owners();
+    private readonly ClusterClock _clock = new(attempt.Map.Nodes[0]);
     private readonly Tally _missing = new(), _differing = new();
     private readonly Dictionary<ClusterNode, long> _addedBytes = [];
     private KeyGroups _groups = KeyGroups.None;
     private long _keptCount, _expiredCount;
     private int _spareDatabase, _fileCount;
     private IScratchFolder? _folder;
+    private Evictions? _evictions;
 
-    /// <summary>Returns the exit code.</summary>
-    public int Run(string path, List<BackupDump> dumps, bool isComplete)
+    public long WrittenCount => Import.KeyCount - Import.KeptCount;
+
+    private KeyImport Import => field ??= new KeyImport(
+        request with { Replace = !request.OnlyMissing, Pipeline = Math.Max(request.Pipeline, ComparedAtOnce) }, _map, log, attempt.Run)
     {
-        if (!isComplete) return log.Fail("A restore of a pattern needs a backup of all slots.");
-        try
-        {
-            return Run(path, dumps);
-        }
-        catch (IOException e)
-        {
-            return log.Fail($"A temporary file has failed. TMPDIR chooses their directory: {e.Message}");
-        }
+        KeepsExisting = true,
+        IsOfDump = true,
+        BeforeBatch = () => attempt.Enter(RestoreStage.Keys),
+    };
+
+    public Plan? MakePlan()
+    {
+        if (backup.IsComplete) return WithTemporaryFiles(PlanDifference);
+        log.Fail("A restore of a pattern needs a backup of all slots.");
+        return null;
+    }
+
+    public RestoreResult Conclude(bool areStepsDone)
+    {
+        (long copiedCount, long deletedCount) = (attempt.Progress.WrittenCount, attempt.DeletionCount);
+        if (!areStepsDone)
+            return new(RestoreOutcome.Partial, log.Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}."));
+        if (_evictions!.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
+        string deletions = deletedCount > 0 ? $", and deleted {deletedCount}" : "";
+        return attempt.Finish($"Restored {copiedCount} keys from {backup.Path}{deletions}", isEmpty: copiedCount + deletedCount == 0);
     }
 
     public void Dispose() => _folder?.Dispose();
 
-    private int Run(string path, List<BackupDump> dumps)
+    private T? WithTemporaryFiles<T>(Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (IOException e)
+        {
+            log.Fail($"A temporary file has failed. TMPDIR chooses their directory: {e.Message}");
+            return default;
+        }
+    }
+
+    private Plan? PlanDifference()
     {
         // The matching keys of the cluster that no dump has.
-        var unsaved = new KeyDifference(map.Masters.Sum(static master => master.CountKeys()), NewFile);
-        if (GroupState.Of(map.Nodes[0]) is not { } cluster || !map.Masters.All(master => ListKeys(master, unsaved))) return 1;
+        var unsaved = new KeyDifference(_map.Masters.Sum(static master => master.CountKeys()), NewFile);
+        if (GroupState.Of(_map.Nodes[0]) is not { } cluster || !_map.Masters.All(master => ListKeys(master, unsaved))) return null;
         _groups = cluster.Groups;
-        ClusterRequest copying = request with { Replace = !request.OnlyMissing, Pipeline = Math.Max(request.Pipeline, ComparedAtOnce) };
-        var import = new KeyImport(copying, map, log, _run) { KeepsExisting = true, IsOfDump = true };
+        if (!attempt.Prepare(backup.Dumps)) return null;
         List<PlanStep> steps = [];
-        foreach (BackupDump dump in dumps)
+        foreach (BackupDump dump in backup.Dumps)
         {
-            if (Compare(dump, unsaved) is not { } changed) return 1;
+            if (Compare(dump, unsaved) is not { } changed) return null;
             long count = changed.Sum(static keys => keys.Count);
-            if (count == 0) continue;
-            steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", () => Copy(dump, changed, import)));
+            if (count > 0) steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", Guarded(() => Copy(dump, changed))));
         }
 
         KeyList later = unsaved.ToList();
-        long deletedCount = request.DeleteKeys ? later.Count : 0;
-        if (deletedCount > 0) steps.Add(new PlanStep("delete", $"Delete {deletedCount} keys that the backup lacks", () => Delete(later)));
-        if (!Show(later)) return 1;
-        var evictions = new Evictions(map);
-        string? question = steps.Count > 0 ? "Do you want to proceed? (type 'yes' to accept): " : null;
-        int exitCode = _run.Run(new Plan(steps) { Question = question });
-        if (request.DryRun) return exitCode;
-        long copiedCount = import.KeyCount - import.KeptCount;
-        if (exitCode != 0) return log.Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}.");
-        if (evictions.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
-        bool isEmpty = copiedCount + deletedCount == 0;
-        return finish($"Restored {copiedCount} keys from {path}{(deletedCount > 0 ? $", and deleted {deletedCount}" : "")}", isEmpty);
+        attempt.DeletionCount = request.DeleteKeys ? later.Count : 0;
+        if (attempt.DeletionCount > 0)
+            steps.Add(new PlanStep("delete", $"Delete {later.Count} keys that the backup lacks", Guarded(() => Delete(later))));
+        if (!Show(later, attempt.PlanLog)) return null;
+        _evictions = new Evictions(_map);
+        return new Plan(steps) { Question = steps.Count > 0 ? "Do you want to proceed? (type 'yes' to accept): " : null };
+
+        Func<bool> Guarded(Func<bool> step) => () => WithTemporaryFiles(step);
     }
 
     private static byte[][] Command(string name, byte[] key) => [Encoding.ASCII.GetBytes(name), key];
@@ -103,7 +124,7 @@ internal sealed class PatternRestore(
     private List<KeyList>? Compare(BackupDump dump, KeyDifference unsaved)
     {
         List<KeyList> changed = [];
-        return loader.ForEachPart(dump, ComparePart) ? changed : null;
+        return attempt.Loader.ForEachPart(dump, attempt.PlanLog, ComparePart) ? changed : null;
 
         bool ComparePart(LoadedPart part)
         {
@@ -183,7 +204,7 @@ internal sealed class PatternRestore(
     }
 
     // Returns whether the keys fit.
-    private bool Show(KeyList later)
+    private bool Show(KeyList later, ClusterLog log)
     {
         log.Line($"Of the keys that match {QuotedText.Quote(LosslessUtf8.GetBytes(request.Pattern!))}:");
         Line(_missing.Count, _missing.Examples, "are missing in the cluster, and come back");
@@ -195,7 +216,7 @@ internal sealed class PatternRestore(
             + string.Concat(_addedBytes.Select(static it => $", {it.Value / Megabyte:F1} MB in the shard of {it.Key.Address}")) + ".");
         log.Report.Results.Add([("missing", _missing.Count), ("differing", _differing.Count), ("kept", _keptCount),
             ("not_in_backup", later.Count), ("added_bytes", _addedBytes.Values.Sum()), ("expired", _expiredCount)]);
-        if (map.Observe(log) is not { } cluster) return false;
+        if (_map.Observe(log) is not { } cluster) return false;
         var memory = new ShardRoom(cluster, request.AllowEviction);
         string[] lacks = [.. _addedBytes.Where(static it => it.Value > 0).Select(it => memory.Lack(it.Key.Id, it.Value)).OfType<string>()];
         foreach (string lack in lacks) log.Fail($"{lack}. Nothing was changed. Raise maxmemory, or choose fewer keys.");
@@ -207,28 +228,32 @@ internal sealed class PatternRestore(
         static string TextOf(SourceKey key) => key.Database == 0 ? QuotedText.Quote(key.Name) : key.ToString();
     }
 
-    private bool Copy(BackupDump dump, List<KeyList> changed, KeyImport import)
+    private bool Copy(BackupDump dump, List<KeyList> changed)
     {
         // A repeated run compares anew, so it needs no note of this one.
         var state = new StateFile(request with { StateFolder = null }, log);
         HashSet<SourceKey> wanted = [];
-        return loader.ForEachPart(dump, part =>
+        return attempt.Loader.ForEachPart(dump, part =>
         {
-            if (part.Index == 0) import.Advance = new Progress(log, "keys of this file", part.DumpKeyCount).Advance;
+            if (part.Index == 0) Import.Advance = new Progress(log, "keys of this file", part.DumpKeyCount).Advance;
             wanted.Clear();
             wanted.UnionWith(changed[part.Index].Read());
             return SearchDefinitions.DropFrom(part.Server) && part.Databases.TrueForAll(database =>
             {
-                import.IsWanted = name => wanted.Contains(new SourceKey(database, name.ToArray()));
-                return import.Run(part.Server, [database], state);
+                Import.IsWanted = name => wanted.Contains(new SourceKey(database, name.ToArray()));
+                return Import.Run(part.Server, [database], state);
             });
         });
     }
 
     private bool Delete(KeyList later) => later.Read().Chunk(DeletedAtOnce)
         .SelectMany(page => page.GroupBy(key => (Owner: OwnerOf(key.Name), key.Database)))
-        .All(static keys => keys.Key.Owner.InDatabase(keys.Key.Database,
-            () => keys.Key.Owner.CallAll([.. keys.Select(static key => Command("UNLINK", key.Name))]) is not null));
+        .All(keys =>
+        {
+            attempt.Enter(RestoreStage.Deletions);
+            (ClusterNode owner, int database) = keys.Key;
+            return owner.InDatabase(database, () => owner.CallAll([.. keys.Select(static key => Command("UNLINK", key.Name))]) is not null);
+        });
 
     /// <summary>A number of keys, and the first of them.</summary>
     private sealed class Tally

@@ -15,13 +15,13 @@ using Hexad.Core;
 
 namespace Hexad.Backup;
 
-/// <summary>Is created before the first key is restored. In a dry run, it only prints its warnings.</summary>
-/// <remarks><paramref name="source"/> names the backup as in a command line.</remarks>
+/// <summary>In a dry run, it only prints its warnings.</summary>
+/// <remarks>
+/// <paramref name="source"/> names the backup as in a command line. <paramref name="hasKeys"/>: before the restore.
+/// </remarks>
 internal sealed class RestoredDefinitions(
-    ClusterRequest request, ClusterMap map, ClusterLog log, string source, bool isOfOneShard, bool isForNewCluster = false)
+    ClusterRequest request, ClusterMap map, ClusterLog log, string source, bool isOfOneShard, bool hasKeys)
 {
-    // The keys of a new cluster are from an earlier attempt of the same restore.
-    private readonly bool _hasKeys = !isForNewCluster && map.Masters.Any(static master => master.CountKeys() != 0);
     private readonly HashSet<string> _warnings = [];
     private readonly List<byte[][]> _postponed = [];
 
@@ -37,9 +37,9 @@ internal sealed class RestoredDefinitions(
     /// <summary>Whether the cluster has definitions that those of a backup could meet.</summary>
     public bool AreOnCluster => map.Masters.Any(static master => LibrariesOn(master).Count > 0 || SearchDefinitions.AreOn(master));
 
-    private bool ChangesNothing => isOfOneShard && _hasKeys;
+    private bool ChangesNothing => isOfOneShard && hasKeys;
 
-    private bool Replaces => request.Replace || !(_hasKeys || isOfOneShard || request.OnlyMissing || request.OnlyDefinitions);
+    private bool Replaces => request.Replace || !(hasKeys || isOfOneShard || request.OnlyMissing || request.OnlyDefinitions);
 
     /// <summary>Takes them from the temporary server that has loaded a dump; false after an error, which is printed.</summary>
     public bool TakeFrom(ClusterNode dump)
@@ -48,7 +48,7 @@ internal sealed class RestoredDefinitions(
         var search = new SearchDefinitions(request, map, log)
         {
             CreatesNothing = ChangesNothing,
-            CreatesNoTemporary = _hasKeys,
+            CreatesNoTemporary = hasKeys,
             Postponed = request.OnlyDefinitions ? null : _postponed,
             Warn = WarnOnce,
         };
@@ -59,6 +59,11 @@ internal sealed class RestoredDefinitions(
         return dump.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE")
             && libraries.Elements.OrderBy(library => RivalOf(library) is not null).All(library => Copy(dump, library));
     }
+
+    /// <summary>A dry run shows what would become of the definitions that the cluster has.</summary>
+    public bool Preview(DumpLoader loader, List<BackupDump> dumps) =>
+        !request.DryRun || dumps.Find(static dump => dump.HasDefinitions) is not { } first || !AreOnCluster
+        || loader.ForEachPart(first, part => TakeFrom(part.Server));
 
     /// <summary>Follows the last key; false after an error, which is printed.</summary>
     public bool CreateTemporary() => SearchDefinitions.CreatePostponed(map, _postponed);

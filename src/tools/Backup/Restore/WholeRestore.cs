@@ -84,7 +84,8 @@ public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
         (HistoryIndex index, HistorySpan span, ReplayEnd point) = time.Find();
         RequireManifest(history, span.Snapshots.Where(snapshot => snapshot.Stamp <= point.Stamp));
         string LaterRestore(string options) => log.Commands.Restore("", $"{Invocation.Word(path)} {options}");
-        if (time.FlushesBeforeLatest is { } flushes) new FlushAdvice(request, log).NameLast(flushes, LaterRestore);
+        if (time.FlushesBeforeLatest is { } flushes)
+            foreach (string warning in new FlushAdvice(request, log).OfLast(flushes, LaterRestore)) log.Warn(warning);
         SettingsRecord? newest = NewestSettings(history, index);
         return new InspectedBackup(new ChosenBackup(path, $"{point.Position}"), newest?.Settings, newest?.UnixMs ?? 0)
         {

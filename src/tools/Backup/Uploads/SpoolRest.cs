@@ -61,8 +61,8 @@ public sealed class SpoolRest(string root, BucketOptions options, ClusterLog log
             throw new IOException($"{options.Address} lacks the files that it continues.");
     }
 
-    /// <summary>Restores from the directory, and downloads what has left it. That needs no right to write. Returns the exit code.</summary>
-    public int Restore(ClusterRequest request, Endpoint cluster)
+    /// <summary>Runs a command on the directory, and downloads what has left it, without writing. Returns the exit code.</summary>
+    public int Read(Func<string, BackupFiles, int> command)
     {
         Envelope objects = BucketAccess.Open(options.Address!, options, log);
         using IObjectStore store = objects.Store;
@@ -70,7 +70,7 @@ public sealed class SpoolRest(string root, BucketOptions options, ClusterLog log
         try
         {
             BackupFiles files = TryOpenCopy(objects) is { } copy ? new JoinedFiles(root, copy, scratch.Root) : BackupFiles.OnDisk;
-            return new RestoreCommand(request, log) { Storage = files }.Run(cluster, root);
+            return command(root, files);
         }
         catch (Exception e) when (e is DeletedFileException or DownloadException || HistoryFolder.IsFault(e))
         {

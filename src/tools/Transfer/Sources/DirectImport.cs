@@ -129,7 +129,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         // After the keys, so that the eviction policy of the source drops none of them.
         if (request.WithSettings) new ImportedSettings(source.Primaries[0]).CopyTo(map, log);
         state.Delete();
-        TransferCommands.WarnOfKeptKeys(import, log);
+        TransferCommands.WarnOfKeptKeys(import.KeptCount, log);
         log.Good($"[OK] {(request.Copy ? "Copied" : "Moved")} {import.KeyCount} {route}.");
         log.Report.Results.Add([("keys", import.KeyCount)]);
         if (!request.Copy) WarnOfNewKeys();

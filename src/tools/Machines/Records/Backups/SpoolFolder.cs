@@ -135,13 +135,13 @@ internal sealed class SpoolFolder(MachineDirectory machine, string root)
         return failure;
     }
 
-    /// <summary>Restores with the first login that reaches its copy, and else with the request's. Returns the exit code.</summary>
-    public int Restore(ClusterRequest request, ClusterLog log, Endpoint cluster)
+    /// <summary>Reads with the first login that reaches its copy, and else with the given one. Returns the exit code.</summary>
+    public int Read(BucketOptions given, ClusterLog log, Func<string, BackupFiles, int> command)
     {
-        BucketOptions options = request.Bucket with { Address = Destination!.Value.Target };
+        BucketOptions options = given with { Address = Destination!.Value.Target };
         if (Logins().FirstOrDefault(login => Reads(login, log)) is { } found)
             options = BackupTarget.OptionsOf(found) with { Address = options.Address, KeyFile = options.KeyFile };
-        return new SpoolRest(root, options, log).Restore(request with { Bucket = new() }, cluster);
+        return new SpoolRest(root, options, log).Read(command);
     }
 
     /// <summary>Deletes it. The new name is the marker, so that half of it is never taken for history after a crash.</summary>

@@ -1,0 +1,16 @@
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>One of the ways to restore: all keys, those of a pattern, or only definitions.</summary>
+internal interface IRestoreMethod
+{
+    /// <summary>The number of keys that this attempt has written.</summary>
+    long WrittenCount { get; }
+
+    /// <summary>Changes nothing in the cluster. Null after an error, which is printed.</summary>
+    Plan? MakePlan();
+
+    /// <summary>Prints the result of a plan that has begun.</summary>
+    RestoreResult Conclude(bool areStepsDone);
+}

@@ -1,0 +1,44 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Durability;
+
+namespace Hexad.Backup;
+
+/// <summary>
+/// The shared options that depend on the size of the machines. Settings of another time or cluster must get the right values before
+/// their import, since a lower limit evicts keys or refuses writes at once.
+/// </summary>
+public static class MemorySettings
+{
+    internal const string Limit = "option:maxmemory", Backlog = "option:repl-backlog-size";
+
+    /// <summary>Sets both in a payload of CLUSTER SETTINGS. An unreadable one stays as it is, and the node reports it.</summary>
+    public static byte[] With(byte[] settings, long limitBytes, long backlogBytes)
+    {
+        Dictionary<string, string?> sizes = new() { [Limit] = $"{limitBytes}", [Backlog] = $"{backlogBytes}" };
+        return SharedDocument.Decode(settings)?.With(sizes).Encode() ?? settings;
+    }
+
+    /// <summary>Machines keep their own sizes, and other clusters if their data needs that. Null after an error, which is printed.</summary>
+    internal static byte[]? Fit(byte[] saved, ClusterMap map, bool isOnMachine, ClusterLog log)
+    {
+        if (!isOnMachine)
+        {
+            long savedBytes = CNumber.Integer(SharedDocument.Decode(saved)?[Limit] ?? "0");
+            if (savedBytes <= 0) return saved;
+            long?[] usedBytes = [.. map.Masters.Select(UsedBytesOf)];
+            if (usedBytes.Contains(null)) return null;
+            if (usedBytes.Max() <= savedBytes) return saved;
+            log.Warn($"*** The cluster keeps its own maxmemory, since a shard uses more than the backup's {savedBytes} bytes.");
+        }
+
+        return map.Nodes[0].Ask(out Reply own, "CONFIG", "GET", "maxmemory", "repl-backlog-size")
+            ? With(saved, CNumber.Integer(own.Find("maxmemory")!.Text), CNumber.Integer(own.Find("repl-backlog-size")!.Text))
+            : null;
+    }
+
+    private static long? UsedBytesOf(ClusterNode primary) =>
+        primary.Ask(out Reply info, "INFO", "memory") ? InfoText.Number(info.Text, "used_memory") : null;
+}

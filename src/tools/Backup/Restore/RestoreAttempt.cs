@@ -1,0 +1,203 @@
+// One try of a restore, on one set of connections.
+//
+//   the cluster tool     Plan ─▶ Propose ─▶ Execute ─▶ Conclude
+//   hexad restore        Plan ─▶ Propose
+//   its operation        Plan ────────────▶ Execute ─▶ Conclude      with a new attempt after each interruption
+//
+// Each attempt passes over all files, and each step can be repeated.
+
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Backup;
+
+/// <summary>The parts of a restore that an attempt carries out.</summary>
+[Flags]
+public enum RestorePhases
+{
+    /// <summary>Showing the plan, and asking.</summary>
+    Proposal = 1,
+
+    /// <summary>Trying the files, and writing.</summary>
+    Execution = 2,
+}
+
+/// <summary>It never reconnects, so it ends with the first connection that it loses.</summary>
+/// <param name="request">The options.</param>
+/// <param name="source">The open files.</param>
+/// <param name="planLog">Gets all that precedes the first write.</param>
+/// <param name="log">Gets the rest.</param>
+public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source, ClusterLog planLog, ClusterLog log) : IDisposable
+{
+    private volatile ClusterMap? _map;
+    private DumpLoader? _loader;
+    private IRestoreMethod? _method;
+    private Plan? _plan;
+    private bool _isUnavailable;
+
+    public required RestorePhases Phases { get; init; }
+
+    public RestoreProgress Earlier { get; init; } = new();
+
+    /// <summary>Is called before each batch of writes. Its exception ends the attempt.</summary>
+    public Action<RestoreStage, RestoreProgress>? BeforeWrite { get; init; }
+
+    /// <inheritdoc cref="RestoreSource.FollowsFlush"/>
+    public bool FollowsFlush { get; init; }
+
+    /// <summary>The stage of its last write; null before the first.</summary>
+    public RestoreStage? Stage { get; private set; }
+
+    /// <summary>What the next attempt has to know.</summary>
+    public RestoreProgress Progress => Stage is null ? Earlier : new RestoreProgress
+    {
+        HasBegun = true,
+        HadKeys = HadKeys,
+        WrittenCount = Earlier.WrittenCount + Method.WrittenCount,
+    };
+
+    /// <summary>Whether a node was lost, or could not serve for the moment, so that another attempt can succeed.</summary>
+    public bool WasInterrupted => _isUnavailable || (_map is not null && Targets.Any(static node => node.IsInterrupted));
+
+    /// <summary>The connections through which it writes.</summary>
+    public IEnumerable<ClusterNode> Targets => Map.Masters.Union([Map.Nodes[0]]);
+
+    /// <summary>Whether the cluster had keys before the restore.</summary>
+    public bool HadKeys { get; private set; }
+
+    /// <summary>Whether the plan needs the operator's consent.</summary>
+    public bool HasQuestion => _plan?.Question is not null;
+
+    /// <summary>The number of keys that the plan deletes.</summary>
+    public long DeletionCount { get; internal set; }
+
+    /// <summary>The file that marks an unfinished restore where the cluster has no record of it.</summary>
+    public StateFile? Marker { get; internal set; }
+
+    internal ClusterMap Map => _map ?? throw new InvalidOperationException("The attempt is not connected");
+
+    internal DumpLoader Loader => _loader ??= new DumpLoader(request, Map, log, source.Replay, Advice.CommandElsewhere());
+
+    internal RestoreAdvice Advice => new(request, log, source, Map.Nodes[0].Address);
+
+    internal ClusterLog PlanLog => planLog;
+
+    internal PlanRun Run { get; } = new(request, log);
+
+    private IRestoreMethod Method => _method ?? throw new InvalidOperationException("The attempt has no plan");
+
+    /// <summary>Connects, and makes the plan; false after an error, which is printed.</summary>
+    public bool Plan(Endpoint cluster)
+    {
+        // "15m", "latest" and the last flush may be other times by then.
+        if (source.Position is { } position)
+        {
+            log.Repetition = $"the same command with {log.Option("until")} {position} in place of its "
+                + log.Option(request.BeforeFlush ? "before-flush" : "until");
+        }
+
+        if (!Connect(cluster) || new RestoredSettings(request, source, planLog).Plan(Map, log) is not { } settings) return false;
+        _method = request.OnlyDefinitions ? new DefinitionsRestore(request, source, this, log)
+            : request.Pattern is not null ? new PatternRestore(request, source, this, log)
+            : new KeyRestore(request, source, this, log);
+        if (_method.MakePlan() is not { } plan) return false;
+        _plan = plan with { Steps = [.. plan.Steps, .. InStage(RestoreStage.Settings, settings)] };
+        return true;
+    }
+
+    /// <inheritdoc cref="PlanRun.Propose"/>
+    public bool Propose() => Run.Propose(_plan!);
+
+    /// <inheritdoc cref="PlanRun.Execute"/>
+    public bool Execute()
+    {
+        foreach (ClusterNode node in Map.Nodes) node.ReportTo(log);
+        return Run.Execute(_plan!);
+    }
+
+    /// <summary>Prints the result, wherever the attempt has stopped.</summary>
+    public RestoreResult Conclude(bool areStepsDone)
+    {
+        RestoreResult result = new(RestoreOutcome.Refused, 1);
+        if (_plan is null) AdviseAfterLoss();
+        else result = Method.Conclude(areStepsDone);
+        return Stage is null && !areStepsDone ? result with { Outcome = RestoreOutcome.Refused } : result;
+    }
+
+    /// <summary>Ends the wait for nodes that have failed or lost their slots, whose machines may be off. Any thread may call it.</summary>
+    public void DisconnectFailed(IEnumerable<NodeView> views)
+    {
+        foreach (NodeView view in views)
+        {
+            if (_map?.Find(view.Id) is not { } node) continue;
+            if (view.IsGone || (view.Slots.Count == 0 && node.Slots.Count > 0)) node.Connection.Abort();
+        }
+    }
+
+    public void Dispose()
+    {
+        (_method as IDisposable)?.Dispose();
+        _loader?.Dispose();
+        _map?.Dispose();
+    }
+
+    /// <summary>Tries the dumps, if it will write; false after an error, which is printed.</summary>
+    internal bool Prepare(List<BackupDump> dumps)
+    {
+        if (Phases.HasFlag(RestorePhases.Execution) && !dumps.TrueForAll(Loader.Prepare)) return false;
+        // Only now, since the trial can take minutes.
+        HadKeys = Earlier.HadKeys ?? Map.Masters.Any(static master => master.CountKeys() != 0);
+        return true;
+    }
+
+    /// <summary>Precedes each batch of writes.</summary>
+    internal void Enter(RestoreStage stage)
+    {
+        Stage = stage;
+        BeforeWrite?.Invoke(stage, Progress);
+    }
+
+    internal IEnumerable<PlanStep> InStage(RestoreStage stage, PlanStep[] steps) => steps.Select(step => step with
+    {
+        Run = () =>
+        {
+            Enter(stage);
+            return step.Run();
+        },
+    });
+
+    internal void AdviseAfterLoss()
+    {
+        if (_map?.Nodes.Any(static node => node.IsLost) == true)
+            log.Bad($"[ERR] The restore has not ended. Wait until all shards serve. To finish, run {log.Repetition}.");
+    }
+
+    /// <summary>Prints the last line of a restore that has done all its steps.</summary>
+    internal RestoreResult Finish(string result, bool isEmpty)
+    {
+        if (source.HasFailedReplay)
+            return new(RestoreOutcome.Whole, log.Fail($"{result}, but some changes could not be replayed, as listed above."));
+        if (isEmpty && (FollowsFlush || source.FollowsFlush)) log.Warn($"*** {result}.");
+        else log.Good($"[OK] {result}.");
+        // The plan and the progress have pushed its first mention off the screen.
+        if (source.Storage is BucketFiles { WarningOfRegions: { } warning }) log.Warn($"*** {warning}");
+        return new(RestoreOutcome.Whole, 0);
+    }
+
+    private bool Connect(Endpoint cluster)
+    {
+        ClusterMap? map = _map = ClusterMap.Load(cluster, planLog, request.Credentials);
+        if (map is null || !new ClusterCheck(map, planLog, request).CanTakeKeys(quiet: true))
+        {
+            _isUnavailable = map is null || !StandbyGuard.RefusesWrites(StandbyGuard.Witness(map));
+            return false;
+        }
+
+        foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
+        return true;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Linq;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>The refusals, questions and warnings about keys that the cluster has, or has deleted on purpose.</summary>
+internal sealed class RestoreGuards(ClusterRequest request, RestoreSource source, ClusterMap map, ClusterLog log)
+{
+    // Keys that were written later would make it the data of no time.
+    public bool MayMix(string time)
+    {
+        if (request.Replace || request.OnlyMissing || request.OnlyRegrouped || request.OnlySlots is not null) return true;
+        if (map.Masters.All(master => request.CountChosenKeys(master) == 0)) return true;
+        string database = FlushedDatabases() is [_, ..] flushed ? $"{log.Option("database")} {string.Join(',', flushed)} " : "";
+        log.Bad("[ERR] A restore to a time needs a cluster without keys. Nothing was changed. To bring the missing keys back into this "
+            + $"one, add {database}{log.Option("only-missing")}. "
+            + $"To choose keys and see what would change, add {log.Option("pattern")} GLOB. "
+            + $"To finish an interrupted restore, add neither: give {log.Option("until")} the position that it has printed."
+            + (request.BeforeFlush ? $" After another flush, this data is that of{time}." : ""));
+        return false;
+    }
+
+    // Those whose flush this restore undoes, unless the request has chosen databases.
+    private int[] FlushedDatabases()
+    {
+        if (source.Replay is null || source.IsForNewCluster || request.Databases is not null || request.OnlyRegrouped) return [];
+        if (source.Replay.NextFlush?.First is { } flush) return Flush.DatabaseOf(flush) is { } database ? [database] : [];
+        // An empty cluster is to get all the data of that time.
+        if (!request.OnlyMissing && map.Masters.All(static master => master.CountKeys() == 0)) return [];
+        return source.Time?.FlushesAroundTime?.DatabasesAfter(source.Replay.Stamp) ?? [];
+    }
+
+    public bool ConfirmDatabases(DumpLoader loader) => FlushedDatabases() is not [_, ..] flushed
+        || (loader.DatabasesOf(source.Dumps) is { } restored && new FlushAdvice(request, log).Confirm(flushed, restored));
+
+    public void WarnOfPresentKeys()
+    {
+        if (!map.Masters.Any(master => request.CountChosenKeys(master) > 0)) return;
+        log.Warn("*** The cluster has keys. The restore stops at the first that it would overwrite, and keeps what it has copied. "
+            + $"To skip such keys, add {log.Option("only-missing")}.");
+    }
+
+    public void WarnOfWhatIsUndone()
+    {
+        string where = request.OnlySlots is null ? "in all slots" : "in the chosen slots";
+        if (request.Databases is not null) where += $" of database {request.Databases}";
+        string functions = request is { OnlySlots: null, Databases: null } ? ", and to its functions" : "";
+        if (request.Replace)
+            log.Warn($"*** {log.Option("replace")} undoes every write since the backup to its keys {where}{functions}.");
+        else if (request.OnlyMissing)
+            log.Warn($"*** Keys that have been deleted since the backup are missing, too, and come back {where}.");
+    }
+}

@@ -1,0 +1,99 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>What a restore copies, and what it may overwrite. <see cref="ClusterRequest"/> explains the members.</summary>
+public sealed record RestoreOptions
+{
+    public string? Until { get; init; }
+
+    public bool BeforeFlush { get; init; }
+
+    public string? OnlySlots { get; init; }
+
+    public string? Databases { get; init; }
+
+    public string? RegroupedBy { get; init; }
+
+    public bool OnlyRegrouped { get => field || RegroupedBy is not null; init; }
+
+    public string? Pattern { get; init; }
+
+    public bool Replace { get; init; }
+
+    public bool OnlyMissing { get; init; }
+
+    public bool OnlyDefinitions { get; init; }
+
+    public bool DeleteKeys { get; init; }
+
+    public bool WithSettings { get; init; }
+
+    /// <summary>Whether it can undo what clients or operators have written.</summary>
+    public bool Overwrites => Replace || WithSettings || (Pattern is not null && !OnlyMissing);
+
+    /// <summary>The options that are set, by their names without hyphens. A switch has no value.</summary>
+    public IEnumerable<(string Name, string? Value)> Given
+    {
+        get
+        {
+            (string Name, string? Value)[] valued =
+            [
+                ("until", Until), ("only-slots", OnlySlots), ("database", Databases),
+                ("regrouped-by", RegroupedBy), ("pattern", Pattern),
+            ];
+            (string Name, bool IsSet)[] switches =
+            [
+                ("before-flush", BeforeFlush), ("only-regrouped", OnlyRegrouped && RegroupedBy is null),
+                ("replace", Replace), ("only-missing", OnlyMissing), ("only-definitions", OnlyDefinitions),
+                ("delete-keys", DeleteKeys), ("with-settings", WithSettings),
+            ];
+            return valued.Where(static it => it.Value is not null)
+                .Concat(switches.Where(static it => it.IsSet).Select(static it => (it.Name, (string?)null)));
+        }
+    }
+
+    /// <summary>The function returns the value of an option, any text for a switch that is set, and otherwise null.</summary>
+    public static RestoreOptions Read(Func<string, string?> option) => new()
+    {
+        Until = option("until"),
+        BeforeFlush = option("before-flush") is not null,
+        OnlySlots = option("only-slots"),
+        Databases = option("database"),
+        RegroupedBy = option("regrouped-by"),
+        OnlyRegrouped = option("only-regrouped") is not null,
+        Pattern = option("pattern"),
+        Replace = option("replace") is not null,
+        OnlyMissing = option("only-missing") is not null,
+        OnlyDefinitions = option("only-definitions") is not null,
+        DeleteKeys = option("delete-keys") is not null,
+        WithSettings = option("with-settings") is not null,
+    };
+
+    public ClusterRequest ToRequest() => new()
+    {
+        Command = "restore",
+        Until = Until,
+        BeforeFlush = BeforeFlush,
+        OnlySlots = OnlySlots,
+        Databases = Databases,
+        RegroupedBy = RegroupedBy,
+        OnlyRegrouped = OnlyRegrouped,
+        Pattern = Pattern,
+        Replace = Replace,
+        OnlyMissing = OnlyMissing,
+        OnlyDefinitions = OnlyDefinitions,
+        DeleteKeys = DeleteKeys,
+        WithSettings = WithSettings,
+    };
+
+    /// <summary>Whether it selects at least the keys that another restore selects.</summary>
+    public bool Includes(RestoreOptions other) => (OnlySlots is null || OnlySlots == other.OnlySlots)
+        && (Databases is null || Databases == other.Databases)
+        && (Pattern is null || Pattern == other.Pattern)
+        && (!OnlyRegrouped || (other.OnlyRegrouped && RegroupedBy == other.RegroupedBy))
+        && (!OnlyDefinitions || other.OnlyDefinitions);
+}

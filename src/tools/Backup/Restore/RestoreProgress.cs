@@ -1,0 +1,43 @@
+namespace Hexad.Backup;
+
+/// <summary>What a restore writes, in this order. Records store these names, so they never change.</summary>
+public enum RestoreStage
+{
+    Groups,
+    Definitions,
+    Keys,
+    Deletions,
+
+    /// <summary>The new name of the change log.</summary>
+    Changes,
+
+    Settings,
+}
+
+/// <summary>What an attempt of a restore has to know about those before it.</summary>
+public sealed record RestoreProgress
+{
+    /// <summary>Whether they may have written. An existing key is then no reason to refuse.</summary>
+    public bool HasBegun { get; init; }
+
+    /// <summary>Whether the cluster had keys before the first write; null to ask the cluster.</summary>
+    public bool? HadKeys { get; init; }
+
+    /// <summary>The number of keys that they are known to have written.</summary>
+    public long WrittenCount { get; init; }
+}
+
+/// <summary>How an attempt has ended.</summary>
+public enum RestoreOutcome
+{
+    /// <summary>It has stopped before the cluster has taken a key or setting.</summary>
+    Refused,
+
+    /// <summary>The cluster may have only a part of the data.</summary>
+    Partial,
+
+    /// <summary>The cluster has all that the files have.</summary>
+    Whole,
+}
+
+public readonly record struct RestoreResult(RestoreOutcome Outcome, int ExitCode);

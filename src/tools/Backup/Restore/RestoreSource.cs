@@ -1,0 +1,139 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+using Hexad.Core;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Backup;
+
+/// <summary>The files of a restore: chosen for its time and slots, checked, and kept from deletion. All attempts read the same.</summary>
+public sealed class RestoreSource(ClusterRequest request, ClusterLog log, string path, BackupFiles storage) : IDisposable
+{
+    private BackupHold? _hold;
+
+    /// <summary>The value of <c>until</c> that always means this data; null for a backup of one time.</summary>
+    public string? Position => Replay?.Point.Position.ToString();
+
+    /// <summary>Whether it is the latest data, and a flush has preceded that.</summary>
+    public bool FollowsFlush => Time?.FlushesBeforeLatest?.LastOf(request) is [_, ..];
+
+    /// <summary>Whether changes have failed in the replay of a loaded dump.</summary>
+    public bool HasFailedReplay => Replay is { FailedDumps.Count: > 0 };
+
+    internal string Path => path;
+
+    internal BackupFiles Storage => storage;
+
+    /// <summary>Whether <c>only-slots</c> refers to the key groups of the files, and not to those of the cluster.</summary>
+    internal bool AreSlotsOfSource { get; init; }
+
+    /// <summary>Whether no client has used the cluster. It then gets all definitions, and the key groups in place of its own.</summary>
+    internal bool IsForNewCluster { get; init; }
+
+    internal SlotSet ChosenSlots { get; private set; } = new();
+
+    internal List<BackupDump> Dumps { get; private set; } = [];
+
+    /// <summary>Whether the dumps have the keys of all chosen slots.</summary>
+    internal bool IsComplete { get; private set; }
+
+    internal RestoreTime? Time { get; private set; }
+
+    internal Replay? Replay { get; private set; }
+
+    internal bool IsOfOneNode => Files.Exists(path) || DumpServer.ManifestIn(path) is not null;
+
+    // The files of one node may also be those of a whole server, unless they only fill gaps.
+    internal bool IsOfOneShard => request.OnlySlots is not null || request.OnlyRegrouped || (request.OnlyMissing && IsOfOneNode);
+
+    /// <summary>Checks the options and the files; false after an error, which is printed.</summary>
+    public bool Open(Endpoint cluster)
+    {
+        if (CheckOptions() is not { } slots) return false;
+        ChosenSlots = slots;
+        log.Step($">>> Restoring {path} to cluster {cluster.Host}:{cluster.Port}");
+        var history = new HistoryFolder(path, storage);
+        _hold = history.Exists ? history.Hold() : new BackupHold(path);
+        if (history.Exists || request is not { Until: null, BeforeFlush: false })
+        {
+            Time = new RestoreTime(request, log, history, cluster);
+            Replay = Time.Prepare(slots);
+            if (Replay is null) return false;
+        }
+
+        return ChooseDumps(slots);
+    }
+
+    /// <summary>What to print after a restore of the latest data: the commands that undo the last flushes.</summary>
+    public string[] FlushWarnings(Endpoint cluster)
+    {
+        if (Time?.FlushesBeforeLatest is not { } flushes) return [];
+        string backup = new RestoreAdvice(request, log, this, $"{cluster}").SameBackup;
+        return [.. new FlushAdvice(request, log).OfLast(flushes, options => log.Commands.Restore($"{cluster}", $"{backup} {options}"))];
+    }
+
+    public void Dispose()
+    {
+        Replay?.Dispose();
+        _hold?.Dispose();
+    }
+
+    internal KeyGroups GroupsOf(BackupDump dump) => Replay?.Groups ?? DumpFacts.KeyGroupsOf(dump.Fetch());
+
+    /// <summary>Takes the dumps with keys of these slots; false if one is missing or damaged, which is printed.</summary>
+    internal bool ChooseDumps(SlotSet slots)
+    {
+        // The files of one node do not say which slots it had. An append-only file is checked when it is loaded.
+        if (DumpServer.ManifestIn(path) is not null)
+        {
+            (Dumps, IsComplete) = ([new BackupDump(path, 0, slots)], true);
+            return true;
+        }
+
+        string unreadable = "";
+        List<BackupDump>? dumps = Replay is not null ? [.. Replay.Dumps]
+            : Files.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path, storage).Read(out unreadable);
+        if (request.OnlySlots is not null) dumps?.RemoveAll(dump => !dump.Slots.Overlaps(slots.Bits));
+        List<string> faults = dumps is null ? [unreadable]
+            : Replay is not null ? [] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];
+        foreach (string fault in faults) log.Bad($"[ERR] {fault}");
+        if (dumps is null || faults.Count > 0) return false;
+        if (Replay is null && dumps.Exists(static dump => dump.NeedsReplay))
+            log.Warn("*** Slots were moving during this snapshot. Without its continuous backup, it can have parts of transactions.");
+        int covered = Enumerable.Range(0, Layout.SlotCount).Count(slot => slots.Has(slot) && dumps.Exists(dump => dump.Slots.Has(slot)));
+        (Dumps, IsComplete) = (dumps, covered == slots.Count);
+        if (!IsComplete) log.Warn($"*** This backup has the keys of only {covered} of {slots.Count} slots.");
+        return true;
+    }
+
+    private SlotSet? CheckOptions()
+    {
+        SlotSet? slots = SlotSet.Parse(request.OnlySlots ?? $"0-{Layout.SlotCount - 1}", ',');
+        if (slots is not { Count: > 0 })
+            log.Refuse($"[ERR] {log.Option("only-slots")} takes slots and ranges of 0 to {Layout.SlotCount - 1}, such as 0-5460,7000.");
+        else if (!request.HasValidDatabases())
+            log.Refuse($"[ERR] {log.Option("database")} takes numbers of databases, such as 1 or 0,2.");
+        else if (request is { OnlyDefinitions: true, Databases: not null })
+            log.Refuse($"[ERR] {log.Option("only-definitions")} copies no keys, so it takes no {log.Option("database")}.");
+        else if (request is { Replace: true, OnlyMissing: true })
+            log.Refuse($"[ERR] {log.Option("replace")} overwrites existing keys, and {log.Option("only-missing")} keeps them. Choose one.");
+        else if (request is { OnlyDefinitions: true, OnlySlots: not null })
+            log.Refuse($"[ERR] {log.Option("only-definitions")} copies no keys, so it takes no {log.Option("only-slots")}.");
+        else if (request.RegroupedBy is { } groups && !KeyGroups.TryParse(groups, out _, out string? error))
+            log.Refuse($"[ERR] {log.Option("regrouped-by")} takes key groups. {error}.");
+        else if (request is { Pattern: not null } and ({ OnlyDefinitions: true } or { OnlySlots: not null } or { OnlyRegrouped: true }))
+            log.Refuse($"[ERR] {log.Option("pattern")} alone chooses the keys. It takes no slots, groups or definitions.");
+        else if (request is { Pattern: not null, WithSettings: true })
+            log.Refuse($"[ERR] {log.Option("pattern")} restores only keys, so it takes no {log.Option("with-settings")}.");
+        else if (request is { DeleteKeys: true } and ({ Pattern: null } or { OnlyMissing: true }))
+            log.Refuse($"[ERR] {log.Option("delete-keys")} needs {log.Option("pattern")}, and takes no {log.Option("only-missing")}.");
+        else if (request.DeleteKeys && IsOfOneNode)
+            log.Refuse($"[ERR] {log.Option("delete-keys")} needs the directory of a backup. The files of one node do not say which slots "
+                + "it had, so the keys of other shards would be deleted.");
+        else return slots;
+        return null;
+    }
+}

@@ -1,0 +1,46 @@
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>Decides whether a restore brings back the users and options of its backup, and prints the reason.</summary>
+internal sealed class RestoredSettings(ClusterRequest request, RestoreSource source, ClusterLog log)
+{
+    /// <summary>The step for that, or none; null after an error, which is printed.</summary>
+    public PlanStep[]? Plan(ClusterMap map, ClusterLog stepLog)
+    {
+        // Its service imports the newest ones.
+        if (source.IsForNewCluster) return [];
+        SettingsRecord? saved = source.Replay is null && source.Dumps is [var first, ..]
+            ? SettingsRecord.Of(first) : source.Replay?.Settings;
+        byte[]? settings = saved?.Settings;
+        bool areStolen = saved?.UnixMs <= request.Theft?.EndUnixMs;
+        if (!request.WithSettings)
+        {
+            if (areStolen) log.Line("Its users and options are from before the end of a theft, and cannot be restored.");
+            else if (settings is not null)
+                log.Line($"Its users and options are restored only with {log.Option("with-settings")}. "
+                    + $"Together with {log.Option("only-definitions")}, that also works afterwards.");
+            else if (request.Pattern is null) log.Line("Users and options are not in this backup.");
+            return [];
+        }
+
+        if (areStolen)
+        {
+            log.Warn("*** Not restored: the users and options of this backup, which are from before the end of a theft. They may have "
+                + "been stolen or struck, and never return. The cluster keeps its own.");
+            if (request.OnlyDefinitions) log.Bad($"[ERR] Nothing was changed. For the rest, leave out {log.Option("with-settings")}.");
+            return request.OnlyDefinitions ? null : [];
+        }
+
+        if (settings is null)
+        {
+            log.Bad($"[ERR] {SavedSettings.NoteOfAbsence(log)} Nothing was changed.");
+            return null;
+        }
+
+        // This shows early whether the cluster can take settings from this user.
+        if (!map.Nodes[0].Do(SavedSettings.Question)) return null;
+        if (new ReturningLogins(request, log).Review(map.Nodes[0], settings) is not { } allowed) return null;
+        return [SavedSettings.Import(map, allowed, request, stepLog)];
+    }
+}
