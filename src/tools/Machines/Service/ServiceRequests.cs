@@ -26,6 +26,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 
     public BackupRequests Backup { get; init; } = new(machine, static () => null);
 
+    public OperationRunner? Runner { get; init; }
+
     private SealedRequests Sealed => field ??= new(machine, Secrets);
 
     /// <summary>Reads alternating names and values.</summary>
@@ -85,6 +87,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         (BackupRequests.Check, [var work]) => Backup.AnswerCheck(work),
         (BackupRequests.Backlog, [var digits]) when uint.TryParse(digits, out uint agoMs) => Backup.AnswerBacklog(agoMs),
         (BackupRequests.Followed, []) => [$"{Backup.FollowedNumber()}"],
+        (RunnerRequests.Kinds, []) => AnswerKinds(),
         (StopIntent.Request, []) => AnswerStopIntent(),
         (Succession.Request, [var address]) when JoinToken.IsAddress(address) => Succession.Answer(machine, address),
         (PortCheck.Request, _) => PortCheck.Answer(machine, arguments),
@@ -101,6 +104,12 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     {
         using var regions = new Regions(machine);
         return regions.Answer(cluster, services);
+    }
+
+    private string[] AnswerKinds()
+    {
+        Runner?.Wake();
+        return OperationWorks.Kinds;
     }
 
     private string[] AnswerStopIntent()
