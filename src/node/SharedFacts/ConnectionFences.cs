@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Serving;
 

@@ -72,6 +72,9 @@ public sealed class ClusterNode : IDisposable
     /// </summary>
     public string? MissingAnswer { get; private set; }
 
+    /// <summary>Whether its connection has failed, or a command has been refused as during a failover.</summary>
+    public bool IsInterrupted { get => field || IsLost || MissingAnswer is not null; private set; }
+
     /// <summary>Whether it has refused the password, or has asked for one.</summary>
     public bool RefusesLogin { get; private set; }
 
@@ -299,7 +302,9 @@ public sealed class ClusterNode : IDisposable
     {
         try
         {
-            return Connection.Call(command);
+            Reply reply = Connection.Call(command);
+            IsInterrupted |= IsTransient(reply);
+            return reply;
         }
         catch (ConnectionException e)
         {
@@ -344,6 +349,7 @@ public sealed class ClusterNode : IDisposable
             return null;
         }
 
+        IsInterrupted |= replies.Exists(IsTransient);
         if (replies.Find(reply => reply.IsError && isAccepted?.Invoke(reply) != true) is not { } error) return replies;
         _log.Bad($"Node {Address} replied with error:\n{error.Text}");
         return null;
@@ -474,9 +480,14 @@ public sealed class ClusterNode : IDisposable
 
     internal void Complain(Reply reply, string fault)
     {
+        IsInterrupted |= IsTransient(reply);
         if (reply.IsError) _log.Bad($"Node {Address} replied with error:\n{fault}");
         else ReportLoss(fault);
     }
+
+    private static bool IsTransient(Reply reply) => reply.IsError
+        && (reply.StartsWith("READONLY "u8) || reply.StartsWith("NOREPLICAS "u8)
+            || CallError.CodeOf(reply.Text) is not (FailureCode.Rejected or FailureCode.Denied));
 
     // The primary of a durable shard that has stopped counts its keys only for clients that accept old data.
     private static bool NeedsReadOnly(Reply reply) => reply.IsError && reply.StartsWith("CLUSTERDOWN "u8);

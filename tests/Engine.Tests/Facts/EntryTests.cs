@@ -43,8 +43,26 @@ public sealed class EntryTests
         NetClient tool = _region[0].Connect();
         Assert.Equal(Ok, _region.Call(tool, "AUTH", "tool", "any"));
         Assert.Equal(":1\r\n", _region.Call(tool, "CLUSTER FACTS AMEND SET manager 1".Split(' ')));
-        foreach (string secret in (string[])["GET", "COPY token", "AMEND SET token 1", "AMEND SET manager 2 IF token 1"])
+        foreach (string secret in (string[])["GET", "COPY token", "FENCE token 1", "AMEND SET token 1", "AMEND SET manager 2 IF token 1"])
             Assert.StartsWith("-NOPERM", _region.Call(tool, $"CLUSTER FACTS {secret}".Split(' ')));
+    }
+
+    [Fact]
+    public void A_fenced_connection_ends_when_its_entry_loses_the_line()
+    {
+        NetClient former = _region[0].Connect(), next = _region[1].Connect();
+        Assert.Equal(":1\r\n", Ask(0, "AMEND SET job first\nbegun"));
+        Assert.Equal(":0\r\n", _region.Call(next, "CLUSTER", "FACTS", "FENCE", "job", "firs"));
+        Assert.Equal(":1\r\n", _region.Call(former, "CLUSTER", "FACTS", "FENCE", "job", "first"));
+        Assert.Equal(":1\r\n", Ask(0, "AMEND SET job halfway\nfirst"));
+        Assert.False(former.IsClosed);
+
+        Assert.Equal(":1\r\n", Ask(2, "AMEND SET job second"));
+        Assert.Equal(":1\r\n", _region.Call(next, "CLUSTER", "FACTS", "FENCE", "job", "second"));
+        Assert.Equal((true, false), (former.IsClosed, next.IsClosed));
+        Assert.Equal(":1\r\n", Ask(1, "AMEND DEL job"));
+        Assert.True(next.IsClosed);
+        Assert.StartsWith("-ERR syntax", Ask(0, "FENCE job"));
     }
 
     private string Ask(int node, string line) => _region.Ask(_region[node], $"CLUSTER FACTS {line}");

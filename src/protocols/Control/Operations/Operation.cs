@@ -78,6 +78,9 @@ public sealed record Operation(string Id, OperationKind Kind)
 
     public string Entry => EntryPrefix + Id;
 
+    /// <summary>The line of the encoded record that changes with each claim. <c>CLUSTER FACTS FENCE</c> takes it.</summary>
+    public string AttemptLine => EntryFields.Encode(("attempt", Attempt));
+
     public bool IsActive => State is OperationState.Running or OperationState.Cancelling;
 
     public bool HasEnded => State is OperationState.Done or OperationState.Cancelled;
@@ -158,9 +161,11 @@ public sealed record Operation(string Id, OperationKind Kind)
     public Operation ClaimedBy(string machine, long unixMs)
     {
         Invariant.That(IsActive);
-        long pausedMs = Math.Max(PausedMs, unixMs - RenewedUnixMs);
-        return this with { Owner = machine, Attempt = Attempt + 1, Claims = Claims + 1, RenewedUnixMs = unixMs, PausedMs = pausedMs };
+        return Renewed(unixMs) with { Owner = machine, Attempt = Attempt + 1, Claims = Claims + 1 };
     }
+
+    /// <summary>With a heartbeat. A worker that was suspended counts as absent for that time.</summary>
+    public Operation Renewed(long unixMs) => this with { RenewedUnixMs = unixMs, PausedMs = Math.Max(PausedMs, unixMs - RenewedUnixMs) };
 
     /// <summary>As the operator's command submits it, for the first time or again.</summary>
     public Operation Submitted(long unixMs) => this with

@@ -7,7 +7,7 @@ using Hexad.Core;
 namespace Hexad.Backup;
 
 /// <summary>How much of this machine's memory a temporary server should take, and how much it may.</summary>
-internal static class RestoreMemory
+public static class RestoreMemory
 {
     public const string LimitVariable = "HEXAD_RESTORE_MAX_BYTES", PartVariable = "HEXAD_RESTORE_PART_BYTES";
     public const long MinPartBytes = 8 << 20;

@@ -91,6 +91,10 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
         return databases;
     }
 
+    /// <summary>Loads the dumps, and asks now about changes that fail in their replay; false after an error or a refusal.</summary>
+    public bool ConfirmReplay(List<BackupDump> dumps) =>
+        DatabasesOf(dumps) is not null && dumps.TrueForAll(dump => AcceptsReplay(dump, _prepared[dump].Contents));
+
     public void Dispose()
     {
         foreach ((DumpParts parts, _) in _prepared.Values) parts.Dispose();

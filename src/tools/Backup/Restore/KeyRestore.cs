@@ -132,7 +132,10 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         }
 
         if (!Import.KeepsExisting && request is { DryRun: true, Replace: false, OnlySlots: null }) guards.WarnOfPresentKeys();
-        return true;
+        // The attempt that writes will have no terminal.
+        bool asksInAdvance = attempt.Phases == RestorePhases.Proposal && log.Console.IsInteractive
+            && source.Replay is not null && request is { Replace: true, Yes: false, DryRun: false };
+        return !asksInAdvance || attempt.Loader.ConfirmReplay(source.Dumps);
     }
 
     private PlanStep StepFor(BackupDump dump)

@@ -124,7 +124,7 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
     {
         RestoreResult result = new(RestoreOutcome.Refused, 1);
         if (_plan is null) AdviseAfterLoss();
-        else result = Method.Conclude(areStepsDone);
+        else result = Method.Conclude(areStepsDone) with { WasEmpty = !HadKeys };
         return Stage is null && !areStepsDone ? result with { Outcome = RestoreOutcome.Refused } : result;
     }
 

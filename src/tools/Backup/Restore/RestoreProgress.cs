@@ -40,4 +40,11 @@ public enum RestoreOutcome
     Whole,
 }
 
-public readonly record struct RestoreResult(RestoreOutcome Outcome, int ExitCode);
+public readonly record struct RestoreResult(RestoreOutcome Outcome, int ExitCode)
+{
+    /// <summary>Whether it has stopped at a key that the cluster had, so that it needs another option to go on.</summary>
+    public bool FoundExisting { get; init; }
+
+    /// <summary>Whether the cluster is known to have had no keys before the restore.</summary>
+    public bool WasEmpty { get; init; }
+}

@@ -164,6 +164,16 @@ internal static class BackupTarget
         };
     }
 
+    /// <summary>Whether <see cref="ForRestore"/> yields only a key and a login that every machine has.</summary>
+    public static bool IsStoredAccess(MachineDirectory machine, string? keyFile, bool usesInstanceRole)
+    {
+        if (machine.FindSecret(LoginSecret) is not { } stored) return false;
+        if (keyFile is not null && Path.GetFullPath(keyFile) != machine.SecretFile(KeySecret)) return false;
+        return LoginInEnvironment(usesInstanceRole).TryGetValue(LoginSecret, out string? given)
+            ? given.Trim() == stored.Trim()
+            : Variable("AWS_PROFILE") is null;
+    }
+
     /// <summary>A text that changes with any secret which a running backup has read.</summary>
     public static string SecretsOf(MachineDirectory machine) => string.Join('\n',
         ((string[])[MachineSecrets.NodePassword, KeySecret, LoginSecret, AuthoritySecret]).Select(machine.FindSecret));

@@ -87,7 +87,7 @@ internal sealed class OperationLease(NodeSession? node, Operation claimed) : IDi
         Operation next = node is null ? change(Operation) : Operation;
         try
         {
-            node?.Facts.Update(next.Entry, text => Encode(next = change(Owned(text)) with { RenewedUnixMs = Ambient.UnixMs }));
+            node?.Facts.Update(next.Entry, text => Encode(next = change(Owned(text)).Renewed(Ambient.UnixMs)));
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {

@@ -38,6 +38,9 @@ internal sealed class OperationContext(MachineDirectory machine, OperationLease 
     public bool TryStore(string stage, params (string Name, string? Value)[] arguments) =>
         lease.TryStore(operation => operation.With(arguments) with { Stage = stage });
 
+    /// <summary>Commits another <see cref="Operation.Command"/>, when the present one could not finish the work.</summary>
+    public void StoreCommand(string[] command) => lease.Store(operation => operation with { Command = command });
+
     /// <summary>Sets the line that <c>hexad status</c> and the watching verb show. It does not wait.</summary>
     public void ReportProgress(string text) => log.Figures = text;
 

@@ -15,6 +15,7 @@ internal static class OperationWorks
     /// <summary>Null if this release cannot run the kind.</summary>
     public static OperationWork? Of(OperationKind kind) => kind switch
     {
+        OperationKind.Restore => RestoreWork.Run,
         _ => null,
     };
 }

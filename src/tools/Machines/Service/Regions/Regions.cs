@@ -2,9 +2,11 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
+using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Core;
 
 namespace Hexad.Machines;
 
@@ -38,19 +40,11 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         (List<Endpoint> services, Endpoint clientPort) = Exchange(source, []);
         Endpoint[] firstNodes = [.. services.Select(static at => at with { Port = at.Port - MachineSettings.BusOffset + 1 })];
         Endpoint firstNode = firstNodes.FirstOrDefault(_nodes.HasLoaded, firstNodes[0]);
-        _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", _nodes.Call(firstNode, "CLUSTER", "SETTINGS", "EXPORT").Text);
+        _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", LosslessUtf8.GetString(SettingsFrom(firstNode)));
         Dictionary<string, ListedUser> users = UserBaseline.UsersIn(_nodes.Call(machine.Nodes[0], "ACL", "LIST"));
         string baseline = new UserBaseline(machine.Settings.StandbyOf, Generation: 1, users).Encode();
         if (baseline.Length <= UserBaseline.MaxFirstLength) _nodes.Facts.Update(UserBaseline.Entry, _ => baseline);
         else log.Warn("The source has too many users for their changes to follow. Make each change in both regions.");
-        long sourceBytes = InfoText.Number(_nodes.Call(firstNode, "INFO", "memory").Text, "maxmemory");
-        _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
-        // A standby must hold all that its source holds, so its backlog is never the larger one.
-        Reply backlog = _nodes.Call(machine.Nodes[0], "CONFIG", "GET", "repl-backlog-size");
-        long? backlogBytes = InfoFields.NumberIn(backlog.Find("repl-backlog-size")?.Text ?? "");
-        bool followsMemory = machine.Settings.IsSingleShard || backlogBytes == MachineSettings.BacklogBytesFor(sourceBytes);
-        if (followsMemory && backlogBytes > machine.Settings.BacklogBytes)
-            _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{machine.Settings.BacklogBytes}");
         StandbyCommand command = Standby(log);
         command.Copying += whileCopying;
         return command.Ensure(machine.Nodes[0], clientPort) == 0;
@@ -152,6 +146,19 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         foreach (string[] words in further.Select(static text => text.Split(' ')))
             known.TryAdd(words[0], new KnownRegion(words[0], words[0], Peers.Endpoints(words[1..])));
         return (Peers.Endpoints(services.Split(' ')), Peers.Endpoints([clientPort])[0]);
+    }
+
+    // The users and options of the source, with the memory of these machines.
+    private byte[] SettingsFrom(Endpoint source)
+    {
+        MachineSettings own = machine.Settings;
+        Reply sizes = _nodes.Call(source, "CONFIG", "GET", "maxmemory", "repl-backlog-size");
+        long sourceBytes = CNumber.Integer(sizes.Find("maxmemory")!.Text);
+        long backlogBytes = CNumber.Integer(sizes.Find("repl-backlog-size")!.Text);
+        // A standby must hold all that its source holds, so its backlog is never the larger one.
+        if (own.IsSingleShard || backlogBytes == MachineSettings.BacklogBytesFor(sourceBytes))
+            backlogBytes = Math.Min(backlogBytes, own.BacklogBytes);
+        return MemorySettings.With(_nodes.Call(source, "CLUSTER", "SETTINGS", "EXPORT").Bytes, own.NodeMemoryBytes, backlogBytes);
     }
 
     private List<Endpoint> ExchangeOrAdvise(KnownRegion region, Dictionary<string, KnownRegion> known)

@@ -1,15 +1,12 @@
-using System.Linq;
-
 using Hexad.Backup;
 using Hexad.Bucket;
-using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad restore</c> runs the cluster tool with the machine's logins and key.</summary>
+/// <summary><c>hexad restore</c> finds the backup, and leaves the rest to a <see cref="RestoreSubmission"/>.</summary>
 internal static class RestoreVerb
 {
     private const int PollEveryMs = 250, CatchUpMs = 8000;
@@ -39,7 +36,7 @@ internal static class RestoreVerb
         "Copies the data of a backup into this cluster. The default is the cluster's own backup.",
         [
             .. ToolFlags, new("--key-file", "FILE", "The key for the bucket (default: this cluster's)"), BucketSetup.InstanceRole,
-            VerbRun.Json,
+            RestoreSubmission.InTerminal, VerbRun.Json,
         ],
         RunRestore)
     { Example = "--before-flush --only-missing\ns3://backups/shop --key-file backup.key" };
@@ -83,29 +80,8 @@ internal static class RestoreVerb
         node.RequireCluster();
         string place = line.Argument ?? OwnTarget(line, node);
         if (SetAside.LogIn(place) is { } setAside) place = setAside;
-        var request = new ClusterRequest
-        {
-            Command = "restore",
-            Arguments = [$"{node.Node}", place],
-            Credentials = machine.Login,
-            DefaultsToLatest = true,
-            MachineUsers = ["default", MachineDirectory.User],
-            Theft = TheftRecord.Of(machine),
-            StateFolder = StateFile.FolderOf(ProcessArguments.Variable),
-            Bucket = AccessTo(place, line),
-        };
-        foreach (string flag in ToolFlags.Select(static flag => flag.Name).Where(line.Has))
-            request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], line.Value(flag)!)!;
-        if (line.Has("--database")) request = request with { Databases = string.Join(',', line.Values("--database")) };
-        ClusterLog log = line.Log(line.Commands);
-        string[] sizes = [.. node.Call("CONFIG", "GET", "maxmemory", "repl-backlog-size").Elements.Select(static word => word.Text)];
-        int exitCode = new SpoolFolder(machine, place) is { Destination: var (bucket, _) } spool
-            ? spool.Restore(request with { Bucket = AccessTo(bucket, line) }, log, node.Node)
-            : new TransferCommands(request, log).Restore(node.Node, place);
-        if (request is not { WithSettings: true, DryRun: false } || exitCode != 0) return exitCode;
-        // They belong to the machines, and the backup may be of others.
-        node.Call(["CONFIG", "SET", .. sizes]);
-        line.Print($"The cluster keeps its own maxmemory, and its passwords of default and {MachineDirectory.User}.");
-        return 0;
+        var options = RestoreOptions.Read(name =>
+            name == "database" && line.Has("--database") ? string.Join(',', line.Values("--database")) : line.Value($"--{name}"));
+        return new RestoreSubmission(line, node, place, options).Run();
     }
 }

@@ -1,0 +1,112 @@
+using System.Collections.Generic;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Backup;
+
+/// <summary>What an <see cref="ApprovedRestore"/> needs of its operation. An exception of any method ends the restore.</summary>
+public interface IRestoreCheckpoint
+{
+    /// <summary>Precedes each attempt, and returns what that may assume.</summary>
+    RestoreProgress BeforeAttempt();
+
+    /// <summary>A node that answers now, if there is one.</summary>
+    Endpoint FindNode();
+
+    /// <summary>Follows the plan of each attempt; false after an error, which is printed.</summary>
+    bool Admit(RestoreAttempt attempt);
+
+    void BeforeWrite(RestoreStage stage, RestoreProgress progress);
+
+    void Store(RestoreStage stage, RestoreProgress progress);
+}
+
+/// <summary>
+/// Carries out a restore whose plan the operator has seen. After a lost connection or a failover it makes another attempt, which
+/// connects, logs in and plans anew.
+/// </summary>
+public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRestoreCheckpoint checkpoint)
+{
+    /// <summary>For how long it waits until all shards serve.</summary>
+    public const int PatienceMs = 5 * 60_000;
+
+    private const int RetryMs = 500;
+
+    // A node that fails at the same key each time must not keep the restore running for ever.
+    private const int MaxInterruptions = 10;
+
+    private volatile RestoreAttempt? _attempt;
+
+    /// <inheritdoc cref="RestoreSource.FollowsFlush"/>
+    public bool FollowsFlush { get; init; }
+
+    /// <summary>Whether one of its attempts has been interrupted while it wrote.</summary>
+    private bool HasWritten { get; set; }
+
+    /// <summary>Opens a backup at a <see cref="RestoreSource.Position"/>, and restores it.</summary>
+    public RestoreResult Run(string place, string? position)
+    {
+        log.Figures = "reading the backup";
+        ClusterLog planLog = NewPlanLog();
+        RestoreResult? result = null;
+        new TransferCommands(request, planLog).Read(place, (path, files) =>
+        {
+            using var source = new RestoreSource(request with { Until = position, BeforeFlush = false }, planLog, path, files);
+            if (source.Open(checkpoint.FindNode())) result = Run(source);
+            return 0;
+        });
+        planLog.Report.Errors.ForEach(log.Bad);
+        // A download can also fail halfway.
+        return result ?? new(HasWritten || _attempt?.Stage is not null ? RestoreOutcome.Partial : RestoreOutcome.Refused, 1);
+    }
+
+    public RestoreResult Run(RestoreSource source)
+    {
+        int errorCount = log.Errors, interruptionCount = 0;
+        for (long interruptedAtMs = 0; ; Ambient.Sleep(RetryMs))
+        {
+            ClusterLog planLog = NewPlanLog();
+            using RestoreAttempt attempt = _attempt = new RestoreAttempt(request, source, planLog, log)
+            {
+                Phases = RestorePhases.Execution,
+                Earlier = checkpoint.BeforeAttempt(),
+                FollowsFlush = FollowsFlush,
+                BeforeWrite = checkpoint.BeforeWrite,
+            };
+            if (Execute(attempt)) return attempt.Conclude(areStepsDone: true);
+
+            bool isNewInterruption = interruptionCount == 0 || attempt.Stage is not null;
+            if (isNewInterruption) (interruptedAtMs, interruptionCount) = (Ambient.NowMs, interruptionCount + 1);
+            if (!attempt.WasInterrupted || interruptionCount > MaxInterruptions || Ambient.NowMs - interruptedAtMs > PatienceMs)
+            {
+                planLog.Report.Errors.ForEach(log.Bad);
+                RestoreResult result = attempt.Conclude(areStepsDone: false);
+                return HasWritten ? result with { Outcome = RestoreOutcome.Partial } : result;
+            }
+
+            // The report describes the last attempt.
+            log.Report.Errors.RemoveRange(errorCount, log.Errors - errorCount);
+            log.Report.DoneSteps = 0;
+            if (isNewInterruption) log.Step(">>> The restore continues when all shards serve...");
+            log.Figures = "waiting until all shards serve";
+            if (attempt.Stage is not { } stage) continue;
+            HasWritten = true;
+            checkpoint.Store(stage, attempt.Progress);
+        }
+    }
+
+    /// <inheritdoc cref="RestoreAttempt.DisconnectFailed"/>
+    public void DisconnectFailed(IEnumerable<NodeView> views) => _attempt?.DisconnectFailed(views);
+
+    // The plan has been shown, so only its errors are printed again.
+    private ClusterLog NewPlanLog() => ClusterLog.Quiet(log.Commands);
+
+    private bool Execute(RestoreAttempt attempt)
+    {
+        // A plan that rests on a missing reply may be wrong.
+        if (!attempt.Plan(checkpoint.FindNode()) || attempt.WasInterrupted || !checkpoint.Admit(attempt)) return false;
+        log.Figures = "copying";
+        return attempt.Execute();
+    }
+}

@@ -1,0 +1,98 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>The arguments of a restore's <see cref="Operation"/>: what the operator has asked for, and has agreed to.</summary>
+/// <param name="Place">The full path of a directory or file, or the address of a bucket.</param>
+/// <param name="Options">As they were typed. Only <see cref="Position"/> decides the time.</param>
+internal sealed record RestoreOrder(string Place, RestoreOptions Options)
+{
+    private const string OptionPrefix = "option.", VariablePrefix = "variable.";
+
+    /// <inheritdoc cref="RestoreSource.Position"/>
+    public string? Position { get; init; }
+
+    /// <inheritdoc cref="BucketOptions.Chain"/>
+    public string? Chain { get; init; }
+
+    /// <inheritdoc cref="RestoreSource.FollowsFlush"/>
+    public bool FollowsFlush { get; init; }
+
+    /// <summary>The consent to the plan's question: that of a pattern, or that about stopping a standby.</summary>
+    public bool AcceptsPlan { get; init; }
+
+    /// <summary>The consent to overwriting keys although changes have failed in the replay.</summary>
+    public bool AcceptsFailedReplay { get; init; }
+
+    /// <summary>The number of deletions that the operator has agreed to; null for any.</summary>
+    public long? MaxDeletions { get; init; }
+
+    /// <summary>Those of the <see cref="VariableNames"/> that the terminal has.</summary>
+    public IReadOnlyDictionary<string, string?> Variables { get; init; } = VariableNames.ToDictionary(static it => it, Ambient.Variable);
+
+    /// <summary>The backup, whichever machine has written its last part.</summary>
+    public string Backup => S3Store.IsAddress(Place) ? BucketCopy.Split(Place).Prefix.TrimEnd('/') : Place;
+
+    private static string[] VariableNames => ["TMPDIR", RestoreMemory.LimitVariable, RestoreMemory.PartVariable];
+
+    public static RestoreOrder In(Operation operation) =>
+        new(operation["place"] ?? "", RestoreOptions.Read(name => operation[OptionPrefix + name]))
+        {
+            Position = operation["position"],
+            Chain = operation["chain"],
+            FollowsFlush = operation["follows-flush"] is not null,
+            AcceptsPlan = operation["accepts-plan"] is not null,
+            AcceptsFailedReplay = operation["accepts-failed-replay"] is not null,
+            MaxDeletions = InfoFields.NumberIn(operation["max-deletions"] ?? ""),
+            Variables = VariableNames.ToDictionary(static name => name, name => operation[VariablePrefix + name]),
+        };
+
+    /// <summary>The restores that are running or have failed.</summary>
+    public static List<Operation> Unfinished(NodeSession node) => Operation.AllIn(node.KnownEntries(Operation.EntryPrefix))
+        .FindAll(static operation => operation is { Kind: OperationKind.Restore, HasEnded: false });
+
+    public static RestoreProgress ProgressIn(Operation operation) => new()
+    {
+        HasBegun = operation["has-begun"] is not null,
+        HadKeys = bool.TryParse(operation["had-keys"], out bool hadKeys) ? hadKeys : null,
+        WrittenCount = InfoFields.NumberIn(operation["written"] ?? "") ?? 0,
+    };
+
+    public static (string Name, string? Value)[] ArgumentsOf(RestoreProgress progress) =>
+        [("has-begun", Mark(progress.HasBegun)), ("had-keys", progress.HadKeys?.ToString()), ("written", $"{progress.WrittenCount}")];
+
+    /// <summary>Replaces the order that an operation may have.</summary>
+    public Operation StoreIn(Operation operation) => operation.With(
+    [
+        .. In(operation).Options.Given.Select(static option => (OptionPrefix + option.Name, (string?)null)),
+        .. Options.Given.Select(static option => (OptionPrefix + option.Name, (string?)(option.Value ?? "yes"))),
+        .. Variables.Select(static variable => (VariablePrefix + variable.Key, variable.Value)),
+        ("place", Place), ("position", Position), ("chain", Chain), ("follows-flush", Mark(FollowsFlush)),
+        ("accepts-plan", Mark(AcceptsPlan)), ("accepts-failed-replay", Mark(AcceptsFailedReplay)),
+        ("max-deletions", MaxDeletions is { } count ? $"{count}" : null),
+    ]);
+
+    public ClusterRequest RequestOn(MachineDirectory machine) => Options.ToRequest() with
+    {
+        Credentials = machine.Login,
+        DefaultsToLatest = true,
+        MachineUsers = ["default", MachineDirectory.User],
+        Theft = TheftRecord.Of(machine),
+    };
+
+    /// <summary>Whether it copies at least the data of another.</summary>
+    public bool Includes(RestoreOrder other) => Options.Includes(other.Options)
+        && (Position is null ? Place == other.Place : (Backup, Position) == (other.Backup, other.Position));
+
+    /// <summary>Whether its success leaves nothing of another one to be finished.</summary>
+    public bool Supersedes(RestoreOrder other, bool hadKeys) => Includes(other)
+        || (Options.Includes(other.Options) && (!hadKeys || (Backup == other.Backup && Options.Replace)));
+
+    private static string? Mark(bool isSet) => isSet ? "yes" : null;
+}

@@ -1,0 +1,136 @@
+// One thread copies. A second holds the slots in place, closes the connections to failed nodes, and watches for a cancellation.
+
+using System;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using Hexad.Backup;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>The work of a restore, in a service or in a terminal.</summary>
+internal sealed class RestoreWork(OperationContext context)
+{
+    private const int WatchEveryMs = 1000;
+
+    private readonly RestoreOrder _order = RestoreOrder.In(context.Operation);
+    private readonly ClusterLog _log = context.Log;
+
+    private RestoreCheckpoint Checkpoint => field ??= new RestoreCheckpoint(context, _order);
+
+    /// <summary>Restores from the cluster's own backup, with this machine's key and login.</summary>
+    public static int Run(OperationContext context) => new RestoreWork(context).RunFromOwnBackup();
+
+    /// <summary>Restores from files that the verb has opened.</summary>
+    public int Run(ClusterRequest request, RestoreSource source) => Supervise(request, restore => restore.Run(source));
+
+    // The service has fewer rights than the terminal, and may be on another machine.
+    private static bool IsWritable(string folder)
+    {
+        try
+        {
+            Files.Create(Path.Join(folder, Convert.ToHexStringLower(Ambient.RandomBytes(8))), FileOptions.DeleteOnClose).Dispose();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private int RunFromOwnBackup()
+    {
+        foreach ((string name, string? value) in _order.Variables.Where(static variable => variable.Value is not null))
+        {
+            if (name != "TMPDIR" || IsWritable(value!)) Ambient.SetVariable(name, value);
+            else _log.Note($"*** The service cannot write to {value}, and uses its own temporary directory. See --in-terminal.");
+        }
+
+        BucketOptions? access = S3Store.IsAddress(_order.Place) ? BackupTarget.StoredOptions(context.Machine) : new();
+        ClusterRequest request = _order.RequestOn(context.Machine) with
+        {
+            Bucket = (access ?? throw BackupTarget.MissingLogin()) with { Chain = _order.Chain },
+        };
+        return Supervise(request, restore => restore.Run(_order.Place, _order.Position));
+    }
+
+    private int Supervise(ClusterRequest request, Func<ApprovedRestore, RestoreResult> run)
+    {
+        request = request with
+        {
+            Yes = _order.AcceptsFailedReplay,
+            StateFolder = context.IsRecorded ? null : StateFile.FolderOf(ProcessArguments.Variable),
+        };
+        var restore = new ApprovedRestore(request, _log, Checkpoint) { FollowsFlush = _order.FollowsFlush };
+        Operation former = context.Operation;
+        try
+        {
+            Checkpoint.RequirePermission();
+            return ManagerGuard.HoldSlots(Checkpoint.FindNode(), request, _log,
+                () => Conclude(Watch(restore, Ambient.Start(() => run(restore))), former));
+        }
+        catch (OperationCanceledException) when (context.Cancellation.IsCancellationRequested)
+        {
+            return 1;
+        }
+    }
+
+    private RestoreResult Watch(ApprovedRestore restore, Task<RestoreResult> running)
+    {
+        using NodeSession node = NodeSession.ToCluster(context.Machine);
+        while (!Ambient.Wait(running, WatchEveryMs))
+        {
+            // A download does not notice that. It ends with the process, and no write can follow it.
+            if (context.Cancellation.IsCancellationRequested && !Ambient.Wait(running, WatchEveryMs))
+                throw new OperationCanceledException();
+            restore.DisconnectFailed(RestoreCheckpoint.ViewsOf(node));
+        }
+
+        return Ambient.ResultOf(running);
+    }
+
+    // The stage that stays decides whether a failure is a finding.
+    private void StoreFailure(RestoreResult result, Operation former)
+    {
+        Operation reached = result.Outcome == RestoreOutcome.Refused ? former : context.Operation;
+        // The same command must stop at an existing key again.
+        RestoreProgress progress = result.FoundExisting ? new() : RestoreOrder.ProgressIn(reached);
+        context.Store(result.Outcome == RestoreOutcome.Whole ? "" : reached.Stage, RestoreOrder.ArgumentsOf(progress));
+        if (result.FoundExisting) context.StoreCommand([.. reached.Command, "--only-missing"]);
+    }
+
+    private int Conclude(RestoreResult result, Operation former)
+    {
+        if (result.ExitCode != 0)
+        {
+            StoreFailure(result, former);
+            return result.ExitCode;
+        }
+
+        if (_order.Options.WithSettings)
+            _log.Line($"The cluster keeps its own maxmemory, and its passwords of default and {MachineDirectory.User}.");
+        DismissSuperseded(hadKeys: !result.WasEmpty);
+        return 0;
+    }
+
+    private void DismissSuperseded(bool hadKeys)
+    {
+        try
+        {
+            using NodeSession node = NodeSession.ToCluster(context.Machine);
+            foreach (Operation other in RestoreOrder.Unfinished(node).Where(IsSuperseded))
+                OperationObservation.Amend(node, other.Id, stored => IsSuperseded(stored) ? stored.Dismissed(Ambient.UnixMs) : stored);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            _log.Warn($"*** If 'hexad status' reports an earlier restore as unfinished, it goes on doing so: {e.Message}");
+        }
+
+        bool IsSuperseded(Operation other) =>
+            other.Id != context.Operation.Id && other.NeedsOperator(Ambient.UnixMs) && _order.Supersedes(RestoreOrder.In(other), hadKeys);
+    }
+}

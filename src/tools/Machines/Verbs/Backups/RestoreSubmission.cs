@@ -1,0 +1,149 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.InteropServices;
+using Hexad.Backup;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>The terminal's part of a restore: it resolves the time, shows the plan, asks, and then submits and watches.</summary>
+internal sealed class RestoreSubmission(CommandLine line, NodeSession node, string place, RestoreOptions options)
+{
+    public static readonly Flag InTerminal = new("--in-terminal", "", "Copies the data in this process, and not in the service");
+
+    private readonly ClusterLog _log = line.Log(line.Commands);
+    private string[] _flushWarnings = [];
+    private StateFile? _marker;
+
+    private RestoreOrder Typed => field ??= new RestoreOrder(
+        S3Store.IsAddress(place) ? place : Path.TrimEndingDirectorySeparator(Path.GetFullPath(place)), options);
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run()
+    {
+        if ((place == "" ? "The path of the backup is empty." : ProcessArguments.FaultOfPath(place)) is { } fault) return _log.Fail(fault);
+        ClusterRequest request = Typed.RequestOn(line.Machine) with
+        {
+            Yes = line.Has("--yes"),
+            DryRun = line.Has("--dry-run"),
+            StateFolder = StateFile.FolderOf(ProcessArguments.Variable),
+            Bucket = RestoreVerb.AccessTo(place, line),
+        };
+        if (!request.DryRun && RestoreOrder.Unfinished(node).FindLast(IsRunningAsTyped) is { } running)
+            return Submit(running, RestoreWork.Run);
+
+        Operation? forService = null;
+        int exitCode = Read(request, (path, files) =>
+        {
+            using var source = new RestoreSource(request, _log, path, files);
+            if (!source.Open(node.Node)) return 1;
+            Operation? wanted = null;
+            int planCode = ManagerGuard.HoldSlots(node.Node, request, _log, () => (wanted = Propose(request, source)) is null ? 1 : 0);
+            _flushWarnings = source.FlushWarnings(node.Node);
+            if (wanted is null || request.DryRun) return source.HasFailedReplay ? 1 : planCode;
+            if (wanted.Place == OperationPlace.Terminal) return Submit(wanted, context => new RestoreWork(context).Run(request, source));
+            forService = wanted;
+            return 0;
+        });
+        // The temporary files are gone by now, so the service has their space.
+        if (exitCode == 0 && forService is not null) exitCode = Submit(forService, RestoreWork.Run);
+        Array.ForEach(_flushWarnings, _log.Warn);
+        return exitCode;
+    }
+
+    // "15m" and "latest" mean another time by now. The last flush is looked up again, since there may be a new one.
+    private bool IsRunningAsTyped(Operation operation) =>
+        operation is { State: OperationState.Running, Place: not OperationPlace.Terminal }
+        && !operation.NeedsOperator(Ambient.UnixMs) && !options.BeforeFlush
+        && RestoreOrder.In(operation) is var order && order.Place == Typed.Place && order.Options.Given.SequenceEqual(options.Given);
+
+    private int Read(ClusterRequest request, Func<string, BackupFiles, int> command) =>
+        new SpoolFolder(line.Machine, place) is { Destination: var (bucket, _) } spool
+            ? spool.Read(RestoreVerb.AccessTo(bucket, line), _log, command)
+            : new TransferCommands(request, _log).Read(place, command);
+
+    // Null after an error or a refusal, which is printed.
+    private Operation? Propose(ClusterRequest request, RestoreSource source)
+    {
+        RestoreOrder order = Typed with { Position = source.Position, Chain = request.Bucket.Chain };
+        Operation fresh = new OperationRun(line, node, _log).New(OperationKind.Restore, ArgumentsFor(order));
+        Operation? former = RestoreOrder.Unfinished(node).FindLast(stored => Continues(order, stored));
+        using var attempt = new RestoreAttempt(request, source, _log, _log)
+        {
+            Phases = RestorePhases.Proposal,
+            Earlier = new RestoreProgress { HasBegun = former is not null && RestoreOrder.ProgressIn(former).HasBegun },
+        };
+        if (!attempt.Plan(node.Node) || !attempt.Propose())
+        {
+            attempt.Conclude(areStepsDone: false);
+            return null;
+        }
+
+        _marker = attempt.Marker;
+        order = order with
+        {
+            FollowsFlush = source.FollowsFlush,
+            AcceptsPlan = request.Yes || attempt.HasQuestion,
+            AcceptsFailedReplay = request.Yes || source.HasFailedReplay,
+            MaxDeletions = request.Yes ? null : attempt.DeletionCount,
+        };
+        RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
+        Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = ChoosePlace() };
+        return order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
+    }
+
+    // A restore that has stopped can go on with other options, such as the --only-missing that it has advised.
+    private static bool Continues(RestoreOrder order, Operation stored)
+    {
+        RestoreOrder former = RestoreOrder.In(stored);
+        RestoreOptions sameTime = former.Options with { Until = order.Options.Until, BeforeFlush = order.Options.BeforeFlush };
+        return order.Includes(former) && former.Includes(order)
+            && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.Given.SequenceEqual(order.Options.Given));
+    }
+
+    private OperationPlace ChoosePlace()
+    {
+        BackupAssignment? own = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
+        if (line.Has(InTerminal.Name) || own is not { IsOn: true } || own.Target != Typed.Backup) return OperationPlace.Terminal;
+        if (!own.IsBucket) return own.Machine == line.Machine.Settings.Address ? OperationPlace.OneMachine : OperationPlace.Terminal;
+        return BackupTarget.IsStoredAccess(line.Machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name))
+            ? OperationPlace.AnyMachine : OperationPlace.Terminal;
+    }
+
+    // The command that means the same data at any time, and in any directory.
+    private string[] ArgumentsFor(RestoreOrder order)
+    {
+        // That form also names the loss which the restore undoes.
+        bool namesLoss = options.Until?.StartsWith(KeyLoss.EndOf, StringComparison.Ordinal) == true;
+        RestoreOptions resolved = namesLoss ? options : options with { Until = order.Position, BeforeFlush = false };
+        List<string> words = line.Argument is null ? [] : [order.Place];
+        foreach ((string name, string? value) in resolved.Given)
+        {
+            words.Add($"--{name}");
+            if (value is not null) words.Add(value);
+        }
+
+        if (line.Value("--key-file") is { } file) words.AddRange("--key-file", Path.GetFullPath(file));
+        words.AddRange(new[] { BucketSetup.InstanceRole.Name, InTerminal.Name }.Where(line.Has));
+        return [.. words];
+    }
+
+    private int Submit(Operation wanted, OperationWork work)
+    {
+        int exitCode = new OperationRun(line, node, _log) { OnInterrupt = OnInterrupt.Cancel, WorkHere = RunHere }.Run(wanted);
+        // A run without a record may have left it.
+        if (exitCode == 0) _marker?.Delete();
+        return exitCode;
+
+        int RunHere(OperationContext context)
+        {
+            using IDisposable? interrupt = context.IsRecorded ? null : Ambient.BeforeSignal(PosixSignal.SIGINT, _log.Interrupted);
+            return work(context);
+        }
+    }
+}

@@ -1,0 +1,260 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.RestoreScene;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+public sealed class RestoreOperationTests
+{
+    private const int LongPauseMs = ApprovedRestore.PatienceMs + 10_000;
+
+    public enum Loss { Terminal, Machine }
+
+    // Key groups are adopted only from the backup of another cluster, which no service restores.
+    public static IEnumerable<TheoryDataRow<Loss, RestoreStage?, bool>> Losses =>
+        from loss in Enum.GetValues<Loss>()
+        from stage in Enum.GetValues<RestoreStage>().Except([RestoreStage.Groups]).Cast<RestoreStage?>().Prepend(null)
+        from isSharded in (bool[])[false, true]
+        select new TheoryDataRow<Loss, RestoreStage?, bool>(loss, stage, isSharded)
+        {
+            Traits = stage == RestoreStage.Keys && !isSharded ? [] : new() { ["stage"] = ["soak"] },
+        };
+
+    [Theory, MemberData(nameof(Losses))]
+    public void A_restore_ends_by_itself_after_a_loss(Loss loss, RestoreStage? stage, bool isSharded) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isSharded);
+        (string[] accident, string options) = stage switch
+        {
+            RestoreStage.Definitions => ((string[])["function flush"], " --only-definitions"),
+            RestoreStage.Deletions => (["mset key:1 wrong key:new wrong"], " --pattern key:* --delete-keys --yes"),
+            RestoreStage.Changes => (["set key:1 wrong"], " --replace"),
+            RestoreStage.Settings => (["flushall", "acl deluser shop"], " --with-settings"),
+            _ => (["flushall", "function flush"], ""),
+        };
+        foreach (string command in accident) scene.Call(command);
+        string? stream = StreamOf(scene);
+        VirtualTool verb = scene.BeginAndHold(scene.Restore + options, stage);
+        Assert.Equal(FindingCode.OperationRunning, Assert.Single(scene.FindingsOn(3)).Code);
+        if (loss == Loss.Terminal) verb.Kill();
+        else machines[1].PowerFailure();
+        scene.Release();
+
+        scene.AwaitEnd();
+        Assert.Equal((KeyCount, $"{KeyCount}"), (scene.CountOf("saved"), scene.Call("dbsize")));
+        Assert.Contains("library", scene.Call("function list"));
+        Assert.Contains("shop", scene.Call("acl users"));
+        Assert.Equal(stage == RestoreStage.Changes, StreamOf(scene) != stream);
+    });
+
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, "", Traits = ["stage", "soak"])]
+    [InlineData(false, " --in-terminal", Traits = ["stage", "soak"])]
+    public void A_restore_outlasts_a_rotation(bool isSharded, string options) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isSharded, isBucket: false);
+        scene.Call("flushall");
+        VirtualTool verb = scene.BeginAndHold($"restore --before-flush --only-missing --json{options}");
+        machines.Type(2, "rotate secrets");
+        scene.Release();
+        Assert.Matches($"(?s)continues when.*Restored {KeyCount} keys.*\"errors\":\\[\\]", AssertExit(0, verb));
+        Assert.Equal(KeyCount, scene.CountOf("saved"));
+    });
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(false, false, Traits = ["stage", "soak"])]
+    [InlineData(true, true, Traits = ["stage", "soak"])]
+    [InlineData(true, false, Traits = ["stage", "soak"])]
+    public void A_restore_outlasts_a_failover(bool isSharded, bool losesPower) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isSharded);
+        if (!isSharded && !IsPrimary()) machines.Type(3, "cli -p 6380 -e cluster failover");
+        Assert.True(isSharded || Polling.Until(IsPrimary, 30_000));
+        Assert.True(Polling.Until(() => machines.Type(2, "cli flushall") == "OK", 30_000));
+        VirtualTool verb = scene.BeginAndHold(scene.Restore);
+        if (losesPower) machines[3].PowerFailure();
+        else machines.Type(3, "service stop");
+        scene.Release();
+        // The reply to a batch is awaited for twice as long.
+        Assert.True(verb.WaitForExit(60_000), verb.Output);
+        Assert.Contains("continues when", AssertExit(0, verb));
+        Assert.Equal(KeyCount, scene.CountOf("saved"));
+
+        bool IsPrimary() => machines.Type(3, "cli -p 6380 info replication").Contains("role:master");
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = ["stage", "soak"])]
+    public void A_former_owner_that_wakes_up_writes_nothing(bool isSharded) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isSharded);
+        scene.SetAll("wrong");
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --replace");
+        scene.Worker.SetPaused(true);
+        AssertExit(0, verb);
+        Assert.Equal(KeyCount, scene.CountOf("saved"));
+
+        scene.SetAll("newer");
+        scene.Release();
+        scene.Worker.SetPaused(false);
+        Assert.True(scene.Worker.WaitForExit(60_000));
+        Assert.Equal(KeyCount, scene.CountOf("newer"));
+    });
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(" --in-terminal", true, Traits = ["stage", "soak"])]
+    [InlineData(" --in-terminal", false)]
+    public void A_stopped_restore_is_a_finding_whose_command_finishes_it(string options, bool isTerminated) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines);
+        scene.Call("flushall");
+        VirtualTool verb = scene.BeginAndHold($"restore --before-flush{options}");
+        if (isTerminated) verb.Terminate();
+        else verb.Kill();
+        AssertExit(isTerminated ? 143 : 137, verb);
+        Assert.NotEmpty(scene.FindingsOn(3));
+
+        string command = scene.AwaitFailure(1, 2, 3);
+        Assert.InRange(scene.CountOf("saved"), 1, KeyCount - 1);
+        // This machine has no file of the first run.
+        machines.Type(3, command);
+        Assert.Equal(KeyCount, scene.CountOf("saved"));
+        Assert.Empty(scene.FindingsOn(1));
+    });
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData("--replace")]
+    [InlineData("--only-missing")]
+    public void Only_a_restore_that_overwrites_nothing_resumes_late(string option) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        scene.Call("flushall");
+        scene.BeginAndHold($"{scene.Restore} {option}");
+        machines.Reboot(1);
+        string command = scene.AwaitFailure(2, 3);
+        scene.Call("set key:1 newer");
+        Ambient.Sleep(LongPauseMs);
+        machines.Type(1, "service start");
+        if (option == "--only-missing")
+        {
+            scene.AwaitEnd();
+            Assert.Equal((1, KeyCount - 1), (scene.CountOf("newer"), scene.CountOf("saved")));
+            return;
+        }
+
+        Assert.True(Polling.Until(() => machines.Type(2, "operations").Contains("failed"), 60_000, 1000));
+        Assert.Contains("has been paused", machines.Type(2, "status", exitCode: 1));
+        Assert.Equal(1, scene.CountOf("newer"));
+        machines.Type(1, command);
+        Assert.Equal(KeyCount, scene.CountOf("saved"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_suspended_restore_does_not_go_on_overwriting_late() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        scene.SetAll("newer");
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --replace --in-terminal", stage: null);
+        verb.SetPaused(true);
+        scene.Release();
+        Ambient.Sleep(LongPauseMs);
+        verb.SetPaused(false);
+        Assert.Contains("has been paused", AssertExit(1, verb));
+        Assert.Equal(KeyCount, scene.CountOf("newer"));
+    });
+
+    [Fact]
+    public void A_refusal_is_a_finding_only_after_a_write() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        machines.Type(1, "export /dump.rdb");
+        Assert.Contains("without keys", machines.Type(1, scene.Restore, exitCode: 1));
+        Assert.Contains("has this key already", machines.Type(1, "restore /dump.rdb", exitCode: 1));
+        Assert.Empty(scene.FindingsOn(2));
+
+        scene.Call("flushall");
+        scene.Call("set key:1 newer");
+        machines.Type(1, "restore /dump.rdb", exitCode: 1);
+        machines.Type(1, "restore /dump.rdb", exitCode: 1);
+        machines.Type(1, scene.AwaitFailure(2));
+        Assert.Equal((1, KeyCount - 1), (scene.CountOf("newer"), scene.CountOf("saved")));
+        Assert.Empty(scene.FindingsOn(2));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void Only_a_restore_of_the_same_keys_ends_the_finding_of_another() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines);
+        scene.Call("flushall");
+        scene.BeginAndHold("restore --before-flush").Terminate();
+        scene.AwaitFailure(2);
+        machines.Type(1, "restore --before-flush --pattern key:1 --yes");
+        Assert.Single(scene.FindingsOn(2));
+        machines.Type(1, $"{scene.Restore} --replace");
+        Assert.Empty(scene.FindingsOn(2));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_repeated_command_attaches_although_its_time_is_relative() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines);
+        Ambient.Sleep(3000);
+        scene.Call("flushall");
+        scene.BeginAndHold("restore --until 2s").Kill();
+        Ambient.Sleep(5000);
+        VirtualTool second = machines.Begin(2, "restore --until 2s");
+        Assert.True(Polling.Until(() => second.Output.Contains("under way already"), 60_000), second.Output);
+        scene.Worker.Kill();
+        Assert.Contains($"Restored {KeyCount} keys", AssertExit(0, second));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_restore_deletes_no_more_keys_than_the_operator_has_accepted() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines);
+        scene.Call("set key:shown 1");
+        VirtualTool verb = LeavingTests.AtTerminal(machines, 1, "yes", $"{scene.Restore} --pattern key:* --delete-keys");
+        Assert.True(Ambient.Host!.Wait(() => verb.Output.Contains("type 'yes'"), 60_000), verb.Output);
+        verb.SetPaused(true);
+        scene.Call("set key:later 1");
+        verb.SetPaused(false);
+        Assert.Contains("since the plan was shown", AssertExit(1, verb));
+        Assert.Equal("2", scene.Call("exists key:shown key:later"));
+        Assert.Empty(scene.FindingsOn(2));
+    });
+
+    [Fact]
+    public void Restored_settings_never_lower_the_memory() => Play(static machines =>
+    {
+        TheftTests.FormSingleShard(machines);
+        machines.Type(1, "cli -e config set maxmemory 1");
+        machines[1].Disk.MakeFolder("/dump");
+        machines.Type(1, "cli --cluster backup 10.1.0.1:6380 /dump --cluster-with-settings");
+        machines.Type(1, "cli -e config set maxmemory 500000000");
+        List<string> imported = [];
+        machines.World.HexadStarted += tool => tool.BeforeSend = (_, request) =>
+        {
+            if (Encoding.Latin1.GetString(request) is var text && text.Contains("\nIMPORT\r")) imported.Add(text);
+        };
+
+        machines.Type(1, "restore /dump --only-definitions --with-settings");
+        machines.Type(1, "cli --cluster restore 10.1.0.1:6380 /dump --cluster-only-definitions --cluster-with-settings");
+        Assert.Equal([true, true], imported.Select(static text => text.Contains("500000000")));
+        Assert.EndsWith("500000000", machines.Type(2, "cli config get maxmemory"));
+    });
+
+    private static string? StreamOf(RestoreScene scene) => InfoText.Field(scene.Call("-p 6380 info facts"), "facts_stream");
+}
