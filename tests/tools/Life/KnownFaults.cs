@@ -8,12 +8,6 @@ internal enum KnownFault
 {
     None,
 
-    /// <summary>A restore has lost its terminal. Some keys are back and others are not, and <c>status</c> says OK.</summary>
-    HalfRestoreIsOk,
-
-    /// <summary><c>rotate secrets</c> closes the connections of a running restore, which fails instead of logging in again.</summary>
-    RotationEndsRestore,
-
     /// <summary>After <c>rotate secrets</c>, a running switch reports that a healthy region does not respond, and gives up.</summary>
     RotationEndsSwitch,
 

@@ -39,10 +39,10 @@ internal static class Regressions
         new("join-during-restore", Sharded("JoinDuringRestore"), ManagedEvent.CommandsOverlapped),
         new("rotation-without-one", Sharded("RotateWithoutOne"), ManagedEvent.RotationMissed),
         new("lost-expirations", SingleShard("RestoreAfterFlush --plant RestoreWithoutExpirations"), Rule.NoFalseOk),
-        new("abandoned-restore", SingleShard("AbandonRestore"), KnownFault.HalfRestoreIsOk),
+        new("abandoned-restore", SingleShard("AbandonRestore"), ManagedEvent.CommandAbandoned),
         new("abandoned-rotation", SingleShard("AbandonRotation"), KnownFault.AbandonedRotationStaysOpen),
         new("abandoned-switch", SingleShard("AbandonSwitch"), KnownFault.AbandonedSwitchStaysSealed),
-        new("rotation-during-restore", SingleShard("RotationDuringRestore"), KnownFault.RotationEndsRestore),
+        new("rotation-during-restore", SingleShard("RotationDuringRestore"), ManagedEvent.CommandsOverlapped),
     ];
 
     /// <summary><c>make soak</c> plays these.</summary>

@@ -21,7 +21,7 @@ public static class MemorySettings
         return SharedDocument.Decode(settings)?.With(sizes).Encode() ?? settings;
     }
 
-    /// <summary>Machines keep their own sizes, and other clusters if their data needs that. Null after an error, which is printed.</summary>
+    /// <summary>Machines keep their sizes, and other clusters if their data needs that. Null after an error, which is printed.</summary>
     internal static byte[]? Fit(byte[] saved, ClusterMap map, bool isOnMachine, ClusterLog log)
     {
         if (!isOnMachine)

@@ -20,7 +20,7 @@ internal abstract class LongCommand(ManagedLife life)
     public VirtualTool Begin() => life.Operator.Begin(Terminal, Advice.Split(Text));
 
     /// <summary>Begins it, and pauses its process a few requests after its first effect. It may end before that.</summary>
-    public VirtualTool BeginAndPause()
+    public virtual VirtualTool BeginAndPause()
     {
         VirtualTool tool = Begin();
         int requestsLeft = life.Dice.Between(1, MostLaterRequests);

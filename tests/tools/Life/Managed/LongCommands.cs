@@ -112,12 +112,19 @@ internal sealed class LongRestore(ManagedLife life, Contents before, long before
         play(new LongRestore(life, before, beforeMs));
     });
 
+    // The verb only watches, so it is the worker that has to wait.
+    public override VirtualTool BeginAndPause()
+    {
+        int batchCount = 0;
+        return ManagedRestores.BeginSlowly(Life, Text, request => IsUnderWay(request) && ++batchCount == 2);
+    }
+
     public override void CheckAbandoned()
     {
         Life.Mend();
         int count = Contents.Of(Life, Life.Source.Balancer).Cells.Count;
         ClusterLife.Require(count == 0 || count >= before.Cells.Count, Rule.NoFalseOk,
-            $"status says OK after a restore of {count} of {before.Cells.Count} keys", KnownFault.HalfRestoreIsOk);
+            $"status says OK after a restore of {count} of {before.Cells.Count} keys");
     }
 
     public override void Complete(Result result)
@@ -135,7 +142,6 @@ internal sealed class LongRestore(ManagedLife life, Contents before, long before
 
     public override KnownFault ExplainFailure(Result result, LongCommand other) => other switch
     {
-        LongRotation when result.Output.Contains("Server closed the connection") => KnownFault.RotationEndsRestore,
         LongSwitch when result.Output.Contains("READONLY") => KnownFault.SwitchEndsRestore,
         _ => KnownFault.None,
     };

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Text;
 using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
@@ -74,20 +75,32 @@ internal static class ManagedRestores
         Undoing(life, (_, beforeMs) =>
         {
             life.Insist(region.Balancer, "FLUSHALL");
-            VirtualTool restore = life.Operator.Begin(ServerFor(life), ["restore", "--until", $"{beforeMs}"]);
-            restore.BeforeSend = (_, request) =>
-            {
-                if (request.AsSpan().IndexOf("DUMP-SCAN"u8) < 0) return;
-                restore.BeforeSend = null;
-                Ambient.Sleep(SlowRestoreMs);
-            };
-            Ambient.Host!.Wait(() => restore.BeforeSend is null || restore.HasEnded, Timeout.Infinite);
+            VirtualTool restore = BeginSlowly(life, $"restore --until {beforeMs}", static request => request.Contains("DUMP-SCAN"));
             ClusterLife.Require(!restore.HasEnded, Rule.NoDeadEnd, $"the restore ends before it copies keys: {restore.Output}");
             life.Count(ManagedEvent.CommandsOverlapped);
             MachineChanges.Enter(life, region.Add());
             Result result = life.Operator.Await(restore);
             ClusterLife.Require(result.IsOk, Rule.NoDeadEnd, $"a restore fails beside a join: {result.Error}");
         });
+    }
+
+    /// <summary>Returns the verb when its worker begins a long wait before the first such request, or when the verb has ended.</summary>
+    public static VirtualTool BeginSlowly(ManagedLife life, string command, Func<string, bool> isSlow)
+    {
+        bool isReached = false;
+        life.Simulator.HexadStarted += SlowDown;
+        VirtualTool verb = life.Operator.Begin(ServerFor(life), Advice.Split(command));
+        Ambient.Host!.Wait(() => isReached || verb.HasEnded, Timeout.Infinite);
+        life.Simulator.HexadStarted -= SlowDown;
+        isReached = true;
+        return verb;
+
+        void SlowDown(VirtualTool tool) => tool.BeforeSend += (_, request) =>
+        {
+            if (isReached || !isSlow(Encoding.Latin1.GetString(request))) return;
+            isReached = true;
+            Ambient.Sleep(SlowRestoreMs);
+        };
     }
 
     // The accident gets the data, and a time at which the backup has it. A gap in the history would be another accident.

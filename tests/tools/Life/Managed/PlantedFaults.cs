@@ -15,7 +15,7 @@ internal static partial class PlantedFaults
             case (Plant.UnsyncedSecret, ["service", "duties", ..]):
                 tool.SkipsSync = static path => path.Contains($"/secrets/{MachineSecrets.ServiceKey}");
                 break;
-            case (Plant.RestoreWithoutExpirations, ["restore", ..]):
+            case (Plant.RestoreWithoutExpirations, ["restore" or "service", ..]):
                 tool.AlterSent = static bytes =>
                     Encoding.Latin1.GetBytes(RestoredExpiration().Replace(Encoding.Latin1.GetString(bytes), "${start}$$1\r\n0"));
                 break;
