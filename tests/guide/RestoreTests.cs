@@ -25,6 +25,25 @@ public sealed class RestoreTests : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
+    [Fact, Trait("stage", "soak")]
+    public void The_maxmemory_of_a_backup_returns_only_if_the_data_fits()
+    {
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        Assert.Equal(0, Tool("shared-settings", Address, "on").Code);
+        Assert.Equal("OK", Ask(0, "CONFIG", "SET", "maxmemory", "30mb", "maxmemory-policy", "allkeys-lru"));
+        string backup = Path.Combine(_folder, "backup");
+        Assert.Equal(0, Tool("backup", Address, backup, "--cluster-with-settings").Code);
+        Assert.Equal("OK", Ask(0, "CONFIG", "SET", "maxmemory", "300mb"));
+        Patience.Until(() => Ask(2, "SET", "{a}large", new string('x', 40 << 20)) == "OK", "the third shard serves");
+
+        string[] restore = ["restore", Address, backup, "--cluster-only-definitions", "--cluster-with-settings"];
+        Assert.Contains("keeps its own maxmemory", Tool(restore).Output);
+        Assert.Equal("x", Ask(2, "GETRANGE", "{a}large", "0", "0"));
+        Ask(2, "FLUSHALL", "SYNC");
+        Assert.Equal(0, Tool(restore).Code);
+        Assert.Equal(30 << 20, InfoText.Number(Ask(0, "INFO", "memory"), "maxmemory"));
+    }
+
     // The first node has the slots of the keys with the tag b, the third those with the tag a.
     [Fact]
     public void The_missing_keys_of_a_lost_shard_come_back_and_no_newer_write_is_undone_unless_keys_are_replaced()

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Durability;
 using Hexad.Serving;
+using Hexad.Serving.Seam;
 
 namespace Hexad.SharedFacts;
 

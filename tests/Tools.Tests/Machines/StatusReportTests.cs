@@ -93,7 +93,8 @@ public sealed class StatusReportTests
     public void Healthy_nodes_do_not_hide_a_sick_service(string? silence, string? failure, string expected)
     {
         StatusReport report = Report();
-        Dictionary<string, ServiceHealth> services = new(report.Services) { ["m3"] = new(silence, failure is null ? [] : [failure]) };
+        var health = new ServiceHealth(silence, failure is null ? [] : [DutyFailure.Parse(failure)]);
+        Dictionary<string, ServiceHealth> services = new(report.Services) { ["m3"] = health };
         Assert.Contains(expected, Risks(report with { Services = services }));
     }
 
@@ -110,9 +111,9 @@ public sealed class StatusReportTests
         (ClusterGoal goal, _, ObservedCluster cluster) = Report().State;
         IReadOnlyList<NodeView> all = cluster.Nodes[0].Views, others = [.. all.Where(static view => view.Host != "m3")];
         ClusterGoal without = goal.Without(goal.Find("m3")!.Addresses);
-        Assert.True(RetirementDuty.IsOut("m3", without, others));
-        Assert.False(RetirementDuty.IsOut("m3", without, all));
-        Assert.False(RetirementDuty.IsOut("m3", goal, others));
+        Assert.True(Retirement.IsOut("m3", without, others));
+        Assert.False(Retirement.IsOut("m3", without, all));
+        Assert.False(Retirement.IsOut("m3", goal, others));
     }
 
     [Theory]

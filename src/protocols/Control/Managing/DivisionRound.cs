@@ -19,8 +19,10 @@ internal sealed class DivisionRound(
 
     // Spares first, and the primary last, so that its clients are moved only once.
     private readonly ObservedNode[] _toRestart =
-        [.. observation.Cluster.Nodes.Where(node => node.IsSingleShard == division.WantsShardedNodes)
-        .OrderBy(static node => node.Serves).ThenBy(static node => node.Self.IsSlave)];
+    [
+        .. observation.Cluster.Nodes.Where(node => node.IsSingleShard == division.WantsShardedNodes)
+            .OrderBy(static node => node.Serves).ThenBy(static node => node.Self.IsSlave),
+    ];
 
     private ObservedNode Primary => _cluster.Nodes.First(static node => node.Serves);
 

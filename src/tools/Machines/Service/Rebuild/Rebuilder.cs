@@ -1,6 +1,5 @@
 using System;
 using System.Linq;
-
 using Hexad.Backup;
 using Hexad.Bucket;
 using Hexad.Client;
@@ -11,9 +10,6 @@ namespace Hexad.Machines;
 /// <summary>Carries a <see cref="RebuildPlan"/> out, between the formation of the cluster and the opening of its ports.</summary>
 internal sealed class Rebuilder(MachineDirectory machine)
 {
-    public const string WayOut = "To begin anew, as with another --until or more memory, stop the services of the new machines, and move "
-        + "their directories away. 'hexad restore' in an ordinary new cluster also takes parts of a backup.";
-
     private const int FirstPauseMs = 2000, LongestPauseMs = 120_000, ImportTimeoutMs = 30_000;
 
     private int _pauseMs = FirstPauseMs;
@@ -37,7 +33,7 @@ internal sealed class Rebuilder(MachineDirectory machine)
         {
             _nextAttemptMs = Ambient.NowMs + _pauseMs;
             _pauseMs = Math.Min(2 * _pauseMs, LongestPauseMs);
-            throw new MachineException($"The backup is not restored yet. {e.Message.TrimEnd('.')}. {WayOut}");
+            throw new MachineException($"The backup is not restored yet. {e.Message.TrimEnd('.')}. {RebuildPlan.WayOut}");
         }
     }
 
@@ -64,9 +60,9 @@ internal sealed class Rebuilder(MachineDirectory machine)
             Theft = TheftRecord.Of(machine),
             Bucket = (S3Store.IsAddress(plan.Point.Place) ? BackupTarget.StoredOptions(machine) : null) ?? new BucketOptions(),
         };
-        if (!new WholeRestore(request, log).Run(node.Node, plan.Point)) throw new MachineException(log.Report.ErrorLine);
+        if (new WholeRestore(request, log).Run(node.Node, plan.Point) is { } error) throw new MachineException(error.Line);
         // No client has been admitted, so a hold is that of an attempt which was killed.
-        if (isRepeated && !new ManagedCluster(node.Node, machine.Login, ClusterLog.Quiet()).ReleaseHolds())
+        if (isRepeated && new GoalStore(node.Node, machine.Login, log.Commands).ReleaseHolds() is not null)
             log.Warn("*** An earlier attempt may still hold the slots in place. That expires within three minutes.");
         return plan.Advance(machine, RebuildStage.Admitting);
     }
@@ -79,10 +75,10 @@ internal sealed class Rebuilder(MachineDirectory machine)
 
     private void Import(byte[] settings, NodeSession session)
     {
-        var log = ClusterLog.Quiet();
-        using ClusterNode? node = ClusterNode.LoadAny(session.Node, log, machine.Login);
-        node?.SetTimeout(ImportTimeoutMs);
-        if (node?.CallAll([["CLUSTER"u8.ToArray(), "SETTINGS"u8.ToArray(), "IMPORT"u8.ToArray(), settings]]) is null)
-            throw new MachineException(log.Report.ErrorLine);
+        using ClusterNode node = NodeLoader.LoadAny(session.Node, machine.Login, out ClusterError? error)
+            ?? throw new MachineException(error!.Line);
+        node.SetTimeout(ImportTimeoutMs);
+        if (node.CallAll([["CLUSTER"u8.ToArray(), "SETTINGS"u8.ToArray(), "IMPORT"u8.ToArray(), settings]]) is null)
+            throw new MachineException(node.TakeError()!.Line);
     }
 }
