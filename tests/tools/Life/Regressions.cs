@@ -39,10 +39,10 @@ internal static class Regressions
         new("join-during-restore", Sharded("JoinDuringRestore"), ManagedEvent.CommandsOverlapped),
         new("rotation-without-one", Sharded("RotateWithoutOne"), ManagedEvent.RotationMissed),
         new("lost-expirations", SingleShard("RestoreAfterFlush --plant RestoreWithoutExpirations"), Rule.NoFalseOk),
-        new("abandoned-restore", SingleShard("AbandonRestore"), KnownFault.HalfRestoreIsOk),
         new("abandoned-rotation", SingleShard("AbandonRotation"), ManagedEvent.CommandAbandoned),
         new("abandoned-switch", SingleShard("AbandonSwitch"), ManagedEvent.CommandAbandoned),
-        new("rotation-during-restore", SingleShard("RotationDuringRestore"), KnownFault.RotationEndsRestore),
+        new("abandoned-restore", SingleShard("AbandonRestore"), ManagedEvent.CommandAbandoned),
+        new("rotation-during-restore", SingleShard("RotationDuringRestore"), ManagedEvent.CommandsOverlapped),
     ];
 
     /// <summary><c>make soak</c> plays these.</summary>

@@ -55,9 +55,12 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     }
 
     /// <summary>Runs an action with each part of a dump; false after an error, which is printed.</summary>
-    public bool ForEachPart(BackupDump dump, Func<LoadedPart, bool> action)
+    public bool ForEachPart(BackupDump dump, Func<LoadedPart, bool> action) => ForEachPart(dump, log, action);
+
+    /// <summary>The same with another log for the line that announces it.</summary>
+    public bool ForEachPart(BackupDump dump, ClusterLog stepLog, Func<LoadedPart, bool> action)
     {
-        log.Step($">>> Loading {dump.File}{(dump.Changes is null ? "" : " and the changes after it")}");
+        stepLog.Step($">>> Loading {dump.File}{(dump.Changes is null ? "" : " and the changes after it")}");
         if (!Prepare(dump)) return false;
         (DumpParts parts, Contents contents) = _prepared[dump];
         int index = 0;
@@ -87,6 +90,10 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
 
         return databases;
     }
+
+    /// <summary>Loads the dumps, and asks now about changes that fail in their replay; false after an error or a refusal.</summary>
+    public bool ConfirmReplay(List<BackupDump> dumps) =>
+        DatabasesOf(dumps) is not null && dumps.TrueForAll(dump => AcceptsReplay(dump, _prepared[dump].Contents));
 
     public void Dispose()
     {

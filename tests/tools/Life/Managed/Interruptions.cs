@@ -72,7 +72,7 @@ internal static class Interruptions
         first.Resume();
         Result result = life.Operator.Await(paused);
         life.Check(() => ClusterLife.Require(result.IsOk || life.Episode.HasFaults, Rule.NoDeadEnd,
-            $"{paused.Arguments[0]} fails beside {other.Arguments[0]}: {result.Error}", first.ExplainFailure(result, second)));
+            $"{paused.Arguments[0]} fails beside {other.Arguments[0]}: {result.Error}"));
         life.Source.IsDisturbed = true;
         return new() { [first] = result, [second] = life.Operator.Await(other) };
     }

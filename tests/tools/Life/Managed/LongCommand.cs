@@ -24,7 +24,7 @@ internal abstract class LongCommand(ManagedLife life)
     public VirtualTool Begin() => life.Operator.Begin(Terminal, Advice.Split(Text));
 
     /// <summary>Begins it, and pauses its process a few requests after its first effect. It may end before that.</summary>
-    public VirtualTool BeginAndPause()
+    public virtual VirtualTool BeginAndPause()
     {
         VirtualTool tool = Begin();
         int requestsLeft = life.Dice.Between(1, MostLaterRequests);
@@ -62,9 +62,6 @@ internal abstract class LongCommand(ManagedLife life)
     {
         if (!result.IsOk) life.Operator.Achieve(() => Terminal, () => Text);
     }
-
-    /// <summary>The known fault that explains its failure beside another command, if any.</summary>
-    public virtual KnownFault ExplainFailure(Result result, LongCommand other) => KnownFault.None;
 
     /// <summary>Waits until no operation runs. Returns whether a fault has made one fail, and <c>status</c> reports that.</summary>
     protected bool NeedsOperatorAfterFault()

@@ -17,6 +17,7 @@ internal static class OperationWorks
     {
         OperationKind.Switch => SwitchWork.Run,
         OperationKind.Rotation => RotationWork.Run,
+        OperationKind.Restore => RestoreWork.Run,
         _ => null,
     };
 }
