@@ -71,6 +71,9 @@ public sealed class ClusterNode : IDisposable
     /// </summary>
     public string? MissingAnswer { get; private set; }
 
+    /// <summary>Whether its connection has failed, or a command has been refused as during a failover.</summary>
+    public bool IsInterrupted { get => field || IsLost || MissingAnswer is not null; private set; }
+
     /// <summary>Whether it has refused the password, or has asked for one.</summary>
     public bool RefusesLogin { get; private set; }
 
@@ -274,7 +277,9 @@ public sealed class ClusterNode : IDisposable
     {
         try
         {
-            return Connection.Call(command);
+            Reply reply = Connection.Call(command);
+            IsInterrupted |= IsTransient(reply);
+            return reply;
         }
         catch (ConnectionException e)
         {
@@ -319,6 +324,7 @@ public sealed class ClusterNode : IDisposable
             return null;
         }
 
+        IsInterrupted |= replies.Exists(IsTransient);
         if (replies.Find(reply => reply.IsError && isAccepted?.Invoke(reply) != true) is not { } error) return replies;
         Fail(Refusal(error.Text));
         return null;
@@ -411,6 +417,7 @@ public sealed class ClusterNode : IDisposable
 
     internal void Complain(Reply reply, string fault)
     {
+        IsInterrupted |= IsTransient(reply);
         if (reply.IsError) Fail(Refusal(fault));
         else ReportLoss(fault);
     }
@@ -458,6 +465,10 @@ public sealed class ClusterNode : IDisposable
 
     /// <summary>Whether the loss of its connection has been printed.</summary>
     public bool IsLost => _lostConnection is not null && _lostConnection == _connection;
+
+    private static bool IsTransient(Reply reply) => reply.IsError
+        && (reply.StartsWith("READONLY "u8) || reply.StartsWith("NOREPLICAS "u8)
+            || CallError.CodeOf(reply.Text) is not (FailureCode.Rejected or FailureCode.Denied));
 
     private ClusterError Refusal(string reply) =>
         new($"Node {Address} replied with error:\n{reply}", CallError.CodeOf(reply), ErrorStyle.Plain);
