@@ -59,6 +59,18 @@ public sealed class OperationRunTests
         Assert.Contains("Interrupted. To finish", AssertExit(143, second));
         AssertExit(1, first);
         Assert.Contains(Operation.Interrupted, machines.Type(3, "status", exitCode: 1));
+
+        VirtualTool stuck = scene.Submit(1, OperationKind.Restore, "/dump", static context =>
+        {
+            context.Store(stage: "");
+            context.ReportProgress("undone");
+            Until(static () => false);
+            return 0;
+        });
+        Until(() => machines.Type(2, "operations").Contains("undone"));
+        stuck.Terminate();
+        AssertExit(143, stuck);
+        machines.Type(3, "status");
     });
 
     [Fact]

@@ -7,7 +7,9 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.Transfer;
 
@@ -30,7 +32,7 @@ public enum CutOverPhase
 public sealed record CutOverRecord(CutOverPhase Phase, Endpoint Source, IReadOnlyList<Endpoint> Members)
 {
     /// <summary>Its name in CLUSTER FACTS.</summary>
-    public const string Entry = "manager-cut-over";
+    public const string Entry = ClusterOperations.CutOverEntry;
 
     internal const string NoRunner = "-";
 

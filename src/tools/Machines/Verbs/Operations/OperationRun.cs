@@ -18,6 +18,8 @@ internal enum OnInterrupt
 /// <summary>A verb's side of an operation: it checks for conflicts, submits the operation, and prints its output until it ends.</summary>
 internal sealed class OperationRun(CommandLine line, NodeSession node, ClusterLog log)
 {
+    private const int LastStoreMs = 1000;
+
     public OnInterrupt OnInterrupt { get; init; }
 
     /// <summary>The work for the case that it runs in this process, if it differs from that in <see cref="OperationWorks"/>.</summary>
@@ -94,12 +96,16 @@ internal sealed class OperationRun(CommandLine line, NodeSession node, ClusterLo
         try
         {
             int? exitCode = new OperationAttempt(line.Machine, lease, log, () => operation.Output).Run(WorkOf(operation), MustLeave);
+            // Otherwise the record would count as running until its silence is noticed.
+            if (exitCode is null) Ambient.Wait(Ambient.Start(() => lease.TryStore(GivenUp)), LastStoreMs);
             return exitCode != 0 && interruption is { HasOccurred: true } ? Interrupted(operation, interruption) : exitCode ?? 1;
         }
         catch (FencedException e)
         {
             throw new MachineException(e.Message);
         }
+
+        static Operation GivenUp(Operation stored) => stored.EndedWith(1) with { Error = Operation.Interrupted };
 
         bool MustLeave()
         {
