@@ -2,6 +2,8 @@ using System;
 using System.Text;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
+using Hexad.Machines;
 
 namespace Hexad.Life;
 
@@ -9,6 +11,8 @@ namespace Hexad.Life;
 internal abstract class LongCommand(ManagedLife life)
 {
     private const int MostLaterRequests = 8;
+
+    private VirtualTool? _paused;
 
     protected ManagedLife Life => life;
 
@@ -20,19 +24,35 @@ internal abstract class LongCommand(ManagedLife life)
     public VirtualTool Begin() => life.Operator.Begin(Terminal, Advice.Split(Text));
 
     /// <summary>Begins it, and pauses its process a few requests after its first effect. It may end before that.</summary>
-    public VirtualTool BeginAndPause()
+    public virtual VirtualTool BeginAndPause()
     {
         VirtualTool tool = Begin();
         int requestsLeft = life.Dice.Between(1, MostLaterRequests);
         bool isUnderWay = false;
-        tool.BeforeSend = (_, request) =>
+        Watch(tool);
+        life.Simulator.HexadStarted += WatchWorker;
+        Ambient.Host!.Wait(() => requestsLeft <= 0 || tool.HasEnded, Timeout.Infinite);
+        life.Simulator.HexadStarted -= WatchWorker;
+        requestsLeft = 0;
+        return tool;
+
+        void Watch(VirtualTool process) => process.BeforeSend += (_, request) =>
         {
             isUnderWay = isUnderWay || IsUnderWay(Encoding.Latin1.GetString(request));
-            if (isUnderWay && --requestsLeft == 0) tool.SetPaused(true);
+            if (isUnderWay && --requestsLeft == 0) (_paused = process).SetPaused(true);
         };
-        Ambient.Host!.Wait(() => requestsLeft <= 0 || tool.HasEnded, Timeout.Infinite);
-        return tool;
+
+        // From then on the verb only watches.
+        void WatchWorker(VirtualTool process)
+        {
+            if (process.Arguments is not ["service", var verb, ..] || !OperationWorker.IsVerb(verb)) return;
+            tool.BeforeSend = null;
+            Watch(process);
+        }
     }
+
+    /// <summary>Ends the pause of the command, or of the worker of its operation.</summary>
+    public void Resume() => _paused?.SetPaused(false);
 
     /// <summary>Checks a cluster in which nobody has typed anything since the command was killed.</summary>
     public abstract void CheckAbandoned();
@@ -43,8 +63,18 @@ internal abstract class LongCommand(ManagedLife life)
         if (!result.IsOk) life.Operator.Achieve(() => Terminal, () => Text);
     }
 
-    /// <summary>The known fault that explains its failure beside another command, if any.</summary>
-    public virtual KnownFault ExplainFailure(Result result, LongCommand other) => KnownFault.None;
+    /// <summary>Waits until no operation runs. Returns whether a fault has made one fail, and <c>status</c> reports that.</summary>
+    protected bool NeedsOperatorAfterFault()
+    {
+        const int WithinMs = 240_000;
+        PrintedFinding[] findings = [];
+        ClusterLife.Eventually(Rule.NoDeadEnd, WithinMs, () =>
+        {
+            findings = PrintedFinding.AllIn(life.Operator.Type(Terminal, "status --json").Output);
+            return Array.Find(findings, static it => it.Code is FindingCode.OperationRunning or FindingCode.ClusterNotExamined)?.Problem;
+        });
+        return life.Episode.HasFaults && Array.Exists(findings, static found => found.Code == FindingCode.OperationFailed);
+    }
 
     /// <summary>Whether the command has had an effect once it has sent this request.</summary>
     protected abstract bool IsUnderWay(string request);

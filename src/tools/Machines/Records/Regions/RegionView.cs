@@ -15,6 +15,12 @@ internal sealed record RegionView(KnownRegion Region, Endpoint Node, Dictionary<
     /// <summary>Whether the node is known to be a primary without slots, which only repeats the role of the shards.</summary>
     public bool IsSpare { get; init; }
 
+    /// <summary>The ordinary ports of all nodes that it knows; empty if it was not asked.</summary>
+    public Endpoint[] KnownNodes { get; init; } = [];
+
+    /// <summary>The committed records of its region; null if it was not asked, or has no quorum.</summary>
+    public List<Operation>? Operations { get; init; }
+
     public RegionProfile Profile => RegionProfile.Parse(Entries.GetValueOrDefault(RegionProfile.Entry), Region.Id);
 
     /// <summary>False if another cluster has got the address. A region lists only others.</summary>

@@ -15,6 +15,9 @@ internal static class OperationWorks
     /// <summary>Null if this release cannot run the kind.</summary>
     public static OperationWork? Of(OperationKind kind) => kind switch
     {
+        OperationKind.Switch => SwitchWork.Run,
+        OperationKind.Rotation => RotationWork.Run,
+        OperationKind.Restore => RestoreWork.Run,
         _ => null,
     };
 }
