@@ -2,6 +2,7 @@ using System;
 using System.Text;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Life;
 using Hexad.Machines;
 

@@ -95,7 +95,10 @@ internal sealed class SwitchWork : IDisposable
         if (stage == Promoting && (!source.IsSealed || source.Stamp > InfoFields.NumberIn(order[^1])))
             throw new SupersededException(Superseded);
         if (IsOpen(source) && (Ambient.UnixMs > _request.SealByUnixMs || _context.Cancellation.IsCancellationRequested)) throw NotBegun();
-        return order;
+        if (order is not ["FOLLOW", ..]) return order;
+
+        // The standby gets another address of its source when a machine of that is lost.
+        return _standby.Status() is { } standby ? [.. StandbySteps.Follow($"{_standby}", standby.Source).Arguments] : null;
     }
 
     private static bool IsOpen(StandbyStatus? status) => status is { State: StandbyState.None or StandbyState.Promoted };
