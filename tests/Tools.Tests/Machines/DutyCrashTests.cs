@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Hexad.Tools.Tests;
 
+[Trait("length", "long")]
 public sealed class DutyCrashTests
 {
     private const string Bug = "a planted bug";
@@ -27,7 +28,7 @@ public sealed class DutyCrashTests
         Assert.False(duties.HasEnded);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_simulator_fails_when_a_duty_crashes()
     {
         var violation = Assert.Throws<ViolationException>(static () => SimulatedMachines.Play(static machines =>
