@@ -29,7 +29,7 @@ internal static class RestoreVerb
         new("--replace", "", "Overwrites existing keys"),
         new("--with-settings", "", "Also replaces the users and options with those of the backup"),
         new("--dry-run", "", "Shows the plan, and changes nothing"),
-        new("--yes", "", "Asks no questions"),
+        Consent.Yes,
     ];
 
     public static readonly MachineCommand Command = new("restore", "[DIRECTORY|FILE.rdb|s3://BUCKET/PREFIX]",

@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad clients</c> commits a change of the <see cref="ClientPorts"/>, and waits until the machines follow.</summary>
 internal sealed class ClientsCommand(CommandLine line)
 {
-    private const int FollowMs = 30_000, LookEveryMs = 500, NodeTimeoutMs = 3000;
+    private const int FollowMs = 30_000, PollEveryMs = 500, NodeTimeoutMs = 3000;
 
     public static readonly MachineCommand Command = new("clients", "",
         "Shows the ports for clients, or changes them on all machines. Only the clients of a port that closes are disconnected.",
@@ -89,7 +89,7 @@ internal sealed class ClientsCommand(CommandLine line)
             return nodes.Length == 0;
         }
 
-        if (Polling.Until(HaveFollowed, FollowMs, LookEveryMs)) return;
+        if (Polling.Until(HaveFollowed, FollowMs, PollEveryMs)) return;
         throw new MachineException($"The cluster has stored the change, but {nodes[0]} has not followed. See '{line.Typed("status")}'.");
     }
 }

@@ -125,10 +125,7 @@ internal static class RotateCommand
     {
         line.Warn("The rotation has printed no new password yet. Finishing it locks out the clients with the old "
             + $"one. The new one is then in {line.Machine.SecretFile(MachineSecrets.Password)}.");
-        if (!line.Console.IsInteractive) return;
-        line.Console.Write("Finish it anyway? (type 'yes' to accept): ");
-        line.Console.Flush();
-        if (line.Console.ReadLine()?.Trim() == "yes") return;
+        if (Consent.Accepts(line, "Finish it anyway?")) return;
         throw new MachineException($"The old password still works. To get the new one, run '{line.Typed("rotate password")}' again.",
             ErrorCode.NotConfirmed);
     }
