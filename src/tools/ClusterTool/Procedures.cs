@@ -8,7 +8,7 @@ namespace Hexad.ClusterTool;
 
 /// <summary>
 /// The long procedures that the service shares with the cluster tool. They ask no questions, write their steps to a log, and return null
-/// or their error. This is the only place where the errors that such a procedure has reported become a value.
+/// or their error. <see cref="Run"/> turns the errors that such a procedure has reported into that value.
 /// </summary>
 public static class Procedures
 {
