@@ -54,13 +54,6 @@ public sealed class GoalStore(Endpoint member, Credentials login, CommandText co
         return null;
     }
 
-    /// <summary>The same with an observation of all nodes. It needs no quorum. The result is null exactly if there is an error.</summary>
-    public ManagedState? Observe(out ClusterError? error)
-    {
-        using var watch = new NodeWatch(login);
-        return Observe(watch, out error);
-    }
-
     /// <summary>Why the manager keeps failing, or lets no new node join; null if it reports neither.</summary>
     public string? WhyManagerFails() => Read(out _)?.Status switch
     {
@@ -127,20 +120,6 @@ public sealed class GoalStore(Endpoint member, Credentials login, CommandText co
         ObservedCluster cluster = watch.Observe(goal.Addresses).Cluster;
         if (cluster.Nodes.Count > 0) return new ManagedState(goal, status, cluster);
         fault = $"No member responds at these addresses: {string.Join(", ", goal.Addresses)}.";
-        return null;
-    }
-
-    internal ManagedState? Observe(NodeWatch watch, out ClusterError? error)
-    {
-        if (Read(out error) is not var (goal, status))
-        {
-            error ??= NotManaged;
-            return null;
-        }
-
-        ObservedCluster cluster = watch.Observe(goal.Addresses).Cluster;
-        if (cluster.Nodes.Count > 0) return new ManagedState(goal, status, cluster);
-        error = new ClusterError($"No member responds at these addresses: {string.Join(", ", goal.Addresses)}.", FailureCode.Unreachable);
         return null;
     }
 
