@@ -85,7 +85,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials login, ClusterLo
         {
             ManagedState? state = Store.Observe(watch, out string fault);
             if (state is not null && isDone(state)) return true;
-            string text = state is null ? error!.Message : $"{state.Status.Phase}: {state.Status.Text}";
+            string text = state is null ? fault : $"{state.Status.Phase}: {state.Status.Text}";
             bool isNew = printed.Add(text);
             if (isNew) log.Step($">>> {text}");
             if (isNew || state?.Cluster.Nodes.Any(static node => node.IsLoading || node.Info["master_sync_in_progress"] == "1") == true)
