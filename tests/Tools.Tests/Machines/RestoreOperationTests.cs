@@ -13,6 +13,7 @@ using static Hexad.Tools.Tests.SimulatedMachines;
 
 namespace Hexad.Tools.Tests;
 
+[Trait("length", "long")]
 public sealed class RestoreOperationTests
 {
     private const int LongPauseMs = ApprovedRestore.PatienceMs + 10_000;
@@ -26,7 +27,7 @@ public sealed class RestoreOperationTests
         from isSharded in (bool[])[false, true]
         select new TheoryDataRow<Loss, RestoreStage?, bool>(loss, stage, isSharded)
         {
-            Traits = stage == RestoreStage.Keys && !isSharded ? [] : new() { ["stage"] = ["soak"] },
+            Traits = (loss, stage, isSharded) is (Loss.Terminal, RestoreStage.Keys, false) ? [] : new() { ["stage"] = ["soak"] },
         };
 
     [Theory, MemberData(nameof(Losses))]
@@ -56,10 +57,10 @@ public sealed class RestoreOperationTests
         Assert.Equal(stage == RestoreStage.Changes, StreamOf(scene) != stream);
     });
 
-    [Theory]
+    [Theory, Trait("stage", "soak")]
     [InlineData(false, "")]
-    [InlineData(true, "", Traits = ["stage", "soak"])]
-    [InlineData(false, " --in-terminal", Traits = ["stage", "soak"])]
+    [InlineData(true, "")]
+    [InlineData(false, " --in-terminal")]
     public void A_restore_outlasts_a_rotation(bool isSharded, string options) => Play(machines =>
     {
         var scene = new RestoreScene(machines, isSharded, isBucket: false);
@@ -71,11 +72,11 @@ public sealed class RestoreOperationTests
         Assert.Equal(KeyCount, scene.CountOf("saved"));
     });
 
-    [Theory]
+    [Theory, Trait("stage", "soak")]
     [InlineData(false, true)]
-    [InlineData(false, false, Traits = ["stage", "soak"])]
-    [InlineData(true, true, Traits = ["stage", "soak"])]
-    [InlineData(true, false, Traits = ["stage", "soak"])]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
     public void A_restore_outlasts_a_failover(bool isSharded, bool losesPower) => Play(machines =>
     {
         var scene = new RestoreScene(machines, isSharded);
@@ -116,7 +117,7 @@ public sealed class RestoreOperationTests
     [Theory]
     [InlineData("", true)]
     [InlineData(" --in-terminal", true, Traits = ["stage", "soak"])]
-    [InlineData(" --in-terminal", false)]
+    [InlineData(" --in-terminal", false, Traits = ["stage", "soak"])]
     public void A_stopped_restore_is_a_finding_whose_command_finishes_it(string options, bool isTerminated) => Play(machines =>
     {
         var scene = new RestoreScene(machines);
@@ -176,7 +177,7 @@ public sealed class RestoreOperationTests
         Assert.Equal(KeyCount, scene.CountOf("newer"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_refusal_is_a_finding_only_after_a_write() => Play(static machines =>
     {
         var scene = new RestoreScene(machines, isBucket: false);
