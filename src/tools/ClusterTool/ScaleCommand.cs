@@ -35,15 +35,15 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         {
             scaleLock.Acquire();
             using var round = new ScaleRound(_endpoints, request, log, measuresSlots: decision is NeedsSlotBytes);
-            Membership survey = round.Membership;
+            Membership observation = round.Membership;
             // A run whose arguments do not fit must not displace an earlier one.
-            Decision? obstacle = round.Ambiguity ?? _reconciler.CheckRequirements(survey) ?? scaleLock.Precedence(round);
-            decision = _reconciler.Next(survey, Ambient.NowMs, obstacle);
+            Decision? obstacle = round.Ambiguity ?? _reconciler.CheckRequirements(observation) ?? scaleLock.Precedence(round);
+            decision = _reconciler.Next(observation, Ambient.NowMs, obstacle);
             if (_reconciler.Target is { } target) NoteOnce($"*** Goal: {target}");
             if (decision is Step && scaleLock.IsUnavailable)
                 NoteOnce("*** Without CLIENT SETNAME and CLIENT LIST, this run has no lock. Start no other run until it has ended.");
             if (decision is Step step && (scaleLock.Doubt ?? Take(step, round)) is { } failure)
-                decision = _reconciler.Next(survey, Ambient.NowMs, failure);
+                decision = _reconciler.Next(observation, Ambient.NowMs, failure);
             switch (decision)
             {
                 case Step when request.DryRun: return 0;
@@ -107,21 +107,9 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             CountsSlotsAlike = true,
             Weights = [.. round.Nodes.Where(static node => !node.IsReplica).Except(kept).Select(static node => $"{node.Id}=0")],
         };
-        return kept.Where(static node => node.Slots.Count == 0).All(node => CopyFunctions(source, node))
+        return kept.Where(static node => node.Slots.Count == 0).All(node => FunctionCopy.Run(source, node))
             && new ReshardCommands(rebalance, log).Rebalance(source.Endpoint) == 0;
     }
-
-    internal static bool CopyFunctions(ClusterNode from, ClusterNode to)
-    {
-        if (!from.Knows("function")) return true;
-        if (!from.Ask(out Reply dump, "FUNCTION", "DUMP")) return false;
-        byte[][] restore = ["FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), dump.Bytes, "FLUSH"u8.ToArray()];
-        // A standby's shard that has had slots before refuses the write, and copies the functions from the shard of slot 0 by itself.
-        return to.CallAll([restore], isAccepted: _ => IsInStandby(from)) is not null;
-    }
-
-    private static bool IsInStandby(ClusterNode node) => node.TryRequest(out Reply status, out _, "CLUSTER", "STANDBY", "STATUS")
-        && StandbyStatus.Of(name => status.Find(name)?.Text) is { IsStandby: true };
 
     private bool Close(ClusterNode member, IEnumerable<string> slots)
     {

@@ -10,7 +10,8 @@ public sealed class TakeoverWatchTests
 {
     private const long StepMs = 1000, HourMs = 3_600_000, DelayMs = 15_000;
 
-    private static readonly ServiceHealth Healthy = new(null, []), Failing = new(null, ["backup: no upload"]), Silent = new("refused", []);
+    private static readonly ServiceHealth Healthy = new(null, []), Silent = new("refused", []);
+    private static readonly ServiceHealth Failing = new(null, [DutyFailure.Parse("backup: no upload")]);
 
     private readonly TakeoverWatch _watch = new("b");
     private BackupAssignment _present = new(4, "a", "s3://backups/shop");
@@ -94,9 +95,9 @@ public sealed class TakeoverWatchTests
     private long? TakeoverWithin(long limitMs)
     {
         var reader = new RegisteredReader("backup", "id", "", "", _idleMs, 0, _uploadedMs, $"hexad-backup:{_present.ReaderName}");
-        var sight = new BackupSight(_present, _goal, [reader], _takesWrites);
+        var observation = new BackupObservation(_present, _goal, [reader], _takesWrites);
         for (long startMs = _nowMs; _nowMs - startMs < limitMs; _nowMs += StepMs)
-            if (_watch.IsProofDue(sight, () => _service, _nowMs) && _watch.NoteProof(_passesProof, _nowMs)) return _nowMs - startMs;
+            if (_watch.IsProofDue(observation, () => _service, _nowMs) && _watch.NoteProof(_passesProof, _nowMs)) return _nowMs - startMs;
         return null;
     }
 }

@@ -39,10 +39,10 @@ internal static class Regressions
         new("join-during-restore", Sharded("JoinDuringRestore"), ManagedEvent.CommandsOverlapped),
         new("rotation-without-one", Sharded("RotateWithoutOne"), ManagedEvent.RotationMissed),
         new("lost-expirations", SingleShard("RestoreAfterFlush --plant RestoreWithoutExpirations"), Rule.NoFalseOk),
-        new("abandoned-restore", SingleShard("AbandonRestore"), KnownFault.HalfRestoreIsOk),
-        new("abandoned-rotation", SingleShard("AbandonRotation"), KnownFault.AbandonedRotationStaysOpen),
-        new("abandoned-switch", SingleShard("AbandonSwitch"), KnownFault.AbandonedSwitchStaysSealed),
-        new("rotation-during-restore", SingleShard("RotationDuringRestore"), KnownFault.RotationEndsRestore),
+        new("abandoned-rotation", SingleShard("AbandonRotation"), ManagedEvent.CommandAbandoned),
+        new("abandoned-switch", SingleShard("AbandonSwitch"), ManagedEvent.CommandAbandoned),
+        new("abandoned-restore", SingleShard("AbandonRestore"), ManagedEvent.CommandAbandoned),
+        new("rotation-during-restore", SingleShard("RotationDuringRestore"), ManagedEvent.CommandsOverlapped),
     ];
 
     /// <summary><c>make soak</c> plays these.</summary>
@@ -56,9 +56,9 @@ internal static class Regressions
         new("unsent-history", Sharded("LeaveFailingBucket"), ManagedEvent.UnsentHistoryKept),
         new("stuck-backup", Sharded("CutOffFromBucket"), ManagedEvent.BackupTakenOver),
         new("abandoned-drain", SingleShard("AbandonDrain"), ManagedEvent.CommandAbandoned, ManagedEvent.Drained),
-        new("switch-during-restore", SingleShard("SwitchDuringRestore"), KnownFault.SwitchEndsRestore),
-        new("rotation-during-switch", SingleShard("RotationDuringSwitch"), KnownFault.RotationEndsSwitch),
-        new("drain-during-rotation", SingleShard("DrainDuringRotation"), KnownFault.DrainEndsRotation),
+        new("switch-during-restore", SingleShard("SwitchDuringRestore"), ManagedEvent.CommandsOverlapped),
+        new("rotation-during-switch", SingleShard("RotationDuringSwitch"), ManagedEvent.CommandsOverlapped),
+        new("drain-during-rotation", SingleShard("DrainDuringRotation"), ManagedEvent.CommandsOverlapped),
         new("unfenced-manager", Sharded("TwoManagers --plant UnfencedManager"), Rule.NoDestruction),
         new("unsynced-secret", Sharded("RotateSecrets,RotateSecrets+Blackout --plant UnsyncedSecret"), Rule.NoDeadEnd),
         new("single-shard",

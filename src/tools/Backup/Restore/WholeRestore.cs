@@ -14,7 +14,7 @@ namespace Hexad.Backup;
 public sealed record ChosenBackup(string Place, string? Position);
 
 /// <summary>A point, with the newest users and options of the whole backup, if it has any, and the time when they were saved.</summary>
-public sealed record BackupSurvey(ChosenBackup Point, byte[]? Settings, long SettingsUnixMs)
+public sealed record InspectedBackup(ChosenBackup Point, byte[]? Settings, long SettingsUnixMs)
 {
     /// <summary>The time of the data; null for a backup of one time.</summary>
     public long? DataUnixMs { get; init; }
@@ -24,20 +24,21 @@ public sealed record BackupSurvey(ChosenBackup Point, byte[]? Settings, long Set
 public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
 {
     /// <summary>Reads no dump, unless the choice of the time needs one. Null after an error, which is printed.</summary>
-    public BackupSurvey? Survey(string place)
+    public InspectedBackup? Observe(string place)
     {
-        BackupSurvey? survey = null;
+        InspectedBackup? observation = null;
         Use(place, (path, files) =>
         {
-            survey = Survey(path, files);
+            observation = Observe(path, files);
             return 0;
         });
-        return survey;
+        return observation;
     }
 
-    /// <summary>False after an error, which is printed.</summary>
-    public bool Run(Endpoint node, ChosenBackup point) => Use(point.Place, (path, files) =>
-        new RestoreCommand(request with { Until = point.Position }, log) { Storage = files, IsForNewCluster = true }.Run(node, path)) == 0;
+    /// <summary>Returns null, or the error.</summary>
+    public ClusterError? Run(Endpoint node, ChosenBackup point) => Procedures.Run(log, () => Use(point.Place, (path, files) =>
+        new RestoreCommand(request with { Until = point.Position }, log) { Storage = files, IsForNewCluster = true }
+            .Run(node, path)) == 0);
 
     // A snapshot can need an older key than the index. Without this, that would show only after all machines have joined.
     private static void RequireManifest(HistoryFolder history, IEnumerable<HistorySnapshot> snapshots)
@@ -71,22 +72,23 @@ public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
         }
     }
 
-    private BackupSurvey Survey(string path, BackupFiles files)
+    private InspectedBackup Observe(string path, BackupFiles files)
     {
         var history = new HistoryFolder(path, files);
         if (!history.Exists && request is { Until: null, BeforeFlush: false })
         {
             List<BackupDump> dumps = new BackupFolder(path, files).Read(out string fault) ?? throw new InvalidDataException(fault);
-            return new BackupSurvey(new ChosenBackup(path, null), dumps.FirstOrDefault()?.Settings, 0);
+            return new InspectedBackup(new ChosenBackup(path, null), dumps.FirstOrDefault()?.Settings, 0);
         }
 
         var time = new RestoreTime(request, log, history, cluster: null);
         (HistoryIndex index, HistorySpan span, ReplayEnd point) = time.Find();
         RequireManifest(history, span.Snapshots.Where(snapshot => snapshot.Stamp <= point.Stamp));
         string LaterRestore(string options) => log.Commands.Restore("", $"{Invocation.Word(path)} {options}");
-        if (time.FlushesBeforeLatest is { } flushes) new FlushAdvice(request, log).NameLast(flushes, LaterRestore);
+        if (time.FlushesBeforeLatest is { } flushes)
+            foreach (string warning in new FlushAdvice(request, log).OfLast(flushes, LaterRestore)) log.Warn(warning);
         SettingsRecord? newest = NewestSettings(history, index);
-        return new BackupSurvey(new ChosenBackup(path, $"{point.Position}"), newest?.Settings, newest?.UnixMs ?? 0)
+        return new InspectedBackup(new ChosenBackup(path, $"{point.Position}"), newest?.Settings, newest?.UnixMs ?? 0)
         {
             DataUnixMs = point.Stamp,
         };

@@ -12,7 +12,7 @@ namespace Hexad.ClusterTool;
 /// Observes nodes again and again over the same connections, all at once. A node that has failed is dialed in the background, so a dead
 /// machine delays only one observation.
 /// </summary>
-internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
+internal sealed class NodeWatch(Credentials credentials) : IDisposable
 {
     private readonly Dictionary<string, ClusterNode> _open = [];
     private readonly Dictionary<string, Task<ClusterNode?>> _dialing = [];
@@ -21,14 +21,14 @@ internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
     public IReadOnlyList<ClusterNode> Nodes => [.. _open.Values];
 
     /// <summary>Observes the listed nodes, and the other members of their cluster.</summary>
-    public Membership Survey(IEnumerable<string> addresses)
+    public Membership Observe(IEnumerable<string> addresses)
     {
         string[] listed = [.. addresses];
-        List<ObservedNode> nodes = Observe(listed);
-        var survey = new Membership(listed, nodes);
-        string[] others = [.. survey.Unlisted.Select(static view => view.Address).Distinct()];
+        List<ObservedNode> nodes = ObserveNodes(listed);
+        var observation = new Membership(listed, nodes);
+        string[] others = [.. observation.Unlisted.Select(static view => view.Address).Distinct()];
         foreach (string address in _open.Keys.Concat(_dialing.Keys).Except(listed).Except(others).ToArray()) Close(address);
-        return others.Length == 0 ? survey : new Membership(listed, [.. nodes, .. Observe(others)]);
+        return others.Length == 0 ? observation : new Membership(listed, [.. nodes, .. ObserveNodes(others)]);
     }
 
     public void Dispose()
@@ -36,7 +36,7 @@ internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
         foreach (string address in _open.Keys.Concat(_dialing.Keys).ToArray()) Close(address);
     }
 
-    private List<ObservedNode> Observe(string[] addresses)
+    private List<ObservedNode> ObserveNodes(string[] addresses)
     {
         List<(string Address, Task<(ClusterNode, ObservedNode)?> Answer)> asked = [];
         foreach (string address in addresses)
@@ -67,7 +67,6 @@ internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
 
     private static (ClusterNode, ObservedNode)? Ask(ClusterNode? node)
     {
-        node?.ReportTo(ClusterLog.Quiet());
         if (node?.LoadView() == true && node.Observe([.. NodeFit.Options, "cluster-machine"]) is { MissingAnswer: null } observed)
             return (node, observed with { Location = LocationOf(observed) });
         node?.Dispose();
@@ -79,7 +78,7 @@ internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
         node.Options.GetValueOrDefault("cluster-machine") is [_, ..] machine ? machine : node.Location.Machine);
 
     private ClusterNode? Dial(string address) =>
-        Endpoint.TryParse(address, out Endpoint endpoint) ? ClusterNode.Load(endpoint, ClusterLog.Quiet(), credentials()) : null;
+        Endpoint.TryParse(address, out Endpoint endpoint) ? NodeLoader.Load(endpoint, credentials, out _) : null;
 
     private void Redial(string address) => _dialing[address] = Ambient.Start(() => Dial(address));
 

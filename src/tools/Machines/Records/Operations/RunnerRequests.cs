@@ -1,0 +1,49 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Whether a machine's service can run a kind of operation.</summary>
+internal enum RunnerSupport
+{
+    Silent,
+    TooOld,
+    Supported,
+}
+
+/// <summary>What a verb asks the runners of the machines.</summary>
+internal static class RunnerRequests
+{
+    /// <summary>The reply has the kinds that the service can run. It also makes its runner look for work at once.</summary>
+    public const string Kinds = "OPERATIONS";
+
+    private const int AnswerMs = 4000;
+
+    /// <summary>By the address of each machine.</summary>
+    public static Dictionary<string, RunnerSupport> Ask(MachineDirectory machine, IEnumerable<string> addresses, OperationKind kind)
+    {
+        var calls = addresses.Distinct().ToDictionary(static it => it, it => Ambient.Start(() => AskOne(machine, it, kind)));
+        Ambient.Wait(Task.WhenAll(calls.Values), AnswerMs);
+        return calls.ToDictionary(static it => it.Key,
+            static it => it.Value.IsCompleted ? Ambient.ResultOf(it.Value) : RunnerSupport.Silent);
+    }
+
+    private static RunnerSupport AskOne(MachineDirectory machine, string address, OperationKind kind)
+    {
+        try
+        {
+            string[] kinds = Peers.Call(machine, machine.Settings.ServiceAt(address), Kinds);
+            return kinds.Contains($"{kind}") ? RunnerSupport.Supported : RunnerSupport.TooOld;
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            bool isUnknown = e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
+            return isUnknown ? RunnerSupport.TooOld : RunnerSupport.Silent;
+        }
+    }
+}

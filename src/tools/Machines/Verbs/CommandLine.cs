@@ -1,0 +1,138 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>An option of a command. <paramref name="Value"/> names its value in the help, and is empty if it takes none.</summary>
+internal sealed record Flag(string Name, string Value, string Help) : OptionHelp(Name, Value, Help)
+{
+    /// <summary>Its value if none follows it; null if one must.</summary>
+    public string? Implied { get; init; }
+}
+
+/// <summary>A command such as <c>hexad init</c>. Each takes <c>--dir</c> and <c>--help</c>.</summary>
+/// <param name="Name">The argument after <c>hexad</c>.</param>
+/// <param name="Argument">Its argument in the help; empty if it takes none.</param>
+/// <param name="Summary">What it does.</param>
+/// <param name="Flags">Its other options.</param>
+/// <param name="Body">Returns the exit code. The message of an expected exception is printed.</param>
+internal sealed record MachineCommand(string Name, string Argument, string Summary, Flag[] Flags, Func<CommandLine, int> Body)
+{
+    private static readonly Flag Folder = new("--dir", "DIRECTORY",
+        $"The machine's directory (default: ${MachineDirectory.Variable}, or {MachineDirectory.PackagePath})");
+
+    /// <summary>The arguments of a typical call, after the verb; one call on each line.</summary>
+    public required string Example { get; init; }
+
+    /// <summary>How many words <see cref="Argument"/> stands for at most.</summary>
+    public int MaxArguments { get; init; } = 1;
+
+    /// <inheritdoc cref="ProgramHelp.Choices"/>
+    public string[] Choices { get; init; } = [];
+
+    public Flag[] AllFlags => [.. Flags, Folder];
+
+    public ProgramHelp Help => new(Name, Argument, Summary, AllFlags, Example) { Choices = Choices };
+
+    public int Run(string[] arguments, ToolConsole console) => VerbRun.Run(this, arguments, console);
+}
+
+/// <summary>The arguments of a <see cref="MachineCommand"/>. Invalid ones cause a <see cref="MachineException"/>.</summary>
+internal sealed class CommandLine
+{
+    private readonly List<(string Name, string Value)> _flags;
+
+    public CommandLine(MachineCommand command, string[] arguments, ToolConsole console)
+    {
+        (Verb, Console) = (command.Name, console);
+        (Arguments, _flags) = new VerbParser(command).Parse(arguments);
+        Directory = MachineDirectory.Choose(Value("--dir"));
+    }
+
+    public string Verb { get; }
+
+    public ToolConsole Console { get; }
+
+    /// <summary>What <c>--json</c> prints at the end.</summary>
+    public ClusterReport Report { get; } = new();
+
+    /// <summary>The words that belong to no option.</summary>
+    public string[] Arguments { get; }
+
+    /// <summary>The first of the <see cref="Arguments"/>.</summary>
+    public string? Argument => Arguments.FirstOrDefault();
+
+    /// <summary>The directory, which need not exist.</summary>
+    public MachineDirectory Directory { get; }
+
+    /// <summary>The directory, which must be that of a machine.</summary>
+    public MachineDirectory Machine
+    {
+        get
+        {
+            try
+            {
+                _ = Directory.Settings;
+                return Directory;
+            }
+            catch (UnauthorizedAccessException)
+            {
+                throw new MachineException($"This user may not read {Directory.Root}. Use sudo.", ErrorCode.PermissionDenied);
+            }
+            catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+            {
+                if (Retirement.HasRetired(Directory))
+                    throw new MachineException(Retirement.Explanation(Directory), ErrorCode.NoMachine);
+                throw new MachineException($"{Directory.Root} is not the directory of a machine. Run 'hexad create' or 'hexad join', or "
+                    + $"name the directory with --dir or {MachineDirectory.Variable}.", ErrorCode.NoMachine);
+            }
+        }
+    }
+
+    /// <summary>Commands of the other tools for the same directory.</summary>
+    public CommandText Commands => ClusterLog.CommandsFor(CommandLineForm.Verbs) with
+    {
+        Program = name => (Value("--dir") is { } dir ? $"{MachineDirectory.Variable}={Invocation.Word(dir)} " : "") + Invocation.Of(name),
+        MachineFrame = new CommandFrame(Invocation.Command, Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : ""),
+    };
+
+    public bool Has(string flag) => Value(flag) is not null;
+
+    public string? Value(string flag) => Values(flag).LastOrDefault();
+
+    public string[] Values(string flag) => [.. _flags.Where(given => given.Name == flag).Select(static given => given.Value)];
+
+    public int? Number(string flag, int min, int max) => Value(flag) is not { } text ? null
+        : int.TryParse(text, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max ? number
+        : throw MachineException.Usage($"{flag} needs a number from {min} to {max}{Not(text)}.");
+
+    public long? DurationMs(string flag) => Value(flag) is not { } text ? null
+        : TimeText.DurationMsOf(text) is >= 1000 and long ms ? ms
+        : throw MachineException.Usage($"{flag} needs a duration such as 30s, 10m or 2h{Not(text)}.");
+
+    /// <summary>Another command for the same directory, as the operator has to type it.</summary>
+    public string Typed(string arguments) => Commands.MachineFrame.Around(arguments);
+
+    /// <summary>The given options for <see cref="Typed"/>, with another value for one of them.</summary>
+    public string FlagsWith(string flag, string value) => string.Join(' ',
+        from given in _flags
+        where given.Name != "--dir"
+        let text = given.Name == flag ? value : given.Value
+        select text.Length == 0 ? given.Name : $"{given.Name} {Invocation.Word(text)}");
+
+    /// <summary>Prints a line at once.</summary>
+    public void Print(string line)
+    {
+        Console.WriteLine(line);
+        Console.Flush();
+    }
+
+    private static string Not(string value) => ProgramHelp.MayRepeat(value) ? $", not '{value}'" : "";
+}

@@ -1,0 +1,91 @@
+using System.Linq;
+using System.Net;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad drain</c> changes the goal, and waits for the manager and for the machine's <see cref="RetirementDuty"/>.</summary>
+internal static class DrainCommand
+{
+    private const int PatienceMs = 300_000, RetirementMs = 30_000, PollEveryMs = 200;
+
+    private const string CutOffWarning = "If it returns, it stops as soon as a machine of the cluster reaches it.\n"
+        + "Until then, lost machines that reach each other can form the old cluster again, and acknowledge writes that this one never "
+        + "gets. Nothing here can prevent that: keep them off, or take them out of all clients and load balancers.";
+
+    public static readonly MachineCommand Command = new("drain", "MACHINE", """
+        Moves all data off the machine with this address, and takes it out. It then deletes its secrets, and stops.
+        If this command is interrupted, the cluster goes on by itself.
+        """,
+        [
+            new("--lost", "", "The machine is gone for good"), new("--cancel", "", "Keeps a machine whose drain has not finished"),
+            new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines"), Consent.Yes, VerbRun.Json,
+        ],
+        Run)
+    { Example = "10.0.0.4\n10.0.0.3 --lost" };
+
+    private static int Run(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        string name = IPAddress.TryParse(line.Argument, out IPAddress? address) ? $"{address}"
+            : throw MachineException.Usage($"Name the machine by its IP address, as '{line.Typed("status")}' lists it.");
+        bool isLost = line.Has("--lost");
+        using NodeSession node = NodeSession.ToCluster(machine);
+        node.RequireCluster();
+        ClusterLog log = line.Log(line.Commands);
+        ManagedCluster cluster = node.Manage(log);
+        if (line.Has("--cancel"))
+        {
+            if (!cluster.CancelDrain(name, out bool isLeaving)) return 1;
+            if (!isLeaving) throw new MachineException($"{name} is not being drained.");
+            line.Print($"{name} stays, and gets its share again.");
+            return 0;
+        }
+
+        if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true, IsBucket: false } backup && backup.Machine == name)
+        {
+            string advice = $"The backup is written on {name}. Run 'hexad backup {Invocation.Word(backup.Target)}' on another machine";
+            if (!isLost) throw new MachineException($"{advice} first, or 'hexad backup off'. Nothing was changed.");
+            log.Warn($"*** {advice}.");
+        }
+
+        line.ShowProgress($"Draining {name}");
+        // Other work may be waiting for the lost machine.
+        if (!isLost) OperationGate.Guard(line, node, OperationKind.Drain, cluster);
+        bool mayHaveBacklog = !isLost && machine.FindSecret(BackupTarget.KeySecret) is not null && node.KnownGoal()?.Find(name) is not null;
+        string? rescue = mayHaveBacklog ? UploadBacklog.Await(line, name) : null;
+        bool uploads = BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsBucket: true } own && own.Machine == name;
+        if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(line, cluster, name)) return 1;
+        if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, PollEveryMs))
+            throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
+        line.Print(isLost
+            ? $"{name} is out of the cluster. {CutOffWarning}\n"
+                + $"If strangers may get its disk, replace all secrets: {line.Typed($"rotate --stolen {name}")}"
+            : rescue is not null ? $"{name} is out of the cluster, and has stopped. Keep its directory. {rescue}"
+            : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
+        line.Print(ConnectCommand.StaleListNotice(line, name));
+        if (uploads && !isLost) line.Print("It has written the backup, so first wait until 'hexad status' is OK on another machine.");
+        return 0;
+    }
+
+    private static bool AwaitRemoval(CommandLine line, ManagedCluster cluster, string name)
+    {
+        // Without a quorum, a node's copy of the goal may be from before the drain.
+        bool hasBegun = false;
+        return cluster.Await(state =>
+        {
+            if (state.Goal.Find(name) is not { } leaving) return true;
+            if (hasBegun && leaving.Stays) throw new MachineException($"The drain has been canceled, and {name} stays.");
+            int copies = state.NodesOf(leaving).Count(static node => node.Serves || node.Self.IsSlave);
+            line.ShowProgress($"Draining {name}{(copies > 0 ? $": {copies} of its nodes in use" : "")}");
+            hasBegun = !leaving.Stays;
+            return false;
+        }, PatienceMs);
+    }
+
+    private static bool HasStopped(MachineDirectory machine, string name) =>
+        name == machine.Settings.Address ? !ServiceLock.IsRunning(machine) : !ServiceHealth.Of(machine, name).Answers;
+}

@@ -1,0 +1,64 @@
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad operations</c></summary>
+internal static class OperationsVerb
+{
+    private static readonly Flag Cancel = new("--cancel", "", "Asks a running operation to stop, and waits for its end");
+    private static readonly Flag Dismiss = new("--dismiss", "", "Forgets a failed or abandoned operation, and undoes nothing");
+
+    public static readonly MachineCommand Command = new(OperationStatus.Verb, "[ID]", """
+        Lists the long operations, such as a restore, that are running, have failed, or have just ended.
+        With an id, it prints the output of that operation until it ends, and returns its exit code.
+        """, [Cancel, Dismiss, VerbRun.Json], Run)
+    { Example = "5f3a9c01\n5f3a9c01 --dismiss" };
+
+    private static int Run(CommandLine line)
+    {
+        if (line.Has(Cancel.Name) && line.Has(Dismiss.Name)) throw MachineException.Usage("--cancel and --dismiss are separate commands.");
+        if (line.Argument is null) ToolCall.Forbid(line, $"{OperationStatus.Verb} ID", Cancel, Dismiss);
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        node.RequireCluster();
+        var observation = OperationObservation.Known(line.Machine, node);
+        bool IsMeant(Operation operation) => operation.Id == line.Argument;
+        if (observation.Recorded.Find(IsMeant) is { } own) return Handle(line, node, own);
+        List<RegionOperations> regions = RegionOperations.OfOthers(line.Machine, node);
+        IEnumerable<Operation> shared = regions.SelectMany(static it => it.Recorded).Where(static it => Conflicts.SpansRegions(it.Kind));
+        if (line.Argument is null)
+            return Show(line, [.. observation.Recorded.Where(static it => it.HasEnded), .. observation.Unfinished, .. shared]);
+        RegionOperations region = regions.Find(it => it.Recorded.Exists(IsMeant))
+            ?? throw new MachineException($"The cluster has no operation with that id. To list them: {line.Typed(OperationStatus.Verb)}");
+        using var other = new NodeSession(line.Machine, [region.Node]);
+        return Handle(line, other, region.Recorded.First(IsMeant));
+    }
+
+    private static int Handle(CommandLine line, NodeSession node, Operation operation)
+    {
+        if (line.Has(Dismiss.Name))
+            return Show(line, [OperationObservation.Amend(node, operation.Id, stored => Dismissed(line, stored)) ?? operation]);
+
+        var watch = new OperationWatch(line, node, line.Log(line.Commands));
+        if (!line.Has(Cancel.Name)) return watch.Conclude(watch.Follow(operation));
+        operation = watch.Follow(OperationObservation.Amend(node, operation.Id, static stored => stored.AskedToCancel()) ?? operation);
+        if (operation.State == OperationState.Done) throw new MachineException($"The {operation.Title} has been completed.");
+        return operation.IsActive ? watch.Conclude(operation) : Show(line, [operation]);
+    }
+
+    private static Operation Dismissed(CommandLine line, Operation stored) => stored.HasEnded || stored.NeedsOperator(Ambient.UnixMs)
+        ? stored.Dismissed(Ambient.UnixMs)
+        : throw new MachineException(
+            $"The {stored.Title} is under way. To stop it: {line.Typed($"{OperationStatus.Verb} {stored.Id} {Cancel.Name}")}");
+
+    private static int Show(CommandLine line, IEnumerable<Operation> operations)
+    {
+        List<OperationStatus> listed = OperationStatus.Of(operations, Ambient.UnixMs);
+        foreach (string text in listed.Select(static it => it.Summary).DefaultIfEmpty("No operation is under way.")) line.Print(text);
+        line.Report.Results.AddRange(listed.Select(static it => it.Result));
+        return 0;
+    }
+}

@@ -1,0 +1,132 @@
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad rotate</c> chooses the rounds for the <see cref="RotationWork"/>, and prints what the clients need.</summary>
+internal static class RotateCommand
+{
+    public static readonly MachineCommand Command = new("rotate", "password|authority|secrets", """
+        Replaces a secret on all machines, also those of a second region.
+        The service does the work, and goes on if this command or its machine is lost.
+        Most machines of each region must run. The others catch up.
+          password    The password of applications. The old one works until --finish.
+          authority   The certificate authority. The old one signs until --finish.
+          secrets     Those between nodes and between machines. All tokens become invalid.
+        """,
+        [
+            new("--finish", "", "Takes the old password or authority away, once all clients have the new one"),
+            OldClients.Option,
+            new("--forget-other-regions", "", "Leaves out the other regions from now on, since they are gone for good"),
+            .. TheftCommand.Flags, VerbRun.Json,
+        ],
+        static line => TheftCommand.IsMeant(line) ? new TheftCommand(line).Run() : Run(line))
+    { Example = "password\npassword --finish" };
+
+    private static int Run(CommandLine line)
+    {
+        if (line.Argument is not ((MachineSecrets.Password or MachineSecrets.Authority or "secrets") and string name))
+            throw MachineException.Usage("Name what to replace: password, authority or secrets.");
+        OldClients.CheckOption(line);
+        MachineDirectory machine = line.Machine;
+        DamagedSecrets.RequireNone(machine);
+        if (MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
+        line.ShowProgress($"Replacing the {name}");
+        using var regions = new Regions(machine);
+        using var node = NodeSession.ToCluster(machine);
+        if (line.Has("--forget-other-regions")) Regions.Forget(node.Call);
+        EarlierOperations.Await(line, node, OperationKind.Rotation);
+
+        var change = new SecretChange(machine, regions.AllServices);
+        change.Begin();
+        string[] arguments = line.Has("--finish") ? [name, "--finish"] : [name];
+        AuditLog.Write(machine, $"began 'rotate {string.Join(' ', arguments)}'");
+        string[] names = name == "secrets" ? Rotation.Internal : [name];
+        RotationRounds rounds = ChooseRounds(line, node, names);
+        string? ending = rounds == RotationRounds.Finish ? CheckFinish(line, node, name) : null;
+
+        var request = new RotationRequest(names, rounds, change.Ledger.Claim, Ledger.Hash(change.Ledger.Generation), AuditLog.Operator);
+        var run = new OperationRun(line, node, line.Log(line.Commands));
+        Operation operation = request.StoredIn(run.New(OperationKind.Rotation, arguments)).SignedBy(machine);
+        EarlierOperations.Replace(line, node, it => it.Kind == OperationKind.Rotation && RotationRequest.NamesIn(it).SequenceEqual(names));
+        // Without the ledger's versions, no other worker could tell which rounds are done.
+        if (run.Run(change.IsUnsealed ? operation with { Place = OperationPlace.Terminal } : operation) is not 0 and var exitCode)
+            return exitCode;
+
+        line.Print(ending ?? Conclusion(line, name, rounds));
+        if (rounds == RotationRounds.Finish && name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
+        return 0;
+    }
+
+    private static RotationRounds ChooseRounds(CommandLine line, NodeSession node, string[] names)
+    {
+        MachineDirectory machine = line.Machine;
+        RotationRounds rounds = names switch
+        {
+            [_] when line.Has("--finish") => RotationRounds.Finish,
+            [MachineSecrets.Password] => RotationRounds.Switch,
+            [MachineSecrets.Authority] when !machine.Certificates.AreOwn => RotationRounds.Offer,
+            _ => RotationRounds.All,
+        };
+        if (rounds == RotationRounds.Finish || !names.Any(name => Rotation.HasBegun(machine, name))) return rounds;
+        // The operator has revoked the password that the earlier rotation has printed.
+        if (rounds == RotationRounds.Switch && !Rotation.AwaitsNewPassword(machine) && !UserPasswords.IsValid(machine, node))
+            return RotationRounds.SwitchAnew;
+
+        line.Console.WriteError("Note: This continues an earlier rotation, and keeps the value that it has made. If that may have "
+            + "leaked, finish this rotation, and begin another.\n");
+        return rounds;
+    }
+
+    // The new value comes from this machine's files, and never through the record.
+    private static string Conclusion(CommandLine line, string name, RotationRounds rounds)
+    {
+        MachineDirectory machine = line.Machine;
+        if (name == "secrets") return "The secrets between nodes and between machines are new, and all earlier tokens are invalid.";
+        if (rounds == RotationRounds.All)
+        {
+            return "The authority between the machines' services is new. Clients and nodes use yours: to change that, edit "
+                + $"{machine.SecretFile(MachineSecrets.OwnAuthority)} on each machine, and restart its service.";
+        }
+
+        if (!Rotation.HasBegun(machine, name) || (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine)))
+            throw new MachineException($"The other machines have a new {name}, but this one has not. Repeat the command on another.");
+        string finish = line.Typed($"rotate {name} --finish");
+        return name == MachineSecrets.Password
+            ? $"{ClientAccess.Report(line)}\nGive all clients this new password. Then run '{finish}'."
+            : $"{machine.TrustFile} now has the old and the new authority. Give it to all clients. Then run '{finish}'.";
+    }
+
+    // Returns what is printed after the last round.
+    private static string CheckFinish(CommandLine line, NodeSession node, string name)
+    {
+        MachineDirectory machine = line.Machine;
+        string begin = line.Typed($"rotate {name}");
+        string result = Rotation.HasBegun(machine, name) ? $"Only the new {name} is accepted now."
+            : $"There is only one {name}. To replace it, run '{begin}'.";
+        if (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine))
+        {
+            ConfirmUnprintedPassword(line);
+        }
+        else if (name == MachineSecrets.Password && Rotation.HasBegun(machine, name) && !UserPasswords.IsValid(machine, node))
+        {
+            if (UserPasswords.HasOnlyFormer(machine, node))
+                throw new MachineException($"The new password has been revoked, so clients would have no password. First run '{begin}'.");
+            result = $"The new password has been revoked, so only those that were set by hand remain. To replace them, run '{begin}'.";
+        }
+
+        return result;
+    }
+
+    // A script may have taken the new password from the files, so only an operator is asked.
+    private static void ConfirmUnprintedPassword(CommandLine line)
+    {
+        line.Warn("The rotation has printed no new password yet. Finishing it locks out the clients with the old "
+            + $"one. The new one is then in {line.Machine.SecretFile(MachineSecrets.Password)}.");
+        if (Consent.Accepts(line, "Finish it anyway?")) return;
+        throw new MachineException($"The old password still works. To get the new one, run '{line.Typed("rotate password")}' again.",
+            ErrorCode.NotConfirmed);
+    }
+}

@@ -1,0 +1,242 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Options;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad create</c> and <c>hexad init</c> set the first machine of a cluster up, each with its own defaults.</summary>
+internal sealed class InitCommand(CommandLine line, Preset preset)
+{
+    private const string SingleShard = "--single-shard", Sharded = "--sharded";
+    private const int MaxNodeCount = 32, MaxPort = 55_000;
+
+    // One thread loads a shard, and a new copy is sent as a whole.
+    internal const long MaxAdvisedShardBytes = 25L << 30;
+
+    private static readonly Flag[] ClusterFlags =
+    [
+        new("--cacert", "FILE", "The private authority of your own certificates, which the nodes then trust too"),
+        new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below"),
+        new("--port", "PORT", "The port for clients, with which all others move (default: 6379)"),
+        new("--cache", "", "Evicts keys when memory is full, and keeps no log of changes"),
+        new("--backup", "DIRECTORY|URL", "Keeps a continuous backup there, or in s3://BUCKET/PREFIX"),
+        .. RebuildSource.Flags,
+        new("--standby-of", "TOKEN|FILE", "Makes this cluster the standby of the one that has printed the token"),
+        new("--nodes", "COUNT", "Nodes on each machine (default: 3)"),
+        new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory; a single shard: 77 %)"),
+        new("--replicas", "1|2", "Replicas of each shard (default: 1)"),
+        new("--no-spares", "", "Uses all nodes for data, so that lost copies wait for a new machine"),
+        new("--lost-after", "DURATION", "Silence after which a machine's copies are rebuilt (default: 10m)"),
+    ];
+
+    public static readonly Flag[] InitFlags =
+    [
+        .. NewMachine.Flags,
+        new(SingleShard, "", "One shard with three copies: faster, and any keys may meet in a script (advised up to 25 GB)"),
+        .. ClusterFlags,
+    ];
+
+    public static readonly Flag[] CreateFlags =
+    [
+        .. NewMachine.Flags,
+        new(SingleShard, "", "One shard with three copies (default, unless a backup or a standby's source has several)"),
+        new(Sharded, "", "Several shards, for more than 25 GB or one core; allows --nodes, --replicas and --no-spares"),
+        .. ClusterFlags,
+    ];
+
+    private readonly NewMachine _new = new(line);
+
+    // A container has the same command at each start. Programs take the token from the output of the first.
+    private readonly bool _hidesSecrets = line.Has("--foreground") && line.Directory.Exists && !Compatibility.InitPrintsSecrets.IsOn;
+
+    private MachineDirectory Machine => line.Directory;
+
+    /// <summary>Writes the directory, or checks the one of an earlier run.</summary>
+    public void SetUp()
+    {
+        // A restarted container may not mean to. The new cluster serves nobody until two machines have joined.
+        if (line.Has("--foreground") && !Machine.Exists && Retirement.HasRetired(Machine))
+            line.Console.WriteError("Warning: This machine was taken out of its cluster, and now begins a new, empty one.\n");
+        if (line.Has(SingleShard) && line.Has(Sharded)) throw new MachineException($"Give either {SingleShard} or {Sharded}.");
+        RebuildSource.CheckFlags(line);
+        JoinToken? token = line.Value("--standby-of") is { } text
+            ? JoinToken.Parse(Files.Exists(text) ? Files.ReadAllText(text) : text) : null;
+        if (Machine.Exists)
+        {
+            preset.RequireSame(line.Directory, line.Commands);
+            if (line.Has(Sharded) && Machine.IsSingleShard)
+                throw new MachineException($"This machine is set up already, for a single shard. See '{line.Typed("scale")}'.");
+            _new.RequireSame(WithOptions(Machine.Settings with { StandbyOf = token?.Cluster ?? Machine.Settings.StandbyOf }));
+            if (line.Value("--backup") is { } wanted && BackupTarget.FirstOf(Machine)?.Target != BackupTarget.Normalize(wanted))
+                throw new MachineException($"This machine is set up already. Use: {line.Typed($"backup {Invocation.Word(wanted)}")}");
+            return;
+        }
+
+        _new.RequireUnusedDirectory();
+        Invitation? source = token is null ? null : Invitation.Fetch(token);
+        var backup = RebuildSource.Read(line);
+        MachineSettings settings = WithOptions(Defaults(source, backup));
+        if (settings.IsCache && (source is not null || line.Has("--backup")))
+            throw new MachineException("A cache keeps no log of changes, which a backup and a standby need.");
+        if (line.Has(SingleShard)) settings = settings with { IsDivided = false };
+        if (settings.IsUndivided) RequireSingleShardFits(settings, source);
+        // Three machines of a divided cluster may have its three copies, as before the division.
+        else if (settings is { IsDivided: false, HasSpares: true }
+            && settings.NodeCount * (ClusterGoal.FewestMachines - 1) <= settings.ReplicaCount)
+            throw new MachineException("Three machines would have no spare node. Raise --nodes, or add --no-spares.");
+        _new.Reserve(settings).Dispose();
+        if (source is not null) MachinePorts.CheckSource(source.Settings);
+        Dictionary<string, string> secrets = SecretsFor(source);
+        backup?.AddSecrets(secrets, settings.Cluster);
+        _new.Write(settings, secrets, () =>
+        {
+            backup?.PlanFor(settings).Save(Machine);
+            StartupOptions.Adopt(Machine);
+            preset.Mark(Machine);
+            SetupMarks.MarkFounder(Machine, source?.Services ?? []);
+            if (line.Value("--backup") is not { } target) return;
+            foreach ((string name, string secret) in BackupTarget.ForInit(Machine, target, line.Print)) Machine.WriteSecret(name, secret);
+        });
+    }
+
+    /// <summary>What the operator needs next, once the service runs.</summary>
+    public void Report(MembershipState state)
+    {
+        MachineSettings settings = Machine.Settings;
+        line.Print($"{settings.Address} runs {NewMachine.Nodes(settings)}. {state.Text}");
+        if (_hidesSecrets && state.Phase == MembershipPhase.Member) return;
+        if (RebuildPlan.Of(Machine) is { } plan)
+        {
+            line.Print(string.Join('\n', plan.Remarks));
+        }
+        else if (state.Phase == MembershipPhase.Waiting)
+        {
+            ClusterGoal goal = Membership.GoalOf(settings, Enumerable.Repeat(settings.Address, ClusterGoal.FewestMachines));
+            long bytes = ClusterGoal.BytesThatFit(goal.ShardsFor(goal.Machines), settings.NodeMemoryBytes);
+            line.Print($"Three machines will hold {SizeText.Of(bytes)} of data, in {settings.ReplicaCount + 1} copies.");
+            if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
+        }
+
+        if (state.Phase == MembershipPhase.Waiting) ReportOptions(Preset.PendingOptionsOf(Machine));
+        ClientPorts ports = ClientPorts.Of(Machine);
+        string forClients = ports.HasSentinel ? $"{ports.PreferredPort} and {ports.SentinelPort}" : $"{ports.PreferredPort}";
+        line.Print($"""
+
+            Open the ports {MachinePorts.Ranges(settings)} between the machines, and {forClients} for clients.
+            {(_hidesSecrets ? StepsWithoutSecrets() : StepsWithSecrets(KnownServices(state)))}
+            After the joins, '{line.Typed("connect")}' prints settings with which clients survive the loss of a machine.
+            """);
+        if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
+        if (SavedSecrets.HaveConsent(Machine)) line.Print(SavedSecrets.Notice);
+    }
+
+    private void ReportOptions(IReadOnlyList<PresetOption> options)
+    {
+        if (options.Count == 0) return;
+        line.Print("\nThe cluster begins with these options, which CONFIG SET can change while it serves:");
+        foreach (PresetOption option in options) line.Print($"  {option.Name} {option.Value}: {option.Effect}");
+    }
+
+    // The nodes of a member that has just restarted answer only once they reach the others, so its files supply the addresses.
+    private List<Endpoint> KnownServices(MembershipState state) => state.Phase != MembershipPhase.Member ? Peers.Of(Machine)
+        : [.. NodeSession.AllNodesOf(Machine).Select(node => Machine.Settings.ServiceAt(node.Host)).Distinct()];
+
+    private string StepsWithSecrets(List<Endpoint> services) => $"""
+        Then run this on each other machine. It is valid for a day, and '{line.Typed("token")}' prints a new token.
+          hexad join {AuditLog.Issued(Machine, JoinToken.Issue(Machine, services, Ambient.UnixMs + JoinToken.DefaultLifetimeMs))}
+
+        {ClientAccess.Report(line)}
+        """;
+
+    // The output of a service is a log, which many can read.
+    private string StepsWithoutSecrets() => $"""
+        Then run 'hexad join TOKEN' on each other machine. '{line.Typed("token")}' prints a token.
+
+        The password of the user default is in {Machine.SecretFile(MachineSecrets.Password)}, and clients need {Machine.TrustFile}.
+        """;
+
+    private void RequireSingleShardFits(MachineSettings settings, Invitation? source)
+    {
+        if (line.Has(Sharded))
+        {
+            throw new MachineException($"The {(source is null ? "backup" : "source")} has a single shard, and the new cluster gets its "
+                + $"shape. Leave {Sharded} out; 'hexad scale' can divide the shard later.");
+        }
+
+        if (source is { Settings.IsUndivided: false })
+            throw new MachineException("The source is no single shard, and a standby has its shape. Leave --single-shard out.");
+        if (settings is { NodeCount: 1, ReplicaCount: ClusterGoal.FewestMachines - 1, HasSpares: true }) return;
+        throw new MachineException("A single shard has one node on each machine and three copies, and further machines are spares. "
+            + $"Leave --nodes, --replicas and --no-spares out{(preset.IsSingleShard && source is null ? $", or add {Sharded}" : "")}.");
+    }
+
+    private string? AdviceOnShape(MachineSettings settings, long capacityBytes)
+    {
+        string limit = SizeText.Of(MaxAdvisedShardBytes);
+        string again = $"To change now, run '{line.Typed("service stop")}', move {Machine.Root} away, and repeat this command";
+        (string forOne, string forSeveral) = preset.IsSingleShard ? ($"without {Sharded}", $"with {Sharded}")
+            : ($"with {SingleShard}", $"without {SingleShard}");
+        if (!settings.IsSingleShard)
+            return $"For up to {limit}, one shard with three copies is faster at transactions and scripts.\n{again} {forOne}.";
+        return capacityBytes <= MaxAdvisedShardBytes ? null
+            : $"If you expect more than {limit}, several shards restart and repair sooner.\n{again} {forSeveral}.";
+    }
+
+    // A standby is like its source, so that it can take its place.
+    private MachineSettings Defaults(Invitation? source, RebuildSource? backup)
+    {
+        (string cluster, string address) = (Convert.ToHexStringLower(Ambient.RandomBytes(4)), line.Value("--address")
+            ?? (source is null ? MachinePorts.OnlyAddress() : MachinePorts.AddressTowards(source.Services[0])));
+        if (source is not null)
+        {
+            MachineSettings standby =
+                source.Settings with { Cluster = cluster, Address = address, Zone = "", StandbyOf = source.Settings.Cluster };
+            return NewMachine.HasMemoryFor(WithOptions(standby)) ? standby : standby with { NodeMemoryBytes = source.NodeMemoryBytes };
+        }
+
+        MachineSettings? former = backup?.ShapeFor(cluster, address);
+        MachineSettings settings = former
+            ?? new MachineSettings { Cluster = cluster, Address = address, IsSingleShard = preset.IsSingleShard && !line.Has(Sharded) };
+        bool isSingleShard = settings.IsUndivided || line.Has(SingleShard);
+        if (isSingleShard) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1, HasSpares = true };
+        if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;
+        int nodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount;
+        long nodeBytes = NewMachine.DefaultNodeBytes(NewMachine.MemoryBytes, nodeCount, isSingleShard);
+        return settings with { NodeMemoryBytes = Math.Max(CurrentMemory.MinNodeBytes, nodeBytes) };
+    }
+
+    private MachineSettings WithOptions(MachineSettings settings) => _new.WithOwnOptions(settings) with
+    {
+        Port = line.Number("--port", 1025, MaxPort) ?? settings.Port,
+        NodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount,
+        NodeMemoryBytes = line.Value("--node-memory") is { } size ? NodeBytesOf(size) : settings.NodeMemoryBytes,
+        ReplicaCount = line.Number("--replicas", 1, ClusterGoal.FewestMachines - 1) ?? settings.ReplicaCount,
+        LostAfterMs = line.DurationMs("--lost-after") ?? settings.LostAfterMs,
+        HasSpares = settings.HasSpares && !line.Has("--no-spares"),
+        IsSingleShard = settings.IsSingleShard || line.Has(SingleShard),
+        IsCache = settings.IsCache || line.Has("--cache"),
+        RequiresClientTls = settings.RequiresClientTls && !line.Has("--no-client-tls"),
+    };
+
+    internal static long NodeBytesOf(string text) =>
+        OptionText.TryMemory(text, out ulong bytes) && bytes is >= CurrentMemory.MinNodeBytes and <= CurrentMemory.MaxNodeBytes
+            ? (long)bytes
+            : throw new MachineException($"--node-memory needs a size of at least 32mb, such as 4gb, not '{text}'.");
+
+    private Dictionary<string, string> SecretsFor(Invitation? source)
+    {
+        if (source is not null)
+        {
+            return line.Has("--cacert") ? throw new MachineException("A standby has the authorities of its source. Leave --cacert out.")
+                : source.Secrets;
+        }
+
+        Dictionary<string, string> secrets = Rotation.Internal.Append(MachineSecrets.Password).Append(MachineSecrets.Authority)
+            .ToDictionary(static name => name, Rotation.NewValue);
+        if (line.Value("--cacert") is { } file) secrets[MachineSecrets.OwnAuthority] = CertificateSource.CertificatesIn(file) + "\n";
+        return secrets;
+    }
+}

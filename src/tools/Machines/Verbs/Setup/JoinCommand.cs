@@ -1,0 +1,110 @@
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad join</c> sets a further machine up. Its service then enters the cluster (<see cref="Membership"/>).</summary>
+internal sealed class JoinCommand(CommandLine line)
+{
+    // Two copies of each, and a spare.
+    private const int MachinesOfTwoShards = 5;
+
+    public static readonly Flag[] Flags =
+    [
+        new("--token-file", "FILE", "Reads the token from a file, which hides it from the list of processes"),
+        SuccessorOption.Flag, Consent.Yes, .. NewMachine.Flags,
+    ];
+
+    private readonly NewMachine _new = new(line);
+    private readonly bool _wasSetUp = line.Directory.Exists;
+    private string[] _silentMachines = [];
+
+    private MachineDirectory Machine => line.Directory;
+
+    /// <summary>Writes the directory, or checks the one of an earlier run, for which the token may have expired.</summary>
+    public void SetUp()
+    {
+        JoinToken token = JoinToken.Parse((line.Argument, line.Value("--token-file")) switch
+        {
+            ({ } text, null) => text,
+            (null, { } file) => Files.ReadAllText(file),
+            _ => throw new MachineException($"Give either a token or --token-file. {JoinToken.Advice}"),
+        });
+        string? predecessor = SuccessorOption.NamedIn(line);
+        if (Machine.Exists)
+        {
+            if (Machine.Settings.Cluster != token.Cluster)
+            {
+                throw new MachineException($"{Machine.Root} belongs to another cluster. If that can do without this machine, run "
+                    + $"'{line.Typed("service stop")}' and move the directory away.");
+            }
+
+            _new.RequireSame(_new.WithOwnOptions(Machine.Settings));
+            if (predecessor is not null && predecessor != Succession.Of(Machine))
+                throw new MachineException($"This machine is set up already. Use: {line.Typed($"drain {predecessor}")}");
+            return;
+        }
+
+        _new.RequireUnusedDirectory();
+        Invitation invitation = Invitation.Fetch(token);
+        MachineSettings settings =
+            _new.WithOwnOptions(invitation.Settings with { Address = MachinePorts.AddressTowards(invitation.Services[0]), Zone = "" });
+        if (invitation.Settings.Zone.Length > 0 && settings.Zone.Length == 0)
+            throw new MachineException($"The machines of this cluster have zones, such as {invitation.Settings.Zone}. Add --zone.");
+        settings = WithBorneMemory(settings, invitation.NodeMemoryBytes);
+        using (MachinePorts ports = _new.Reserve(settings))
+        {
+            _silentMachines = [.. ports.CheckWith(invitation)];
+            foreach (string silent in _silentMachines)
+                line.Print($"Warning: The machine {silent} does not answer. If it runs, open {MachinePorts.Ranges(settings)} there.");
+            if (_silentMachines.Length > 1)
+                line.Print("If they are lost, this join may have to wait until you have run 'hexad recover' on a member.");
+        }
+
+        if (predecessor is not null) SuccessorOption.Check(invitation, predecessor);
+        _new.Write(settings, invitation.Secrets, () =>
+        {
+            SetupMarks.MarkJoining(Machine, invitation.Services);
+            if (predecessor is not null) Succession.Mark(Machine, predecessor);
+            StartupOptions.Adopt(Machine);
+            StartupOptions.Forget(Machine);
+        });
+    }
+
+    public void Report(MembershipState state)
+    {
+        bool isMember = state.Phase == MembershipPhase.Member;
+        if (isMember && _wasSetUp) Readmission.AwaitAdmission(Machine, line.Commands);
+        int machineCount = isMember && Machine.IsSingleShard ? Peers.Of(Machine).Count : 0;
+        line.Print($"{Machine.Settings.Address} has joined. {state.Text}"
+            + (isMember ? $" '{line.Typed("status")}' shows its machines and shards." : ""));
+        if (isMember && SuccessorOption.NamedIn(line) is { } predecessor)
+        {
+            line.Print($"It takes the copies of {predecessor}, which then deletes its secrets and stops.\n"
+                + $"{ConnectCommand.StaleListNotice(line, predecessor)}\n"
+                + $"Before the next machine, wait for that: {line.Typed("status --wait")}");
+            return;
+        }
+
+        foreach (string silent in isMember ? _silentMachines : [])
+            line.Print($"If {silent} is gone for good, take it out next: {line.Typed($"drain {silent} --lost")}");
+        if (_silentMachines.Length > 0 || machineCount <= ClusterGoal.FewestMachines) return;
+        line.Print("The cluster stays a single shard, and holds as much as before. A machine without a copy is a spare: it serves\n"
+            + $"clients, and takes the copy of one that is lost or drained. To take a machine out: {line.Typed("drain ADDRESS")}");
+        string trial = line.Typed("scale --shards 2 --dry-run");
+        line.Print(machineCount >= MachinesOfTwoShards ? $"For more room, see whether the shard can be divided: {trial}"
+            : $"For a copy on each machine: {line.Typed($"scale --replicas {machineCount - 1}")}\n"
+                + $"For more room, two shards need one more machine. To see whether your calls allow them: {trial}");
+    }
+
+    /// <summary>Checks both sizes of <see cref="CurrentMemory"/>.</summary>
+    private MachineSettings WithBorneMemory(MachineSettings inherited, long currentBytes)
+    {
+        MachineSettings current = inherited with { NodeMemoryBytes = currentBytes };
+        string? lack = NewMachine.LackOfMemory(current, "Take a larger one, or run this in the cluster: hexad scale");
+        if (!NewMachine.HasMemoryFor(inherited)) return lack is null ? current : throw new MachineException(lack);
+        if (lack is not null && !Consent.IsGiven(line, ["The cluster's maxmemory was raised, so memory can run out here.", lack]))
+            throw new MachineException("This machine has not joined.");
+        return inherited;
+    }
+}
