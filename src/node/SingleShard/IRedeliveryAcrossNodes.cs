@@ -1,4 +1,5 @@
 using Hexad.Cluster;
+using Hexad.Core;
 using Hexad.Serving;
 
 namespace Hexad.SingleShard;
@@ -15,6 +16,6 @@ public interface IRedeliveryAcrossNodes
     /// <summary>Whether this node may write a key at this moment.</summary>
     bool MayWrite(byte[] key);
 
-    /// <summary>Puts an element back as soon as the owner of its key can.</summary>
-    void PutBackLater(int database, byte[] key, bool atHead, byte[] element);
+    /// <summary>Puts an element back as soon as the owner of its key can. The expiry applies if that creates the list.</summary>
+    void PutBackLater(int database, byte[] key, bool atHead, byte[] element, UnixMs? expiry);
 }

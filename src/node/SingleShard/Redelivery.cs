@@ -1,12 +1,13 @@
 // redelivery-window: a job that a worker has just taken with BLPOP or BRPOP is put back when the worker loses its primary.
 //
 //   primary                                       stream                                    replicas
-//   a pop takes an element                        REPLCONF taken ID lpop KEY element TEXT   remember it
+//   a pop takes an element                        REPLCONF taken ID lpop KEY EXPIRY TEXT    remember it
 //   that client pops again, or the window ends    REPLCONF settled ID                       forget it
 //   the node begins to serve                      MULTI  REPLCONF settled all  LPUSH …  EXEC
 //
 // ID is that of the client's session, so a connection has one element at most. Every failover disconnects all clients, which is why any
 // remembered element may have missed its worker. The notes are no data: they are in neither the snapshot nor the append-only file.
+// EXPIRY is that of the list in Unix milliseconds, or else the word "element". Releases up to 0.7.0 send that word, and do not read it.
 //
 // The connection of a relayed client ends in the same way whether the client has left or the relay has died. So an element is not
 // forgotten before the bus has shown that its relay has outlived the reply, and it is put back if the relay is lost first.
@@ -107,7 +108,8 @@ public sealed class Redelivery : IRedelivery
         note.Add(id);
         note.Add(popped.AtHead ? "lpop"u8 : "rpop"u8);
         note.Add(popped.Key);
-        note.Add("element"u8);
+        if (popped.Expiry is { } expiry) note.Add(expiry.Value);
+        else note.Add("element"u8);
         note.Add(popped.Text);
     }
 
@@ -116,7 +118,11 @@ public sealed class Redelivery : IRedelivery
     {
         if (!NumberText.TryInt64(call[2], out long id)) _taken.Clear();
         else if (call.Count != 7) _taken.Remove(id);
-        else Remember(id, call.Db.Index, new PoppedElement(call[4], call.IsKeyword(3, "LPOP"u8), call[6]), link: null);
+        else
+        {
+            UnixMs? expiry = NumberText.TryInt64(call[5], out long expiryMs) ? new UnixMs(expiryMs) : null;
+            Remember(id, call.Db.Index, new PoppedElement(call[4], call.IsKeyword(3, "LPOP"u8), call[6], expiry), link: null);
+        }
     }
 
     /// <inheritdoc/>
@@ -238,6 +244,7 @@ public sealed class Redelivery : IRedelivery
         new TakenElement(database, popped.Key.ToArray(), popped.AtHead, popped.Text.ToArray(), ++_lastOrder, link)
         {
             SentAt = _node.Now.Monotonic,
+            Expiry = popped.Expiry,
         };
 
     private void Settle(int database, long? id)
@@ -255,22 +262,15 @@ public sealed class Redelivery : IRedelivery
     {
         Invariant.That(_isServing);
         ILookup<bool, TakenElement> byPlace = elements.ToLookup(element => _cluster?.MayWrite(element.Key) != false);
-        foreach (TakenElement later in byPlace[false]) _cluster!.PutBackLater(later.Database, later.Key, later.AtHead, later.Text);
+        foreach (TakenElement later in byPlace[false])
+            _cluster!.PutBackLater(later.Database, later.Key, later.AtHead, later.Text, later.Expiry);
         elements = [.. byPlace[true]];
         Session session = _serving.Sessions.AddInternal();
         var calls = new CommandEncoder();
         calls.AddEncoded("*1\r\n$5\r\nMULTI\r\n"u8);
-        foreach (TakenElement element in elements.Where(element => element.Database < _node.Databases.SelectableCount))
-        {
-            calls.Begin(2);
-            calls.Add("SELECT"u8);
-            calls.Add(element.Database);
-            calls.Begin(3);
-            calls.Add(element.AtHead ? "LPUSH"u8 : "RPUSH"u8);
-            calls.Add(element.Key);
-            calls.Add(element.Text);
-        }
-
+        IEnumerable<IEnumerable<TakenElement>> lists = elements.Where(element => element.Database < _node.Databases.SelectableCount)
+            .GroupBy(static element => (element.Database, Convert.ToHexString(element.Key)));
+        foreach (IEnumerable<TakenElement> ofList in lists) AddPushes(calls, [.. ofList]);
         session.Receive(calls.Bytes);
         Settle(0, id);
         long errors = _serving.Dispatcher.Errors;
@@ -280,5 +280,28 @@ public sealed class Redelivery : IRedelivery
         Count += elements.Length - failed;
         if (failed > 0) _node.Host.Log(LogLevel.Warning, $"Could not redeliver {failed} list elements: their keys hold another type");
         else if (id is null && elements.Length > 0) _node.Host.Log(LogLevel.Notice, $"Redelivering {elements.Length} list elements");
+    }
+
+    // A list that exists keeps its expiry. One that is created anew gets the latest that any of its elements had.
+    private void AddPushes(CommandEncoder calls, TakenElement[] ofList)
+    {
+        (Database db, byte[] key) = (_node.Databases[ofList[0].Database], ofList[0].Key);
+        calls.Begin(2);
+        calls.Add("SELECT"u8);
+        calls.Add(db.Index);
+        foreach (TakenElement element in ofList)
+        {
+            calls.Begin(3);
+            calls.Add(element.AtHead ? "LPUSH"u8 : "RPUSH"u8);
+            calls.Add(key);
+            calls.Add(element.Text);
+        }
+
+        EntryRef present = db.PeekRaw(key);
+        if ((present.Found && !db.IsExpired(present)) || ofList.Any(static element => element.Expiry is null)) return;
+        calls.Begin(3);
+        calls.Add("PEXPIREAT"u8);
+        calls.Add(key);
+        calls.Add(ofList.Max(static element => element.Expiry!.Value.Value));
     }
 }

@@ -31,6 +31,9 @@ public sealed class TakenElement(int database, byte[] key, bool atHead, byte[] t
     /// <summary>When the client's connection ended.</summary>
     public MonotonicMs? EndedAt { get; internal set; }
 
+    /// <summary>When its list was to expire at the time of the pop; null for never.</summary>
+    internal UnixMs? Expiry { get; init; }
+
     internal int Database => database;
 
     internal byte[] Key => key;

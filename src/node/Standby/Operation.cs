@@ -24,7 +24,7 @@ namespace Hexad.Standby;
 
 internal sealed class Operation(NodeState node, ServingModule serving, CallsModule calls, Session session, StandbyRule disabled)
 {
-    private const int PollMs = 10, PrepareMs = 400, DismissMs = 200, ImportMs = 5_000, ImportBytesPerMs = 5_000;
+    private const int PollMs = 10, PrepareMs = 650, DismissMs = 200, ImportMs = 5_000, ImportBytesPerMs = 5_000;
     private const string Sealing = "Writes are refused, and transactions have yet to end";
 
     private readonly MonotonicMs _deadline = node.Now.Monotonic + calls.TimeoutMs;

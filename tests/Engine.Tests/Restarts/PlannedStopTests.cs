@@ -53,6 +53,64 @@ public sealed class PlannedStopTests
         Assert.Equal(":3", scene.Ask(1, "LLEN b"));
     }
 
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(false, 1)]
+    [InlineData(true, 0, Traits = ["stage", "soak"])]
+    [InlineData(true, 1, Traits = ["stage", "soak"])]
+    public void A_stop_waits_for_a_late_acknowledgement(bool isSharded, int stopped)
+    {
+        var scene = new RestartScene(isSharded);
+        scene.Ask(1, "RPUSH b token");
+        NetClient worker = scene.Connect(1, machine: 2).Post("BLPOP b 0");
+        scene.Run(100);
+        scene.Net.At(1500, () => Assert.Contains("token", worker.Read()));
+        scene.Restart(stopped);
+        Assert.Equal(":0", scene.Ask(2, "LLEN b"));
+    }
+
+    [Fact, Trait("stage", "soak")]
+    public void A_stop_does_not_wait_for_a_node_that_has_just_exited()
+    {
+        var scene = new RestartScene(isSharded: true);
+        scene.Stop(4);
+        long beganMs = scene.Net.NowMs;
+        scene.Stop(5);
+        Assert.InRange(scene.Net.NowMs - beganMs, 0, 500);
+    }
+
+    [Fact]
+    public void A_primary_that_stays_away_without_a_successor_counts_as_lost()
+    {
+        var scene = new RestartScene(isSharded: true, isDurable: false);
+        scene.Stop(5);
+        scene.Run(4000);
+        scene.Ask(1, "RPUSH b job");
+        Assert.EndsWith("job", scene.Ask(1, "BLPOP b 0"));
+        scene.Stop(2);
+        scene.Run(4000);
+        scene[2].Boot();
+        scene.Run(8000);
+        Assert.Equal(":1", scene.Ask(1, "LLEN b"));
+    }
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData(false, 0)]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    [InlineData(true, 1)]
+    public void A_node_that_dies_while_it_stops_neither_loses_a_job_nor_holds_pops(bool isSharded, int stopped)
+    {
+        var scene = new RestartScene(isSharded);
+        scene.Ask(1, "RPUSH b job");
+        scene.Connect(1, machine: 2).Post("BLPOP b 0");
+        scene.Run(100);
+        scene.Net.At(200, () => scene[stopped].Kill(LinkFault.ClosedByPeer));
+        scene.Restart(stopped);
+        scene.Run(3000);
+        Assert.EndsWith("job", scene.Ask(1, "BLPOP a b 0"));
+    }
+
     [Fact, Trait("stage", "soak")]
     public void A_mutex_that_is_taken_across_slots_keeps_one_token_in_a_division() =>
         A_busy_mutex_keeps_one_token_in_a_rolling_restart("divided", "a b", "all");

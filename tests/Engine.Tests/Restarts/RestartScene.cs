@@ -46,11 +46,17 @@ internal sealed class RestartScene
         Until(() => Net.NowMs >= endMs);
     }
 
-    public void Restart(int node, Action<NodeOptions>? change = null)
+    public void Stop(int node)
     {
         NetHost host = this[node];
         host.Step(() => host.Node.StopRequested(host.Time, StopReason.Terminate));
         Until(() => !host.IsUp);
+    }
+
+    public void Restart(int node, Action<NodeOptions>? change = null)
+    {
+        NetHost host = this[node];
+        Stop(node);
         Run(200);
         host.Change = change ?? host.Change;
         host.Boot();

@@ -29,6 +29,21 @@ public sealed class SharedScriptTests
         Assert.All(scene.Net.Hosts, host => Assert.Equal("*2 :0 :1", scene.Ask(host.Connect(), $"SCRIPT EXISTS {flushed} {kept}")));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10_000, Traits = ["stage", "soak"])]
+    public void Scripts_that_were_loaded_just_before_a_stop_survive_it(int redeliveryWindowMs)
+    {
+        var scene = new RestartScene(isSharded: false);
+        NetClient client = scene[0].Connect();
+        Assert.Equal("+OK", scene.Ask(client, $"CONFIG SET redelivery-window {redeliveryWindowMs}"));
+        scene[0].DistanceMs = 10;
+        string comment = new('-', 32 * 1024);
+        for (int i = 0; i < 80; i++) Assert.StartsWith("$40", client.Call("SCRIPT", "LOAD", $"return {i} {comment}"));
+        scene.Stop(0);
+        Assert.All(scene.Net.Hosts.Skip(1), static host => Assert.Equal(80, host.Node.Scripts.Cache.Count));
+    }
+
     [Fact]
     public void A_script_survives_a_division_and_reaches_a_new_node()
     {

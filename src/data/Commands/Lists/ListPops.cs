@@ -3,6 +3,7 @@
 // A blocking command that finds no element blocks its client, and runs again from the start when one of its keys holds a list (KeyWait.cs).
 // It is propagated as the command that does not block.
 using System;
+using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Structures;
@@ -169,7 +170,12 @@ internal static class ListPops
             call.Reply.Bulk(call[i]);
             ListView list = ListView.Of(call, entry);
             list.ReplyFromEnd(call.Reply, atHead, 1);
-            if (isWatched) call.Services.Popped(new PoppedElement(call[i], atHead, list.Read(list.End(atHead)).WriteText(digits)));
+            if (isWatched)
+            {
+                UnixMs? expiry = entry.TryGetExpiry(out UnixMs at) ? at : null;
+                call.Services.Popped(new PoppedElement(call[i], atHead, list.Read(list.End(atHead)).WriteText(digits), expiry));
+            }
+
             Remove(call, call[i], entry, atHead, 1);
             Propagate(call, call[i], atHead, null);
             return;

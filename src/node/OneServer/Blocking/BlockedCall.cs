@@ -164,7 +164,10 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
         ReadOnlySpan<byte> key = reader.Text();
         pipeline.PopsFromLaterKeys = !key.SequenceEqual(request.Keys[0].Name);
         if ((pipeline.Session.IsClosing || pipeline.Session.HasLostLink) && PortRedelivery.TakesJobs(request.Row))
-            port.Redelivery.PutBackLater(request.Database, key.ToArray(), request.Row.Has(Traits.TakesFirstJob), reader.Text().ToArray());
+        {
+            bool atHead = request.Row.Has(Traits.TakesFirstJob);
+            port.Redelivery.PutBackLater(request.Database, key.ToArray(), atHead, reader.Text().ToArray(), expiry: null);
+        }
     }
 
     /// <summary>Takes the next step, unless a try is under way.</summary>

@@ -34,6 +34,8 @@ internal sealed class NodeLosses
 
         foreach ((ClusterNode node, (string? token, int? firstSlot)) in _before)
         {
+            // Calls for slots that nobody has taken over fail, whether or not the exit was announced.
+            if (node is { IsMissing: true, ServesSlots: true }) return true;
             if (node.IsMyself || (token is not null && _stoppedRuns.GetValueOrDefault(node.Id) == token)) continue;
             if (node.IsMissing || (token is not null && node.CallToken != token)) return true;
             if (firstSlot is not { } slot || node.ServesSlots || now < _handsOverUntil.GetValueOrDefault(node.Id)) continue;

@@ -84,14 +84,24 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
         _node.KeySlots.Of(key).Value is var slot && _calls.Serves(slot) && _serving.Locks?.Since(slot, key) is null
         && !_node.KeySlots.IsClosed(key);
 
-    public void PutBackLater(int database, byte[] key, bool atHead, byte[] element)
+    public void PutBackLater(int database, byte[] key, bool atHead, byte[] element, UnixMs? expiry)
     {
         var push = TransactionCall.Of(_node.KeySlots.Of(key).Value, database, ClientCall.Word(atHead ? "LPUSH" : "RPUSH"), key, element);
-        _crossShard.Begin(_session ??= _serving.Sessions.AddInternal(), Plan.Of(push), [], outcome =>
+        Plan plan = expiry is { } at ? WithExpiry(push, database, key, at) : Plan.Of(push);
+        _crossShard.Begin(_session ??= _serving.Sessions.AddInternal(), plan, [], outcome =>
         {
-            if (outcome.Kind == OutcomeKind.Unknown) PutBackLater(database, key, atHead, element);
+            if (outcome.Kind == OutcomeKind.Unknown) PutBackLater(database, key, atHead, element, expiry);
             else if (outcome.Kind == OutcomeKind.Done && outcome.Reply[0].Span is not [(byte)'-', ..]) _laterCount++;
             else _node.Host.Log(LogLevel.Warning, $"Could not redeliver a list element: {outcome.Error ?? "its key holds another type"}");
         });
+    }
+
+    private Plan WithExpiry(TransactionCall push, int database, byte[] key, UnixMs expiry)
+    {
+        int slot = _node.KeySlots.Of(key).Value;
+        var exists = TransactionCall.Of(slot, database, ClientCall.Word("EXISTS"), key);
+        var expire = TransactionCall.Of(slot, database, ClientCall.Word("PEXPIREAT"), key, ClientCall.Word(expiry.Value));
+        return Plan.Read([new KeyLock(_node.Commands["LPUSH"u8], slot, key, isExclusive: true)], [exists],
+            seen => seen[0] is [(byte)':', (byte)'0', ..] ? Plan.Of(push, expire) : Plan.Of(push));
     }
 }

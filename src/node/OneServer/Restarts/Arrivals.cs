@@ -43,6 +43,9 @@ internal sealed class Arrivals
 
     public static bool CanAnswer(ClusterNode node) => node is { IsMissing: false, InHandshake: false, HasVersion08Features: true };
 
+    /// <summary>The same, but false also for a node that has just exited and is not missed yet.</summary>
+    public static bool CanAnswerSoon(ClusterNode node) => CanAnswer(node) && (node.IsMyself || node.Link is { Up: true });
+
     /// <summary>Whether waiting could bring a proof.</summary>
     public static bool IsProvable(TakenElement element) => (element.Client?.Relay ?? element.Origin) is not { } node || CanAnswer(node);
 
@@ -80,7 +83,7 @@ internal sealed class Arrivals
     private void Ask(object subject, ClusterNode node, string topic, FieldWriter body, Action<long> answered)
     {
         if (!CanAnswer(node) || !_asked.Add(subject)) return;
-        _calls.RequestFromNode(node, new RpcRequest(topic, body.ToArray()) { TimeoutMs = PlannedStops.ArrivalMs }, response =>
+        _calls.RequestFromNode(node, new RpcRequest(topic, body.ToArray()) { TimeoutMs = PlannedStops.MaxArrivalMs }, response =>
         {
             _asked.Remove(subject);
             if (response.Fault == CallFault.None) answered(new FieldReader(response.Body).Number());

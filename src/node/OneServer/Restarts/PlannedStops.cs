@@ -7,6 +7,7 @@
 //   a node exits            notify all nodes ─────────────────────────────────────────▶ dismiss its own clients ─▶ exit
 //     each other node          └─▶ defer the pops of its clients ─▶ settle their elements ─▶ dismiss those that it relays ─▶ respond
 //
+// Both also wait for the copies of loaded scripts.
 // Each wait is bounded. An element that is not known to have arrived by then is put back, as after a crash.
 using System;
 using System.Collections.Generic;
@@ -17,17 +18,21 @@ using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.SingleShard;
+using Hexad.Wire;
 
 namespace Hexad.OneServer;
 
 /// <inheritdoc cref="IPlannedStops"/>
 public sealed class PlannedStops : IModule, IPlannedStops
 {
-    /// <summary>A client's machine may delay its acknowledgement: Linux by 40 ms, and Windows by up to 200.</summary>
-    internal const int ArrivalMs = 250;
+    /// <summary>Time for a slow commit, a lost packet or an overloaded machine. The wait ends with the last proof.</summary>
+    internal const int MaxArrivalMs = 2000;
+
+    // A client's machine may delay its acknowledgement by 200 ms. SENTINEL FAILOVER asks the next replica after a second.
+    private const int MinArrivalMs = 500;
 
     private const string HandOverTopic = "stop.hand-over", ExitTopic = "stop.exit";
-    private const int PollMs = 2, RepliesMs = 300, NoticeMs = ArrivalMs + RepliesMs + 100;
+    private const int PollMs = 2, RepliesMs = 300, ResponseMs = RepliesMs + 100;
 
     // Celery and RQ record a job with further commands before they run it, and drop it if those fail.
     private const int RecordingMs = 30;
@@ -38,6 +43,7 @@ public sealed class PlannedStops : IModule, IPlannedStops
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly CallsModule _calls;
+    private readonly ScriptSharing _scripts;
     private readonly IRelay? _relay;
     private readonly OneServerModule? _port;
     private readonly Redelivery _taken;
@@ -47,9 +53,10 @@ public sealed class PlannedStops : IModule, IPlannedStops
     private Stage _handOver, _exit;
     private MonotonicMs _pollAt;
 
-    public PlannedStops(ServingModule serving, CallsModule calls, IRelay? relay, OneServerModule? port)
+    public PlannedStops(ServingModule serving, CallsModule calls, ScriptSharing scripts, IRelay? relay, OneServerModule? port)
     {
         (_node, _serving, _calls, _relay, _port, _taken) = (serving.State, serving, calls, relay, port, (Redelivery)serving.Redelivery!);
+        _scripts = scripts;
         _arrivals = new Arrivals(serving, calls, _taken, relay);
         serving.PlannedStops = this;
         calls.Handle(HandOverTopic, PrimaryHandsOver);
@@ -60,6 +67,9 @@ public sealed class PlannedStops : IModule, IPlannedStops
 
     /// <inheritdoc/>
     public MonotonicMs NextWake => _waits.Count > 0 ? _pollAt : new MonotonicMs(long.MaxValue);
+
+    // A node that stops can spare a fifth of shutdown-timeout.
+    private int ArrivalMs => _node.IsStopping ? Bounded(_node.Options.ShutdownTimeoutSeconds * 1000L / 5) : MinArrivalMs;
 
     private IEnumerable<Session> PortClients => _serving.Sessions.All.Where(static session => session.Port is not null);
 
@@ -85,11 +95,11 @@ public sealed class PlannedStops : IModule, IPlannedStops
     /// <inheritdoc/>
     public bool TryPrepareHandOver()
     {
-        if (_node.Options.RedeliveryWindowMs == 0 || !_calls.IsServing) return true;
+        if ((_node.Options.RedeliveryWindowMs == 0 && !_scripts.IsSending) || !_calls.IsServing) return true;
         if (_handOver != Stage.None) return _handOver == Stage.Ready;
         _handOver = Stage.Preparing;
         Func<bool> haveAllResponded = _port is null ? static () => true : NotifyAll(HandOverTopic, ArrivalMs);
-        Await(() => TrySettle(static _ => true) && haveAllResponded(), ArrivalMs, () =>
+        Await(() => TrySettle(static _ => true) && haveAllResponded() && !_scripts.IsSending, ArrivalMs, () =>
         {
             _handOver = Stage.Ready;
             LogDoubt(static _ => true, "this node hands over");
@@ -111,13 +121,18 @@ public sealed class PlannedStops : IModule, IPlannedStops
         if (_exit != Stage.None) return _exit == Stage.Ready;
         // Also without clients, an exit that is not announced would put elements back.
         bool isWatched = _node.Options.RedeliveryWindowMs > 0 && _calls.Myself.CallToken is not null;
-        if (!isWatched && _relay is not { HasClients: true } && !PortClients.Any()) return true;
+        if (!isWatched && !_scripts.IsSending && _relay is not { HasClients: true } && !PortClients.Any()) return true;
         _exit = Stage.Preparing;
         _port?.Attempts.Close();
         Await(() => _port is not { Attempts.AnyRuns: true }, RepliesMs, Announce);
         return false;
 
-        void Announce() => Await(NotifyAll(ExitTopic, NoticeMs), NoticeMs, () => Dismiss([.. PortClients], AwaitRelayedClients));
+        void Announce()
+        {
+            int limitMs = ArrivalMs + ResponseMs;
+            Func<bool> haveAllResponded = NotifyAll(ExitTopic, limitMs);
+            Await(() => haveAllResponded() && !_scripts.IsSending, limitMs, () => Dismiss([.. PortClients], AwaitRelayedClients));
+        }
 
         void AwaitRelayedClients() => Await(() => _relay is not { HasClients: true }, RepliesMs, () => _exit = Stage.Ready);
     }
@@ -135,24 +150,30 @@ public sealed class PlannedStops : IModule, IPlannedStops
         return _taken.RelayedClientOf(clientId) is { } client && _exiting.Contains(client.Relay);
     }
 
+    private static int Bounded(long arrivalMs) => (int)Math.Clamp(arrivalMs, MinArrivalMs, MaxArrivalMs);
+
+    private static int ArrivalMsOf(IncomingRpc notice) => Bounded(new FieldReader(notice.Body).Number());
+
     private void PrimaryHandsOver(IncomingRpc notice)
     {
+        int arrivalMs = ArrivalMsOf(notice);
         _port?.Redelivery.Losses.ExpectHandOver(notice.From, _node.Now.Monotonic);
-        _port?.Attempts.Avoid(notice.From, _node.Now.Monotonic + ArrivalMs + HandOverMs);
-        Await(() => _port?.Attempts.AnyRunsAt(notice.From) != true, ArrivalMs, () => notice.RespondAtOnce([]));
+        _port?.Attempts.Avoid(notice.From, _node.Now.Monotonic + arrivalMs + HandOverMs);
+        Await(() => _port?.Attempts.AnyRunsAt(notice.From) != true, arrivalMs, () => notice.RespondAtOnce([]));
     }
 
     private void NodeExits(IncomingRpc notice)
     {
         (ClusterNode node, string? run) = (notice.From, notice.From.CallToken);
+        int arrivalMs = ArrivalMsOf(notice);
         _port?.Redelivery.Losses.ExpectExit(node);
         _exiting.Add(node);
-        Await(() => node.IsFailed || node.CallToken != run, ExitMs, () =>
+        Await(() => node.IsFailed || node.CallToken != run, arrivalMs + ExitMs, () =>
         {
             _exiting.Remove(node);
             ResumePops();
         });
-        Await(() => TrySettle(PassesNode) && _port is not { Attempts.AnyRunsForLeavingClient: true }, ArrivalMs, () =>
+        Await(() => TrySettle(PassesNode) && _port is not { Attempts.AnyRunsForLeavingClient: true }, arrivalMs, () =>
         {
             LogDoubt(PassesNode, $"{node.Address}:{node.Port} stops");
             _taken.PutBackSoon(PassesNode);
@@ -168,11 +189,11 @@ public sealed class PlannedStops : IModule, IPlannedStops
     // Returns the condition that all have responded, or cannot.
     private Func<bool> NotifyAll(string topic, int timeoutMs)
     {
-        ClusterNode[] nodes = [.. _calls.Nodes.Where(Arrivals.CanAnswer)];
-        int openCount = nodes.Length;
-        foreach (ClusterNode node in nodes)
-            _calls.Soon(() => _calls.RequestFromNode(node, new RpcRequest(topic, []) { TimeoutMs = timeoutMs }, _ => openCount--));
-        return () => openCount == 0;
+        HashSet<ClusterNode> open = [.. _calls.Nodes.Where(Arrivals.CanAnswer)];
+        byte[] body = new FieldWriter().Number(ArrivalMs).ToArray();
+        foreach (ClusterNode node in open)
+            _calls.Soon(() => _calls.RequestFromNode(node, new RpcRequest(topic, body) { TimeoutMs = timeoutMs }, _ => open.Remove(node)));
+        return () => !open.Any(Arrivals.CanAnswerSoon);
     }
 
     // Returns whether no element is left that is worth waiting for.

@@ -7,6 +7,7 @@
 // also passes on the others, since their first sender may have failed halfway.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Clustering;
@@ -43,6 +44,9 @@ public sealed class ScriptSharing : IModule
 
     /// <summary>The ticks of the cluster are frequent enough.</summary>
     public MonotonicMs NextWake => new(long.MaxValue);
+
+    /// <summary>Whether scripts are on their way to a node that is worth waiting for.</summary>
+    internal bool IsSending => _recipients.Any(static entry => entry.Value.OpenCount > 0 && Arrivals.CanAnswerSoon(entry.Key));
 
     /// <inheritdoc/>
     public void Start()
