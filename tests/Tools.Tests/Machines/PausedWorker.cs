@@ -1,5 +1,6 @@
 using System;
 using System.Text;
+using System.Text.RegularExpressions;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -39,13 +40,23 @@ internal sealed record PausedWorker(VirtualTool Terminal, VirtualTool Worker)
         }
     }
 
-    /// <summary>Waits until no region has a running operation, and checks a condition meanwhile.</summary>
-    public static void AwaitEnd(SimulatedMachines machines, int number, Action? check = null) => Assert.True(Polling.Until(() =>
+    /// <summary>Waits until a machine lists the end of the operation, and checks a condition meanwhile. It must not have failed.</summary>
+    public void AwaitEnd(SimulatedMachines machines, int number, Action? check = null)
     {
-        check?.Invoke();
-        VirtualTool list = machines.Begin(number, "operations");
-        return list.WaitForExit(60_000) && list.ExitCode == 0 && !list.Output.Contains("running");
-    }, 240_000, 1000));
+        string id = Worker.Arguments[1].Split(':')[1], state = "";
+        Polling.Until(HasEnded, 240_000, 1000);
+        if (state is not ("done" or "cancelled")) Assert.Fail($"{state}: {machines.Type(number, $"operations {id}", exitCode: 1)}");
+
+        // During a failover the list comes from a copy, which may lack the record.
+        bool HasEnded()
+        {
+            check?.Invoke();
+            VirtualTool list = machines.Begin(number, "operations");
+            Assert.True(list.WaitForExit(120_000));
+            state = Regex.Match(list.Output, $@"{id} on \S+: (\w+)").Groups[1].Value;
+            return state is not ("" or "running");
+        }
+    }
 
     /// <summary>Lets the worker go on until it exits.</summary>
     public void Resume()

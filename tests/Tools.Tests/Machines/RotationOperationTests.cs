@@ -121,7 +121,7 @@ public sealed class RotationOperationTests
         paused.Terminal.Kill();
         if (losesMachine) machines.Reboot(1);
         else paused.Resume();
-        PausedWorker.AwaitEnd(machines, 2);
+        paused.AwaitEnd(machines, 2);
         if (losesMachine) machines.Type(1, "service start");
         machines.Type(2, "status --wait 120");
         Assert.All(AllNames, name => Assert.Equal(Accepted(machines, 2, name), Accepted(machines, 1, name)));

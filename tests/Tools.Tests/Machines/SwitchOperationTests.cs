@@ -45,7 +45,7 @@ public sealed class SwitchOperationTests
             paused.Terminal.Kill();
             if (loss == Loss.Terminal) paused.Worker.SetPaused(false);
             else machines[number].PowerFailure();
-            PausedWorker.AwaitEnd(machines, number + 1, () => Assert.False(IsOpen(machines, standby) && IsOpen(machines, source)));
+            paused.AwaitEnd(machines, number + 1, () => Assert.False(IsOpen(machines, standby) && IsOpen(machines, source)));
 
             if (loss == Loss.Terminal || stage != "SEAL") (source, standby) = (standby, source);
             Assert.Equal($"{++count}", machines.Type(source + 1, "cli incr count"));
@@ -89,11 +89,11 @@ public sealed class SwitchOperationTests
     public void A_record_in_a_lost_region_does_not_act_when_that_returns_after_a_promotion() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, SingleShard);
-        PausedWorker.Begin(machines, West, ToWest, RoleFence.Entry);
+        var paused = PausedWorker.Begin(machines, West, ToWest, RoleFence.Entry);
         foreach (int number in Enumerable.Range(West, 3)) machines[number].PowerFailure();
         machines.Type(East, "promote --yes");
         Start(machines, West, West + 1, West + 2);
-        PausedWorker.AwaitEnd(machines, West);
+        paused.AwaitEnd(machines, West);
         AssertEastWrites(machines);
     });
 
