@@ -85,6 +85,7 @@ internal sealed class SwitchWork : IDisposable
             _ => (Sealing, $"sealing {_request.Source.Label}"),
         };
         _context.ReportProgress(progress);
+        bool isRepetition = _context.Operation.Stage == stage;
         // This also proves that no other worker has taken over.
         _context.Store(stage);
         if (!HoldsToken(_standby, _request.Standby) || !HoldsToken(_source, _request.Source)) return null;
@@ -95,6 +96,7 @@ internal sealed class SwitchWork : IDisposable
         if (stage == Promoting && (!source.IsSealed || source.Stamp > InfoFields.NumberIn(order[^1])))
             throw new SupersededException(Superseded);
         if (IsOpen(source) && (Ambient.UnixMs > _request.SealByUnixMs || _context.Cancellation.IsCancellationRequested)) throw NotBegun();
+        if (stage == Promoting && isRepetition && !ReconnectStandby()) return null;
         if (order is not ["FOLLOW", ..]) return order;
 
         // The standby gets another address of its source when a machine of that is lost.
@@ -123,9 +125,19 @@ internal sealed class SwitchWork : IDisposable
     }
 
     // The machine that the verb has chosen may be the one that was lost.
-    private Endpoint ChooseVia() => _request.Via
-        ?? _request.Standby.Entrances.FirstOrDefault(at => QuickCalls.Ask(Machine, [at], ProbeMs, ["PING"]).Count > 0)
-        ?? _request.Standby.Entrance;
+    private Endpoint ChooseVia() => _request.Via ?? _request.Standby.Entrances.FirstOrDefault(Answers) ?? _request.Standby.Entrance;
+
+    // The standby may lack the last changes because it has read them through a machine that is lost. False after an error.
+    private bool ReconnectStandby()
+    {
+        if (_standby.Status() is not { } status) return false;
+        Endpoint? followed = _source.Entrances.FirstOrDefault(at => $"{at}" == status.Source);
+        if (status.State != StandbyState.Following || followed is null || Answers(followed)) return true;
+        return _source.Entrances.FirstOrDefault(Answers) is not { } live || _standby.Ask(out _,
+            () => HoldsToken(_standby, _request.Standby) ? ["CLUSTER", "STANDBY", "FOLLOW", live.Host, $"{live.Port}"] : null);
+    }
+
+    private bool Answers(Endpoint entrance) => QuickCalls.Ask(Machine, [entrance], ProbeMs, ["PING"]).Count > 0;
 
     private bool HasRefusedSeal() => QuickCalls.Ask(Machine, _request.Source.Entrances, ProbeMs, ["CLUSTER", "STANDBY", "STATUS"]).Values
         .Any(static replies => IsOpen(StandbyStatus.Of(name => replies[0].Find(name)?.Text)));
