@@ -69,7 +69,7 @@ public sealed class ConflictTests
         AssertExit(0, Pass(scene, OperationKind.Switch, answer: "yes\n"));
     });
 
-    [Fact, Trait("length", "long")]
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void A_drain_that_is_overtaken_after_its_check_waits_for_the_rotation() => Play(static machines =>
     {
         var scene = new OperationScene(machines);
