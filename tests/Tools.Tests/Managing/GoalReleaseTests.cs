@@ -66,7 +66,7 @@ public sealed class GoalReleaseTests
     public void A_later_phase_is_that_of_a_manager_that_runs()
     {
         var status = ManagerStatus.Shown(_cluster.Goal, "Resting\nlater\n9\nid\nA text\nAn error\nmore", unixMs: 10, CommandText.Plain);
-        Assert.Equal("Waiting\nlater\n9\nid\nA text\nAn error", status.Encode());
+        Assert.Equal("Waiting\nlater\n9\nid\nA text\nAn error\nmore", status.Encode());
         Assert.Equal(ManagerPhase.Waiting, ManagerStatus.In(new InfoFields("facts_manager_phase:resting"))?.Phase);
     }
 
