@@ -35,7 +35,7 @@ public sealed class OperationRunTests
         foreach (int number in (int[])[1, 2, 3]) Assert.Matches(advice, machines.Type(number, "status", exitCode: 1));
         string info = machines.Type(3, "cli -p 6380 info facts");
         Assert.Matches($@"facts_operations:restore {id} on 10.1.0.1 \(abandoned\)\s+facts_operations_failed:1", info);
-        machines.Type(2, "cli -e config set cluster-durable-commit all aof-preallocate no");
+        machines.Type(2, "cli -e config set cluster-durable-commit all aof-preallocate no redelivery-lists all standby-names-source no");
         Until(() => machines.Type(2, "service check --downgrade", exitCode: 1).Contains($"nor report the restore {id}"));
 
         AssertExit(7, scene.Submit(1, OperationKind.Restore, "/my dump", static context => context.Operation.Stage == "half" ? 7 : 0));
