@@ -10,6 +10,7 @@ using Hexad.Life;
 using Xunit;
 using static Hexad.Tools.Tests.RestoreScene;
 using static Hexad.Tools.Tests.SimulatedMachines;
+using Operation = Hexad.Control.Operation;
 
 namespace Hexad.Tools.Tests;
 
@@ -234,6 +235,39 @@ public sealed class RestoreOperationTests
         verb.SetPaused(false);
         Assert.Contains("since the plan was shown", AssertExit(1, verb));
         Assert.Equal("2", scene.Call("exists key:shown key:later"));
+        Assert.Empty(scene.FindingsOn(2));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_service_refuses_an_order_that_no_machine_has_signed() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        machines.Type(1, "export /dump.rdb");
+        scene.Call("flushall");
+        Operation order = new Operation("0badc0de", OperationKind.Restore) { Owner = "10.1.0.1", Command = ["restore"] }
+            .With(("place", "/dump.rdb")).Submitted(Ambient.UnixMs);
+        string quoted = string.Concat(order.Encode().Select(static letter => $"\\x{(int)letter:x2}"));
+        scene.Call($"-p 6380 --quoted-input cluster facts amend set {order.Entry} \"{quoted}\"");
+
+        Assert.True(Polling.Until(() => Stored().HasEnded, 60_000, 1000));
+        Assert.Contains("not signed", Stored().Error);
+        Assert.Equal("0", scene.Call("dbsize"));
+
+        Operation Stored() => Operation.Parse(order.Id, scene.Call($"-p 6380 cluster facts get {order.Entry}").Split('\n', 2)[1]);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void Adding_the_missing_keys_does_not_finish_a_restore_that_overwrites() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines);
+        scene.SetAll("wrong");
+        scene.BeginAndHold($"{scene.Restore} --replace").Terminate();
+        scene.AwaitFailure(2);
+        machines.Type(1, $"{scene.Restore} --only-missing");
+        Assert.NotEqual(0, scene.CountOf("wrong"));
+
+        machines.Type(1, scene.AwaitFailure(2));
+        Assert.Equal(KeyCount, scene.CountOf("saved"));
         Assert.Empty(scene.FindingsOn(2));
     });
 

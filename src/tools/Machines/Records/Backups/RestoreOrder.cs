@@ -39,6 +39,9 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>The backup, whichever machine has written its last part.</summary>
     public string Backup => S3Store.IsAddress(Place) ? BucketCopy.Split(Place).Prefix.TrimEnd('/') : Place;
 
+    /// <summary>The arguments that the work changes, and that the signature therefore leaves out.</summary>
+    public static IEnumerable<string> ProgressNames => ArgumentsOf(new RestoreProgress()).Select(static argument => argument.Name);
+
     private static string[] VariableNames => ["TMPDIR", RestoreMemory.LimitVariable, RestoreMemory.PartVariable];
 
     public static RestoreOrder In(Operation operation) =>
@@ -90,8 +93,12 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     public bool Includes(RestoreOrder other) => Options.Includes(other.Options)
         && (Position is null ? Place == other.Place : (Backup, Position) == (other.Backup, other.Position));
 
+    /// <summary>Whether it keeps existing keys that another one was to overwrite.</summary>
+    public bool SkipsKeysOf(RestoreOrder other) =>
+        Options.OnlyMissing && other.Options is { Replace: true } or { Pattern: not null, OnlyMissing: false };
+
     /// <summary>Whether its success leaves nothing of another one to be finished.</summary>
-    public bool Supersedes(RestoreOrder other, bool hadKeys) => Includes(other)
+    public bool Supersedes(RestoreOrder other, bool hadKeys) => (Includes(other) && !SkipsKeysOf(other))
         || (Options.Includes(other.Options) && (!hadKeys || (Backup == other.Backup && Options.Replace)));
 
     private static string? Mark(bool isSet) => isSet ? "yes" : null;

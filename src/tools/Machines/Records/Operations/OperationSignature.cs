@@ -32,7 +32,7 @@ internal static class OperationSignature
 
     private static string Sign(Operation operation, string key)
     {
-        var signed = operation.Arguments.RemoveRange([Argument, .. OperatorShell.Arguments]);
+        var signed = operation.Arguments.RemoveRange([Argument, .. OperatorShell.Arguments, .. RestoreOrder.ProgressNames]);
         string arguments = EntryFields.Encode([.. signed.Select(static it => (it.Key, (object?)it.Value))]);
         byte[] message = Encoding.UTF8.GetBytes($"operation {operation.Kind}\n{arguments}");
         return Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), message));

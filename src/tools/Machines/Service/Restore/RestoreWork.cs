@@ -44,6 +44,7 @@ internal sealed class RestoreWork(OperationContext context)
 
     private int RunFromOwnBackup()
     {
+        context.Operation.RequireSignature(context.Machine);
         foreach ((string name, string? value) in _order.Variables.Where(static variable => variable.Value is not null))
         {
             if (name != "TMPDIR" || IsWritable(value!)) Ambient.SetVariable(name, value);

@@ -94,7 +94,9 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         };
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
         Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = ChoosePlace() };
-        return order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
+        wanted = order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
+        // A signature would let a client pass the terminal's source on to a service.
+        return wanted.Place == OperationPlace.Terminal ? wanted : wanted.SignedBy(line.Machine);
     }
 
     // A restore that has stopped can go on with other options, such as the --only-missing that it has advised.
@@ -102,7 +104,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     {
         RestoreOrder former = RestoreOrder.In(stored);
         RestoreOptions sameTime = former.Options with { Until = order.Options.Until, BeforeFlush = order.Options.BeforeFlush };
-        return order.Includes(former) && former.Includes(order)
+        return order.Includes(former) && former.Includes(order) && !order.SkipsKeysOf(former)
             && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.Given.SequenceEqual(order.Options.Given));
     }
 
