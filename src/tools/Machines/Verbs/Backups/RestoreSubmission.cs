@@ -20,6 +20,11 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private string[] _flushWarnings = [];
     private StateFile? _marker;
 
+    /// <summary>What <c>--until</c> meant when the command began; null if it is not a time.</summary>
+    public long? UntilUnixMs { get; init; }
+
+    private bool MeansLatest => "now".Equals(options.Until?.Trim(), StringComparison.OrdinalIgnoreCase);
+
     private RestoreOrder Typed => field ??= new RestoreOrder(
         S3Store.IsAddress(place) ? place : Path.TrimEndingDirectorySeparator(Path.GetFullPath(place)), options);
 
@@ -29,6 +34,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         if ((place == "" ? "The path of the backup is empty." : ProcessArguments.FaultOfPath(place)) is { } fault) return _log.Fail(fault);
         ClusterRequest request = Typed.RequestOn(line.Machine) with
         {
+            Until = UntilUnixMs is { } untilMs && !MeansLatest ? TimeText.Of(untilMs) : options.Until,
             Yes = line.Has("--yes"),
             DryRun = line.Has("--dry-run"),
             StateFolder = StateFile.FolderOf(ProcessArguments.Variable),

@@ -60,12 +60,12 @@ internal static class RestoreVerb
             Chain = line.Argument is null ? line.Machine.Settings.Cluster : null,
         };
 
-    private static string OwnTarget(CommandLine line, NodeSession node)
+    private static string OwnTarget(CommandLine line, NodeSession node, long? untilMs)
     {
         BackupAssignment own = OwnBackup(line, node);
         // The mistake may be seconds old. After the timeout, the restore itself reports a time or a flush that the backup lacks.
         long nowMs = Ambient.UnixMs;
-        if (line.Value("--until") is { } time && TimeText.UnixMsOf(time) is { } untilMs && untilMs <= nowMs)
+        if (untilMs <= nowMs)
             Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= untilMs, IdleCatchUpMs, PollEveryMs);
         else if (line.Has("--until") || line.Has("--before-flush"))
             Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= nowMs, CatchUpMs, PollEveryMs);
@@ -75,13 +75,15 @@ internal static class RestoreVerb
     private static int RunRestore(CommandLine line)
     {
         MachineDirectory machine = line.Machine;
+        // A time such as "15s" must not move while the command waits for the backup.
+        long? untilMs = line.Value("--until") is { } time ? TimeText.UnixMsOf(time) : null;
         line.ShowProgress(line.Has("--dry-run") ? "Reading the backup" : "Restoring");
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
-        string place = line.Argument ?? OwnTarget(line, node);
+        string place = line.Argument ?? OwnTarget(line, node, untilMs);
         if (SetAside.LogIn(place) is { } setAside) place = setAside;
         var options = RestoreOptions.Read(name =>
             name == "database" && line.Has("--database") ? string.Join(',', line.Values("--database")) : line.Value($"--{name}"));
-        return new RestoreSubmission(line, node, place, options).Run();
+        return new RestoreSubmission(line, node, place, options) { UntilUnixMs = untilMs }.Run();
     }
 }
