@@ -20,6 +20,11 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private string[] _flushWarnings = [];
     private StateFile? _marker;
 
+    /// <summary>What <c>--until</c> meant when the command began; null if it is not a time.</summary>
+    public long? UntilUnixMs { get; init; }
+
+    private bool MeansLatest => "now".Equals(options.Until?.Trim(), StringComparison.OrdinalIgnoreCase);
+
     private RestoreOrder Typed => field ??= new RestoreOrder(
         S3Store.IsAddress(place) ? place : Path.TrimEndingDirectorySeparator(Path.GetFullPath(place)), options);
 
@@ -29,6 +34,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         if ((place == "" ? "The path of the backup is empty." : ProcessArguments.FaultOfPath(place)) is { } fault) return _log.Fail(fault);
         ClusterRequest request = Typed.RequestOn(line.Machine) with
         {
+            Until = UntilUnixMs is { } untilMs && !MeansLatest ? TimeText.Of(untilMs) : options.Until,
             Yes = line.Has("--yes"),
             DryRun = line.Has("--dry-run"),
             StateFolder = StateFile.FolderOf(ProcessArguments.Variable),
@@ -94,7 +100,9 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         };
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
         Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = ChoosePlace() };
-        return order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
+        wanted = order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
+        // A signature would let a client pass the terminal's source on to a service.
+        return wanted.Place == OperationPlace.Terminal ? wanted : wanted.SignedBy(line.Machine);
     }
 
     // A restore that has stopped can go on with other options, such as the --only-missing that it has advised.
@@ -102,7 +110,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     {
         RestoreOrder former = RestoreOrder.In(stored);
         RestoreOptions sameTime = former.Options with { Until = order.Options.Until, BeforeFlush = order.Options.BeforeFlush };
-        return order.Includes(former) && former.Includes(order)
+        return order.Includes(former) && former.Includes(order) && !order.SkipsKeysOf(former)
             && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.Given.SequenceEqual(order.Options.Given));
     }
 
