@@ -87,7 +87,7 @@ public sealed class WorkerFailoverTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_single_shard_that_hands_over_only_disconnects_those_that_wait(bool isDurable)
+    public void A_single_shard_that_hands_over_answers_WAIT_and_no_blocked_move(bool isDurable)
     {
         var shard = new ShardScene(isDurable);
         shard.Ask(shard[0], Close);
@@ -97,6 +97,7 @@ public sealed class WorkerFailoverTests
         shard.Net.Run(1000);
         shard[0].Step(() => shard[0].Node.StopRequested(shard.Net.Time, StopReason.Terminate));
         shard.Until(() => !shard[0].IsUp);
-        Assert.All(clients, static client => Assert.Equal("", client.Read()));
+        string count = isDurable ? ":2\r\n" : ":1\r\n";
+        Assert.Equal(["", count, "", count], clients.Select(static client => client.Read()));
     }
 }
