@@ -54,11 +54,14 @@ internal sealed class SuccessorWatch(NodeState node, ClientHandover handover, Cl
 
     private bool AwaitsSentinels()
     {
-        if (cluster.Machine.Slots.Owner(0) is not { IsMyself: false }) return handover.IsFailoverRunning && Now - _stoppedAt < ElectionMs;
+        if (cluster.Machine.Slots.Owner(0) is not { IsMyself: false }) return MaySuccessorCome();
         _announcedAt ??= Now;
         bool isStillNamed = cluster.Machine.Myself.Replicas.Any(static member => member is { IsMissing: false, Link.Up: true });
         return Now - _announcedAt < (isStillNamed ? MembersMs : HeadStartMs);
     }
+
+    private bool MaySuccessorCome() => handover.IsFailoverRunning && Now - _stoppedAt < ElectionMs
+        && cluster.Machine.Nodes.All.Any(static member => member is { IsMyself: false, Link.Up: true });
 
     private void Ping() => _pingAt = cluster.Machine.Operate(node.Now, op =>
     {
