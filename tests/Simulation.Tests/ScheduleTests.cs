@@ -79,11 +79,15 @@ public sealed class ScheduleTests
     [Fact, Trait("length", "long")]
     public void Batches_wait_in_a_drawn_schedule()
     {
-        Scenario wide = Enumerable.Range(1, 300).Select(static seed => Scenario.Draw((ulong)seed))
-            .First(static each => each.Cluster is { IsDurable: true, Primaries: >= 5 });
-        ScheduleResult result = new Schedule(wide.Only(static fault => fault.Episode == 0)).Run();
-        Assert.Empty(result.Violations);
-        Assert.NotEqual(0, result.Coverage[Simulator.Virtual.Counter.WaitsOfBatches]);
+        // Batches wait only after slow locks, which not every schedule has.
+        Scenario[] wide = [.. Enumerable.Range(1, 300).Select(static seed => Scenario.Draw((ulong)seed))
+            .Where(static each => each.Cluster is { IsDurable: true, Primaries: >= 5 }).Take(4)];
+        Assert.Contains(wide, static scenario =>
+        {
+            ScheduleResult result = new Schedule(scenario.Only(static fault => fault.Episode == 0)).Run();
+            Assert.Empty(result.Violations);
+            return result.Coverage[Simulator.Virtual.Counter.WaitsOfBatches] > 0;
+        });
     }
 
     /// <summary>A takeover leaves two voters, and the durable timeout is shorter than the time between looks for a third.</summary>
