@@ -31,6 +31,8 @@ public sealed class MajorityPathTests
     public void A_stalled_disk_delays_no_reply_through_any_member(int stalled)
     {
         using WritePath path = Start();
+        // A simulated event loop pauses for up to 5 ms at random, and two such pauses look like a group that stays open.
+        foreach (Machine machine in path.Cluster.World.Machines) machine.Slowness = 0;
         Sicken(path, stalled, Ailment.Stalled);
         for (int seat = 0; seat < 3; seat++)
         {
