@@ -64,8 +64,10 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
     {
         if (roles.StatusOf(roles.Subject) is { IsStandby: true }) return;
         var present = new RegionRoles(line);
-        bool HasOpened(KnownRegion region) =>
-            present.StatusOf(region) is { IsWritable: true } && roles.StatusOf(region) is not { IsWritable: true };
+        // A half promoted region is writable, but the verb has not checked it as a rival.
+        bool WasChecked(KnownRegion region) =>
+            roles.StatusOf(region) is { IsWritable: true } && (roles.TakesWrites(region) || roles.CanSeal(roles.Subject, region));
+        bool HasOpened(KnownRegion region) => present.StatusOf(region) is { IsWritable: true } && !WasChecked(region);
         if (Array.Find(present.Others, HasOpened) is not { } rival) return;
         throw new MachineException($"The region {present.Describe(rival)} has begun to take writes meanwhile. "
             + $"To finish the change of roles: {line.Typed($"switch {present.LabelOf(rival)}")}");
