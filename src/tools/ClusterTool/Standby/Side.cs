@@ -13,7 +13,7 @@ namespace Hexad.ClusterTool;
 /// </summary>
 public sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog log) : IDisposable
 {
-    private const int RetryMs = 20, LongestRetryMs = 500, SilentMs = 2_000;
+    private const int RetryMs = 20, LongestRetryMs = 500, SilentMs = 2_000, WatchMs = 500;
 
     // Twice the default of cluster-call-timeout, for which the node tries by itself.
     private const int ReplyTimeoutMs = 60_000;
@@ -32,6 +32,9 @@ public sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog l
 
     /// <summary>The name of its connections, by which a later command can close them; null for none.</summary>
     public string? ClientName { get; init; }
+
+    /// <summary>Runs twice a second while a reply is outstanding. It must not use this side.</summary>
+    public Action? WhileWaiting { get; set; }
 
     /// <summary>The connection; null before <see cref="Open"/>, and after a call that has lost it.</summary>
     public ClusterNode? Node => _node;
@@ -149,6 +152,11 @@ public sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog l
     private (bool IsDone, Reply Reply, string Fault) Request(ClusterNode node, string[] command)
     {
         Task<(bool, Reply, string)> call = Ambient.Start(() => (node.TryRequest(out Reply reply, out string fault, command), reply, fault));
+        for (long sentMs = Ambient.NowMs; WhileWaiting is { } watch && !Ambient.Wait(call, WatchMs); watch())
+        {
+            if (Ambient.NowMs - sentMs >= SilentMs) AnnounceWait();
+        }
+
         if (!Ambient.Wait(call, SilentMs)) AnnounceWait();
         return Ambient.ResultOf(call);
     }

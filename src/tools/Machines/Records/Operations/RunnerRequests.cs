@@ -25,19 +25,26 @@ internal static class RunnerRequests
     private const int AnswerMs = 4000;
 
     /// <summary>By the address of each machine.</summary>
-    public static Dictionary<string, RunnerSupport> Ask(MachineDirectory machine, IEnumerable<string> addresses, OperationKind kind)
+    public static Dictionary<string, RunnerSupport> Ask(MachineDirectory machine, IEnumerable<string> addresses, OperationKind kind) =>
+        AskAll(addresses, address => AskOne(machine, machine.Settings.ServiceAt(address), kind));
+
+    /// <summary>For services of any region, which may have other ports.</summary>
+    public static bool IsAnyTooOld(MachineDirectory machine, IEnumerable<Endpoint> services, OperationKind kind) =>
+        AskAll(services, service => AskOne(machine, service, kind)).ContainsValue(RunnerSupport.TooOld);
+
+    private static Dictionary<T, RunnerSupport> AskAll<T>(IEnumerable<T> targets, Func<T, RunnerSupport> ask) where T : notnull
     {
-        var calls = addresses.Distinct().ToDictionary(static it => it, it => Ambient.Start(() => AskOne(machine, it, kind)));
+        var calls = targets.Distinct().ToDictionary(static it => it, it => Ambient.Start(() => ask(it)));
         Ambient.Wait(Task.WhenAll(calls.Values), AnswerMs);
         return calls.ToDictionary(static it => it.Key,
             static it => it.Value.IsCompleted ? Ambient.ResultOf(it.Value) : RunnerSupport.Silent);
     }
 
-    private static RunnerSupport AskOne(MachineDirectory machine, string address, OperationKind kind)
+    private static RunnerSupport AskOne(MachineDirectory machine, Endpoint service, OperationKind kind)
     {
         try
         {
-            string[] kinds = Peers.Call(machine, machine.Settings.ServiceAt(address), Kinds);
+            string[] kinds = Peers.Call(machine, service, Kinds);
             return kinds.Contains($"{kind}") ? RunnerSupport.Supported : RunnerSupport.TooOld;
         }
         catch (Exception e) when (MachineException.IsExpected(e))

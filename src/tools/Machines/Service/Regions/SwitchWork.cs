@@ -39,6 +39,7 @@ internal sealed class SwitchWork : IDisposable
             PatienceSeconds = request.PatienceSeconds,
         };
         (_source, _standby) = (SideOf(request.Source, liveHosts), SideOf(request.Standby, liveHosts));
+        _standby.WhileWaiting = WithdrawStalePromotion;
     }
 
     private MachineDirectory Machine => _context.Machine;
@@ -72,7 +73,7 @@ internal sealed class SwitchWork : IDisposable
 
         SwitchStage reached = new SwitchRun(_source, _standby, _options, _log) { Prepare = Prepare }
             .Run(plan.Stage, source, standby, _request.Via ?? _request.Standby.Entrance);
-        if (reached == SwitchStage.Begin || (reached == SwitchStage.Seal && HasRefusedSeal())) _context.Store(stage: "");
+        if (reached == SwitchStage.Begin || (reached == SwitchStage.Seal && IsSourceOpen())) _context.Store(stage: "");
         return reached == SwitchStage.Done ? 0 : 1;
     }
 
@@ -101,6 +102,12 @@ internal sealed class SwitchWork : IDisposable
 
         // The standby gets another address of its source when a machine of that is lost.
         return _standby.Status() is { } standby ? [.. StandbySteps.Follow($"{_standby}", standby.Source).Arguments] : null;
+    }
+
+    // A promotion waits in a node for the last changes. The cluster tool may open the source meanwhile, and closes no connection.
+    private void WithdrawStalePromotion()
+    {
+        if (_context.Operation.Stage == Promoting && IsSourceOpen()) RoleFence.CloseConnections(Machine, _request.Standby.Nodes);
     }
 
     private static bool IsOpen(StandbyStatus? status) => status is { State: StandbyState.None or StandbyState.Promoted };
@@ -139,7 +146,7 @@ internal sealed class SwitchWork : IDisposable
 
     private bool Answers(Endpoint entrance) => QuickCalls.Ask(Machine, [entrance], ProbeMs, ["PING"]).Count > 0;
 
-    private bool HasRefusedSeal() => QuickCalls.Ask(Machine, _request.Source.Entrances, ProbeMs, ["CLUSTER", "STANDBY", "STATUS"]).Values
+    private bool IsSourceOpen() => QuickCalls.Ask(Machine, _request.Source.Entrances, ProbeMs, ["CLUSTER", "STANDBY", "STATUS"]).Values
         .Any(static replies => IsOpen(StandbyStatus.Of(name => replies[0].Find(name)?.Text)));
 
     // If this machine hangs, nobody can close a connection to its own nodes. So the other machines come first.

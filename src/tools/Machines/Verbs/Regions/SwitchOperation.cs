@@ -34,7 +34,9 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
             };
             ReplaceFailed(node);
             var run = new OperationRun(line, node, tool.Log);
-            int exitCode = run.Run(request.StoredIn(run.New(OperationKind.Switch, [standby.Label, .. flags])).SignedBy(line.Machine));
+            Operation operation = request.StoredIn(run.New(OperationKind.Switch, [standby.Label, .. flags])).SignedBy(line.Machine);
+            // A promotion by an older release stops no worker, so the switch must end with its command.
+            int exitCode = run.Run(HasOlderRegion(former, roles.Subject) ? operation with { Place = OperationPlace.Terminal } : operation);
             // A worker counts only its own steps, and may have taken over from another.
             if (exitCode == 0) line.Report.DoneSteps = line.Report.Steps.Count;
             return exitCode;
@@ -72,4 +74,8 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
         throw new MachineException($"The region {present.Describe(rival)} has begun to take writes meanwhile. "
             + $"To finish the change of roles: {line.Typed($"switch {present.LabelOf(rival)}")}");
     }
+
+    // OperationRun asks the machines of this region.
+    private bool HasOlderRegion(params KnownRegion[] regions) => RunnerRequests.IsAnyTooOld(line.Machine,
+        regions.Where(it => it.Id != line.Machine.Settings.Cluster).SelectMany(static it => it.Services), OperationKind.Switch);
 }
