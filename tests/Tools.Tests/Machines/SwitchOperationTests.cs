@@ -131,6 +131,16 @@ public sealed class SwitchOperationTests
         AssertEastWrites(machines);
     });
 
+    [Fact, Trait("stage", "soak")]
+    public void A_standby_takes_another_address_of_its_sealed_source() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, SingleShard);
+        machines.Type(East, "cli -e cluster standby seal");
+        string address = $"{machines[East + 2].Address}:6379";
+        machines.Type(West, $"standby west --of {address} --yes");
+        Assert.Contains(address, machines.Type(West, "cli cluster standby status"));
+    });
+
     private static void Start(SimulatedMachines machines, params int[] numbers)
     {
         foreach (int number in numbers) machines[number].SwitchOn();

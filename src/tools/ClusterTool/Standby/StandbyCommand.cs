@@ -93,8 +93,9 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     /// <summary>The steps before the cluster can follow; null after a refusal, which is printed.</summary>
     private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source, Endpoint address, bool canForce)
     {
-        if (WhyCannotFollow(map, source, side.Changes()) is { } obstacle) return Refuse(obstacle);
         bool hasRead = status.SourceStream == source.Find("stream")?.Text;
+        bool changesOnlyAddress = hasRead && status.State == StandbyState.Following && !request.Replace;
+        if (WhyCannotFollow(map, source, side.Changes(), changesOnlyAddress) is { } obstacle) return Refuse(obstacle);
         bool isResumed = hasRead && (status.IsStandby || status.State == StandbyState.Mixed);
         // A shard that still accepts writes may have got keys, and then refuses to follow.
         bool mayBeStuck = status.NeedsNewCopy || status.State == StandbyState.Mixed;
@@ -144,11 +145,12 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     }
 
     // FOLLOW refuses these too, but only after the keys are gone.
-    private string? WhyCannotFollow(ClusterMap map, Reply source, string? changes)
+    private string? WhyCannotFollow(ClusterMap map, Reply source, string? changes, bool changesOnlyAddress)
     {
         ClusterNode node = map.Nodes[0];
         if (map.Missing.FirstOrDefault(static view => view.Slots.Count > 0) is { } silent) return map.WhyMissing(silent, log.Commands);
-        if (source.Find("standby")?.Integer == 1)
+        // A sealed source calls itself a standby too, but still has the log with its last changes.
+        if (source.Find("standby")?.Integer == 1 && !(changesOnlyAddress && source.Find("era")?.Integer > 0))
             return "The source is a standby itself. Name the standby first, and then the cluster that accepts writes.";
         if (source.Find("era")?.Integer is null or 0)
         {
