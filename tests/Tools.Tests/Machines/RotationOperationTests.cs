@@ -101,6 +101,19 @@ public sealed class RotationOperationTests
         AssertExit(0, paused.Terminal);
     });
 
+    [Fact, Trait("stage", "soak")]
+    public void A_signal_puts_no_unprinted_password_in_use() => Play(static machines =>
+    {
+        OperationFaults.Form(machines, SingleShard);
+        string old = Assert.Single(Accepted(machines, 2, Password));
+        PausedWorker paused = BeginUntil(machines, "rotate password", 1);
+        paused.Terminal.Terminate();
+        paused.Resume();
+        Assert.True(paused.Terminal.WaitForExit(60_000));
+        string used = Accepted(machines, 2, Password)[0];
+        Assert.True(used == old || paused.Terminal.Output.Contains(used), paused.Terminal.Output);
+    });
+
     // The one in use comes first.
     private static string[] Accepted(SimulatedMachines machines, int number, string name) =>
     [

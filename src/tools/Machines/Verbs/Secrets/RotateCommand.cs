@@ -48,7 +48,11 @@ internal static class RotateCommand
         string? ending = rounds == RotationRounds.Finish ? CheckFinish(line, node, name) : null;
 
         var request = new RotationRequest(names, rounds, change.Ledger.Claim, Ledger.Hash(change.Ledger.Generation), AuditLog.Operator);
-        var run = new OperationRun(line, node, line.Log(line.Commands));
+        var run = new OperationRun(line, node, line.Log(line.Commands))
+        {
+            // Only this command prints the new password, so it stays until the work has stopped or ended.
+            OnInterrupt = rounds is RotationRounds.Switch or RotationRounds.SwitchAnew ? OnInterrupt.Cancel : OnInterrupt.Detach,
+        };
         Operation operation = request.StoredIn(run.New(OperationKind.Rotation, arguments)).SignedBy(machine);
         EarlierOperations.Replace(line, node, it => it.Kind == OperationKind.Rotation && RotationRequest.NamesIn(it).SequenceEqual(names));
         // Without the ledger's versions, no other worker could tell which rounds are done.
