@@ -114,6 +114,14 @@ public sealed class RotationOperationTests
         Assert.True(used == old || paused.Terminal.Output.Contains(used), paused.Terminal.Output);
     });
 
+    [Fact, Trait("stage", "soak")]
+    public void A_finish_that_has_waited_for_the_new_password_warns() => Play(static machines =>
+    {
+        OperationFaults.Form(machines, SingleShard);
+        BeginUntil(machines, "rotate password", 1).Terminal.Kill();
+        Assert.Contains("has changed while this command waited", machines.Type(2, "rotate password --finish"));
+    });
+
     // The one in use comes first.
     private static string[] Accepted(SimulatedMachines machines, int number, string name) =>
     [

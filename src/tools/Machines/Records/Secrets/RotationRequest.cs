@@ -61,5 +61,7 @@ internal sealed record RotationRequest(string[] Names, RotationRounds Rounds, Se
     public bool IsSupersededIn(Ledger ledger) => Ledger.Hash(ledger.Generation) != GenerationHash
         || Names.Append(TheftMark.Name).Any(name => ledger.Find(name) is { } entry && IsOfLaterCommand(entry.Version));
 
-    private bool IsOfLaterCommand(SecretVersion version) => version.IsAfter(Claim) && (version.Rotation == 0 || version.Rotation > Number);
+    // A finish is for the values that its command has checked, so a later round of an earlier command ends it too.
+    private bool IsOfLaterCommand(SecretVersion version) => version.IsAfter(Claim)
+        && (version.Rotation == 0 || (Rounds == RotationRounds.Finish ? version.Rotation != Number : version.Rotation > Number));
 }

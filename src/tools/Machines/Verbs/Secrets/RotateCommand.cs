@@ -37,7 +37,7 @@ internal static class RotateCommand
         using var regions = new Regions(machine);
         using var node = NodeSession.ToCluster(machine);
         if (line.Has("--forget-other-regions")) Regions.Forget(node.Call);
-        EarlierOperations.Await(line, node, OperationKind.Rotation);
+        AwaitEarlierRotations(line, node);
 
         var change = new SecretChange(machine, regions.AllServices);
         change.Begin();
@@ -62,6 +62,16 @@ internal static class RotateCommand
         line.Print(ending ?? Conclusion(line, name, rounds));
         if (rounds == RotationRounds.Finish && name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
         return 0;
+    }
+
+    private static void AwaitEarlierRotations(CommandLine line, NodeSession node)
+    {
+        const string Password = MachineSecrets.Password;
+        string? before = line.Machine.FindSecret(Password);
+        EarlierOperations.Await(line, node, OperationKind.Rotation);
+        bool isNew = line.Machine.FindSecret(Password) != before && Rotation.HasBegun(line.Machine, Password);
+        if (isNew && line.Argument == Password && line.Has("--finish"))
+            Consent.Require(line, ["The password has changed while this command waited. Finishing locks out clients with the old one."]);
     }
 
     private static RotationRounds ChooseRounds(CommandLine line, NodeSession node, string[] names)
