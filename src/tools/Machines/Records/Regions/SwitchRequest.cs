@@ -43,6 +43,9 @@ internal sealed record SwitchRequest(SwitchRegion Source, SwitchRegion Standby, 
     /// <summary>Where the source is to follow the standby; null for any of the standby's machines.</summary>
     public Endpoint? Via { get; init; }
 
+    /// <summary>Whether <see cref="Via"/> is only the host name of one machine, and not the operator's choice.</summary>
+    public bool IsViaDefault { get; init; }
+
     /// <summary>After this time the verb's checks are too old for sealing a source that accepts writes.</summary>
     public long SealByUnixMs { get; init; }
 
@@ -62,6 +65,7 @@ internal sealed record SwitchRequest(SwitchRegion Source, SwitchRegion Standby, 
         operation["stream"] ?? "", operation["token"] ?? "")
     {
         Via = operation["via"] is { } via ? Peers.Endpoints([via])[0] : null,
+        IsViaDefault = operation["via-default"] is not null,
         SealByUnixMs = InfoFields.NumberIn(operation["seal-by"] ?? "") ?? 0,
         AcceptsGap = operation["accept-gap"] is not null,
         PatienceSeconds = (int)(InfoFields.NumberIn(operation["patience"] ?? "") ?? 0),
@@ -71,6 +75,6 @@ internal sealed record SwitchRequest(SwitchRegion Source, SwitchRegion Standby, 
     [
         .. Source.Arguments(SourceName), .. Standby.Arguments(StandbyName),
         ("stream", Stream), ("token", Token), ("via", Via?.ToString()), ("seal-by", $"{SealByUnixMs}"),
-        ("accept-gap", AcceptsGap ? "yes" : null), ("patience", $"{PatienceSeconds}"),
+        ("accept-gap", AcceptsGap ? "yes" : null), ("patience", $"{PatienceSeconds}"), ("via-default", IsViaDefault ? "yes" : null),
     ]);
 }

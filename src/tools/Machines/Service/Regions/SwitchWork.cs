@@ -132,7 +132,19 @@ internal sealed class SwitchWork : IDisposable
     }
 
     // The machine that the verb has chosen may be the one that was lost.
-    private Endpoint ChooseVia() => _request.Via ?? _request.Standby.Entrances.FirstOrDefault(Answers) ?? _request.Standby.Entrance;
+    private Endpoint ChooseVia()
+    {
+        if (_request.Via is not { } via) return _request.Standby.Entrances.FirstOrDefault(Answers) ?? _request.Standby.Entrance;
+        if (!_request.IsViaDefault || Answers(via)) return via;
+
+        // Only a machine's service knows the host name of its certificate.
+        using var regions = new Regions(Machine);
+        if (_request.Standby.Id == Machine.Settings.Cluster) return regions.ClientPort;
+        using var node = NodeSession.ToCluster(Machine);
+        string? liveHost = _request.Standby.Entrances.FirstOrDefault(Answers)?.Host;
+        return KnownRegion.AllIn(node.Facts).Find(region => region.Id == _request.Standby.Id) is { } standby
+            ? regions.Exchange([.. standby.Services.OrderBy(at => at.Host != liveHost)], []).ClientPort : via;
+    }
 
     // The standby may lack the last changes because it has read them through a machine that is lost. False after an error.
     private bool ReconnectStandby()

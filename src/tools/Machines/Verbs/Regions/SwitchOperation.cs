@@ -28,6 +28,7 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
             var request = new SwitchRequest(source, standby, approved.Stream, RoleFence.NewToken())
             {
                 Via = tool.Request.Via is null && approved.Via == standby.Entrance ? null : approved.Via,
+                IsViaDefault = tool.Request.Via is null,
                 SealByUnixMs = approved.Stage == SwitchStage.Begin ? Ambient.UnixMs + SealWithinMs : 0,
                 AcceptsGap = options.AcceptGap,
                 PatienceSeconds = options.PatienceSeconds,
