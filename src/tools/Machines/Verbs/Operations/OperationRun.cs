@@ -72,6 +72,7 @@ internal sealed class OperationRun(CommandLine line, NodeSession node, ClusterLo
             else RunnerRequests.Ask(machine, [operation.Owner], operation.Kind);
 
             var watch = new OperationWatch(line, node, log);
+            using IDisposable? notice = interruption is null ? watch.AnnounceDetaching(operation) : null;
             operation = watch.Follow(operation, interruption);
             if (interruption is { HasOccurred: true } && operation.ExitCode != 0) return Interrupted(operation, interruption);
             if (outcome == SubmissionOutcome.Stored || !operation.IsActive) return watch.Conclude(operation);

@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.InteropServices;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -34,6 +35,14 @@ internal sealed class OperationWatch(CommandLine line, NodeSession node, Cluster
             }
         }
     }
+
+    /// <summary>Until the result is disposed, Ctrl-C prints that it ends only the command.</summary>
+    public IDisposable? AnnounceDetaching(Operation operation) => Ambient.BeforeSignal(PosixSignal.SIGINT, () =>
+    {
+        log.Interrupted();
+        log.Note($"*** The {operation.Title} goes on meanwhile. To watch it: {line.Typed($"{OperationStatus.Verb} {operation.Id}")}");
+        log.Console.Flush();
+    });
 
     /// <summary>The exit code for a result of <see cref="Follow"/>.</summary>
     public int Conclude(Operation operation)

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Runtime.InteropServices;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -34,13 +35,19 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
                 PatienceSeconds = options.PatienceSeconds,
             };
             ReplaceFailed(node);
-            var run = new OperationRun(line, node, tool.Log);
+            var run = new OperationRun(line, node, tool.Log) { WorkHere = WorkHere };
             Operation operation = request.StoredIn(run.New(OperationKind.Switch, [standby.Label, .. flags])).SignedBy(line.Machine);
             // A promotion by an older release stops no worker, so the switch must end with its command.
             int exitCode = run.Run(HasOlderRegion(former, roles.Subject) ? operation with { Place = OperationPlace.Terminal } : operation);
             // A worker counts only its own steps, and may have taken over from another.
             if (exitCode == 0) line.Report.DoneSteps = line.Report.Steps.Count;
             return exitCode;
+        }
+
+        int WorkHere(OperationContext context)
+        {
+            using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, tool.Log.Interrupted);
+            return SwitchWork.Run(context);
         }
     }
 
