@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Runtime.InteropServices;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -28,16 +29,25 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
             var request = new SwitchRequest(source, standby, approved.Stream, RoleFence.NewToken())
             {
                 Via = tool.Request.Via is null && approved.Via == standby.Entrance ? null : approved.Via,
+                IsViaDefault = tool.Request.Via is null,
                 SealByUnixMs = approved.Stage == SwitchStage.Begin ? Ambient.UnixMs + SealWithinMs : 0,
                 AcceptsGap = options.AcceptGap,
                 PatienceSeconds = options.PatienceSeconds,
             };
             ReplaceFailed(node);
-            var run = new OperationRun(line, node, tool.Log);
-            int exitCode = run.Run(request.StoredIn(run.New(OperationKind.Switch, [standby.Label, .. flags])).SignedBy(line.Machine));
+            var run = new OperationRun(line, node, tool.Log) { WorkHere = WorkHere };
+            Operation operation = request.StoredIn(run.New(OperationKind.Switch, [standby.Label, .. flags])).SignedBy(line.Machine);
+            // A promotion by an older release stops no worker, so the switch must end with its command.
+            int exitCode = run.Run(HasOlderRegion(former, roles.Subject) ? operation with { Place = OperationPlace.Terminal } : operation);
             // A worker counts only its own steps, and may have taken over from another.
             if (exitCode == 0) line.Report.DoneSteps = line.Report.Steps.Count;
             return exitCode;
+        }
+
+        int WorkHere(OperationContext context)
+        {
+            using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, tool.Log.Interrupted);
+            return SwitchWork.Run(context);
         }
     }
 
@@ -64,10 +74,16 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
     {
         if (roles.StatusOf(roles.Subject) is { IsStandby: true }) return;
         var present = new RegionRoles(line);
-        bool HasOpened(KnownRegion region) =>
-            present.StatusOf(region) is { IsWritable: true } && roles.StatusOf(region) is not { IsWritable: true };
+        // A half promoted region is writable, but the verb has not checked it as a rival.
+        bool WasChecked(KnownRegion region) =>
+            roles.StatusOf(region) is { IsWritable: true } && (roles.TakesWrites(region) || roles.CanSeal(roles.Subject, region));
+        bool HasOpened(KnownRegion region) => present.StatusOf(region) is { IsWritable: true } && !WasChecked(region);
         if (Array.Find(present.Others, HasOpened) is not { } rival) return;
         throw new MachineException($"The region {present.Describe(rival)} has begun to take writes meanwhile. "
             + $"To finish the change of roles: {line.Typed($"switch {present.LabelOf(rival)}")}");
     }
+
+    // OperationRun asks the machines of this region.
+    private bool HasOlderRegion(params KnownRegion[] regions) => RunnerRequests.IsAnyTooOld(line.Machine,
+        regions.Where(it => it.Id != line.Machine.Settings.Cluster).SelectMany(static it => it.Services), OperationKind.Switch);
 }

@@ -37,7 +37,7 @@ internal static class RotateCommand
         using var regions = new Regions(machine);
         using var node = NodeSession.ToCluster(machine);
         if (line.Has("--forget-other-regions")) Regions.Forget(node.Call);
-        EarlierOperations.Await(line, node, OperationKind.Rotation);
+        AwaitEarlierRotations(line, node);
 
         var change = new SecretChange(machine, regions.AllServices);
         change.Begin();
@@ -48,7 +48,11 @@ internal static class RotateCommand
         string? ending = rounds == RotationRounds.Finish ? CheckFinish(line, node, name) : null;
 
         var request = new RotationRequest(names, rounds, change.Ledger.Claim, Ledger.Hash(change.Ledger.Generation), AuditLog.Operator);
-        var run = new OperationRun(line, node, line.Log(line.Commands));
+        var run = new OperationRun(line, node, line.Log(line.Commands))
+        {
+            // Only this command prints the new password, so it stays until the work has stopped or ended.
+            OnInterrupt = rounds is RotationRounds.Switch or RotationRounds.SwitchAnew ? OnInterrupt.Cancel : OnInterrupt.Detach,
+        };
         Operation operation = request.StoredIn(run.New(OperationKind.Rotation, arguments)).SignedBy(machine);
         EarlierOperations.Replace(line, node, it => it.Kind == OperationKind.Rotation && RotationRequest.NamesIn(it).SequenceEqual(names));
         // Without the ledger's versions, no other worker could tell which rounds are done.
@@ -58,6 +62,16 @@ internal static class RotateCommand
         line.Print(ending ?? Conclusion(line, name, rounds));
         if (rounds == RotationRounds.Finish && name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
         return 0;
+    }
+
+    private static void AwaitEarlierRotations(CommandLine line, NodeSession node)
+    {
+        const string Password = MachineSecrets.Password;
+        string? before = line.Machine.FindSecret(Password);
+        EarlierOperations.Await(line, node, OperationKind.Rotation);
+        bool isNew = line.Machine.FindSecret(Password) != before && Rotation.HasBegun(line.Machine, Password);
+        if (isNew && line.Argument == Password && line.Has("--finish"))
+            Consent.Require(line, ["The password has changed while this command waited. Finishing locks out clients with the old one."]);
     }
 
     private static RotationRounds ChooseRounds(CommandLine line, NodeSession node, string[] names)
