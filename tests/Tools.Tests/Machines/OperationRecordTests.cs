@@ -66,6 +66,19 @@ public sealed class OperationRecordTests
     }
 
     [Fact]
+    public void A_report_with_too_many_warnings_keeps_its_plan_and_results()
+    {
+        var report = new ClusterReport { DoneSteps = 1, Steps = { new Step("copy", "Copy it") } };
+        report.Warnings.AddRange(Enumerable.Range(0, 5000).Select(static n => $"The key {n} exists."));
+        report.Add("copy", ("keys", 3L));
+        var replayed = new ClusterReport();
+        OperationResult.Replay(OperationResult.Encode(report, 0), replayed, CommandText.Verbs);
+        Assert.Equal(report.Results[0], Assert.Single(replayed.Results));
+        Assert.Equal((1, 1, report.Warnings[0]), (replayed.Steps.Count, replayed.DoneSteps, replayed.Warnings[0]));
+        Assert.Contains("too large", replayed.Warnings[^1]);
+    }
+
+    [Fact]
     public void A_verb_gets_the_document_and_the_exception_of_its_work()
     {
         var report = new ClusterReport { DoneSteps = 1, Warnings = { "careful" }, Errors = { "[ERR] full" } };

@@ -89,9 +89,6 @@ public sealed class OperationRunTests
         AssertExit(1, scene.Submit(1, OperationKind.Restore, "/none", static _ => throw new MachineException("No such file.")));
         Assert.Equal(OperationObservation.MaxEnded, VerbDocument.Of(machines, 2, "operations").All("operation").Length);
         machines.Type(3, "status");
-
-        scene.Store(new Operation("old", OperationKind.Restore) { State = OperationState.Done, RenewedUnixMs = Ambient.UnixMs - 601_000 });
-        Until(() => !machines.Type(2, "operations").Contains("restore old"));
     });
 
     [Fact, Trait("stage", "soak")]

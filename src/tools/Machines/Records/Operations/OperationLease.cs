@@ -27,6 +27,9 @@ internal sealed class OperationLease(NodeSession? node, Operation claimed) : IDi
 
     public bool IsRecorded => node is not null;
 
+    /// <summary>Whether a read has found the end of this attempt, as after a commit whose reply was lost.</summary>
+    public bool HasSeenOwnEnd { get; private set; }
+
     public CancellationToken Cancellation => _cancellation.Token;
 
     /// <summary>Its holder does not dispose of it while the work may still be running.</summary>
@@ -102,8 +105,12 @@ internal sealed class OperationLease(NodeSession? node, Operation claimed) : IDi
 
     private Operation Owned(string? text)
     {
-        if (text is not null && Operation.Parse(Operation.Id, text) is { IsActive: true } stored && stored.Attempt == _attempt)
-            return stored;
+        if (text is not null && Operation.Parse(Operation.Id, text) is var stored && stored.Attempt == _attempt)
+        {
+            if (stored.IsActive) return stored;
+            HasSeenOwnEnd = true;
+        }
+
         Volatile.Write(ref _safeUntilMs, long.MinValue);
         throw new FencedException();
     }

@@ -10,17 +10,15 @@ namespace Hexad.Machines;
 /// <summary>Carries the report of a work to the verb that watches it, in the format of <c>--json</c>.</summary>
 internal static class OperationResult
 {
-    private const int MaxBytes = 32 << 10;
+    private const int MaxBytes = 32 << 10, MaxItems = 512;
 
     /// <summary>The report's failure stands for an exception that has ended the work.</summary>
     public static string Encode(ClusterReport report, int exitCode)
     {
-        string whole = report.Write("", isDryRun: false, exitCode);
-        if (Uri.EscapeDataString(whole).Length <= MaxBytes) return whole;
-        var brief = new ClusterReport { Warnings = { "The report is too large to be stored. See the service's log." } };
-        if (report.Failure is var (code, message)) brief.Failure = (code, OperationOutput.Shortened(message));
-        if (report.Errors.Count > 0) brief.Errors.Add(OperationOutput.Shortened(report.ErrorLine));
-        return brief.Write("", isDryRun: false, exitCode);
+        string text = report.Write("", isDryRun: false, exitCode);
+        for (int count = MaxItems; Uri.EscapeDataString(text).Length > MaxBytes; count /= 2)
+            text = Abridged(report, count).Write("", isDryRun: false, exitCode);
+        return text;
     }
 
     /// <summary>Adds it to a verb's report, and throws the exception that has ended the work.</summary>
@@ -38,6 +36,19 @@ internal static class OperationResult
         if (!root.TryGetProperty("error", out JsonElement error)) return;
         ErrorCode code = Codes.Parse<ErrorCode>(error.GetProperty("code").GetString()) ?? ErrorCode.Failed;
         throw new MachineException($"{error.GetProperty("message")}", code);
+    }
+
+    // Keeps the beginning of each list. With a count of 0, any report fits.
+    private static ClusterReport Abridged(ClusterReport report, int count)
+    {
+        var brief = new ClusterReport { DoneSteps = report.DoneSteps, Findings = report.Findings?.Take(count).ToList() };
+        brief.Steps.AddRange(report.Steps.Take(count));
+        brief.Results.AddRange(report.Results.Take(count));
+        brief.Warnings.AddRange(report.Warnings.Take(count).Select(OperationOutput.Shortened));
+        brief.Warnings.Add("The report is too large to be stored whole. See the service's log.");
+        brief.Errors.AddRange(report.Errors.Take(Math.Max(count, 1)).Select(OperationOutput.Shortened));
+        if (report.Failure is var (code, message)) brief.Failure = (code, OperationOutput.Shortened(message));
+        return brief;
     }
 
     // The action and the text come first.

@@ -1,4 +1,7 @@
+using System;
+
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -6,7 +9,7 @@ namespace Hexad.Machines;
 /// <summary>An operation that needs a worker, as the <see cref="OperationRunner"/> has read it from a record of either format.</summary>
 internal abstract class Assignment
 {
-    /// <summary>Its name in the log. A machine has at most one worker for each name.</summary>
+    /// <summary>Its name in the log. A machine has at most one worker for each name that is not fenced.</summary>
     public abstract string Name { get; }
 
     public abstract string Owner { get; }
@@ -26,20 +29,29 @@ internal abstract class Assignment
     public virtual int SilenceMs => Operation.SilenceMs;
 
     /// <summary>The pause after a crash of the worker.</summary>
-    public virtual int RestartMs => 0;
+    public abstract int RestartMs { get; }
+
+    /// <summary>Whether a claim also fences a worker on the same machine.</summary>
+    public virtual bool FencesOwnWorker => false;
 
     public abstract bool CanRunOn(string address);
 
     /// <summary>Whether this machine reaches what the work needs. One that does not takes over later.</summary>
     public virtual bool Suits(MachineDirectory machine) => true;
 
-    /// <summary>Assigns it to a worker on a machine; null if the record has changed since it was read.</summary>
+    /// <summary>Assigns it to a worker on a machine; null if the record has changed since it was read, or it is given up.</summary>
     public abstract Assignment? TryClaim(NodeSession node, string address);
 }
 
 /// <summary>The assignment in an <see cref="Operation"/>, and the stored text of that.</summary>
 internal sealed class RecordedAssignment(Operation operation, string stored) : Assignment
 {
+    /// <summary>A work that gets its process killed, as by using up the memory, must not be started for ever.</summary>
+    public const int MaxClaims = 20;
+
+    // The longest pause lets another machine take over.
+    private const int RestartStepMs = 2000, LongestRestartMs = Operation.SilenceMs + 5000;
+
     public override string Name => $"{Codes.Of(operation.Kind)} {operation.Id}";
 
     public override string Owner => operation.Owner;
@@ -50,12 +62,24 @@ internal sealed class RecordedAssignment(Operation operation, string stored) : A
 
     public override long? Heartbeat => operation.RenewedUnixMs;
 
+    public override int RestartMs => (int)Math.Min((operation.Claims - 1) * RestartStepMs, LongestRestartMs);
+
+    public override bool FencesOwnWorker => true;
+
     public override bool CanRunOn(string address) => operation.Place == OperationPlace.AnyMachine || address == Owner;
 
     public override Assignment? TryClaim(NodeSession node, string address)
     {
         Operation claimed = operation.ClaimedBy(address, Ambient.UnixMs);
+        if (claimed.Claims > MaxClaims) claimed = GivenUp(claimed);
         string text = claimed.Encode();
-        return node.Facts.TrySet(operation.Entry, stored, text) ? new RecordedAssignment(claimed, text) : null;
+        return node.Facts.TrySet(operation.Entry, stored, text) && claimed.IsActive ? new RecordedAssignment(claimed, text) : null;
+    }
+
+    private static Operation GivenUp(Operation claimed)
+    {
+        string error = $"Its process has been lost {MaxClaims} times. See the logs of the services.";
+        var report = new ClusterReport { Failure = (Codes.Of(ErrorCode.Failed), error) };
+        return claimed.EndedWith(1) with { Error = error, Result = OperationResult.Encode(report, exitCode: 1) };
     }
 }

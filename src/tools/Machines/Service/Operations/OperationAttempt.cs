@@ -80,7 +80,7 @@ internal sealed class OperationAttempt(MachineDirectory machine, OperationLease 
         }
         catch (Exception e) when (e is FencedException or MachineException)
         {
-            return false;
+            return lease.HasSeenOwnEnd;
         }
     }
 }

@@ -26,6 +26,9 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
     private readonly Dictionary<string, (string Worker, Task<int> Exit)> _workers = [];
     private readonly Dictionary<string, (string Worker, int ExitCode, long AtMs)> _crashes = [];
     private readonly Dictionary<string, Hearing> _hearings = [];
+
+    // By id: when this runner has first seen the end. The time in the record is that of another clock.
+    private Dictionary<string, long> _endedAtMs = [];
     private volatile TaskCompletionSource _woken = new();
 
     public Duty Duty => new("operations", PauseMs: 1, Run) { Resources = this };
@@ -45,7 +48,9 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
     private static bool NeedsService(Operation operation) =>
         operation is { IsActive: true, Place: not OperationPlace.Terminal } && OperationWorks.Of(operation.Kind) is not null;
 
-    private static bool HasExpired(Operation operation) => operation.HasEnded && Ambient.UnixMs - operation.RenewedUnixMs > KeepEndedMs;
+    private bool HasExpired(Operation operation) => operation.HasEnded && Ambient.NowMs - EndedAtMs(operation) > KeepEndedMs;
+
+    private long EndedAtMs(Operation operation) => _endedAtMs.GetValueOrDefault(operation.Id, Ambient.NowMs);
 
     private void Run(DutyContext context)
     {
@@ -58,8 +63,9 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
         foreach (string name in _hearings.Keys.Except(assignments.Select(static it => it.Name)).ToList()) _hearings.Remove(name);
 
         string? failure = null;
-        foreach (Assignment assignment in assignments.Where(it => it.CanRunOn(Address) && !_workers.ContainsKey(it.Name)))
+        foreach (Assignment assignment in assignments.Where(it => it.CanRunOn(Address)))
         {
+            if (_workers.ContainsKey(assignment.Name) && !ShouldReplaceOwnWorker(assignment)) continue;
             if (RecentCrashOf(assignment) is { } exitCode)
                 failure = $"The process of the {assignment.Name} has ended with exit code {exitCode}, and is started again.";
             else if (assignment.Owner == Address || ShouldTakeOver(assignment))
@@ -100,36 +106,58 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
     private List<Assignment> ReadRecorded(bool isWoken)
     {
         List<Operation> known = Operation.AllIn(_node.Facts.ReadCopy(Operation.EntryPrefix));
-        if (!isWoken && !known.Exists(static it => NeedsService(it) || HasExpired(it))) return [];
+        _endedAtMs = known.Where(static it => it.HasEnded).ToDictionary(static it => it.Id, EndedAtMs);
+        if (!isWoken && !known.Exists(it => NeedsService(it) || HasExpired(it))) return [];
         Dictionary<string, string> entries = _node.Facts.Read(Operation.EntryPrefix);
         List<Operation> operations = Operation.AllIn(entries);
         foreach (Operation expired in operations.Where(HasExpired)) _node.Facts.TrySet(expired.Entry, entries[expired.Entry], null);
         return [.. operations.Where(NeedsService).Select(it => new RecordedAssignment(it, entries[it.Entry]))];
     }
 
+    // Other machines come first. The hung process exits when it wakes up.
+    private bool ShouldReplaceOwnWorker(Assignment assignment) =>
+        assignment.FencesOwnWorker && Ambient.NowMs - Hear(assignment).HeardAtMs > 2 * assignment.SilenceMs;
+
     private bool ShouldTakeOver(Assignment assignment)
     {
         if (!assignment.CanRunOn(assignment.Owner)) return true;
+        Hearing last = Hear(assignment);
+        if (Ambient.NowMs - last.WorkingAtMs <= assignment.SilenceMs) return false;
+        return Ambient.NowMs - last.HeardAtMs > assignment.SilenceMs + (2 * PauseMs) || assignment.Suits(machine);
+    }
+
+    private Hearing Hear(Assignment assignment)
+    {
         long nowMs = Ambient.NowMs;
         Hearing last = _hearings.GetValueOrDefault(assignment.Name);
         if (last.Worker != assignment.Worker) last = new Hearing(assignment.Worker, assignment.Heartbeat, nowMs, nowMs);
         if (last.Heartbeat != assignment.Heartbeat)
             last = new Hearing(assignment.Worker, assignment.Heartbeat, nowMs, assignment.IsCutOff ? last.WorkingAtMs : nowMs);
-        _hearings[assignment.Name] = last;
-
-        if (nowMs - last.WorkingAtMs <= assignment.SilenceMs) return false;
-        return nowMs - last.HeardAtMs > assignment.SilenceMs + (2 * PauseMs) || assignment.Suits(machine);
+        return _hearings[assignment.Name] = last;
     }
 
     private void Start(Assignment assignment, DutyContext context)
     {
         if (assignment.TryClaim(_node, Address) is not { } claimed) return;
         if (assignment.Owner != Address) context.Log($"This machine takes the {assignment.Name} over from {assignment.Owner}.");
-        if (_workers.Count == 0) WorkerFolder.Clear(machine);
+        if (_workers.ContainsKey(claimed.Name)) context.Log($"The process of the {claimed.Name} does not report, and is replaced.");
+        if (_workers.Count == 0) ClearFolder(context);
         string[] arguments = MachineService.ArgumentsFor(machine, claimed.Verb);
         _workers[claimed.Name] = (claimed.Worker, Ambient.Start(() => MachineSystem.Current.RunChild(arguments, context.Stopping)));
     }
 
-    /// <summary>When another machine's worker has last reported, and last without being cut off, by this machine's clock.</summary>
+    private void ClearFolder(DutyContext context)
+    {
+        try
+        {
+            WorkerFolder.Clear(machine);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            context.Log($"The temporary files of earlier operations cannot be deleted. {e.Message}");
+        }
+    }
+
+    /// <summary>When a worker has last reported, and last without being cut off, by this machine's clock.</summary>
     private readonly record struct Hearing(string? Worker, long? Heartbeat, long HeardAtMs, long WorkingAtMs);
 }

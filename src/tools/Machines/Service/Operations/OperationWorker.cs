@@ -13,9 +13,6 @@ namespace Hexad.Machines;
 /// <summary>The process that runs one attempt of an operation. It exits at once when it is fenced, or its standard input ends.</summary>
 internal sealed class OperationWorker(MachineDirectory machine, ToolConsole console)
 {
-    // A work that gets its process killed, as by using up the memory, must not wander from machine to machine for ever.
-    private const int MaxClaims = 20;
-
     private readonly Lock _printing = new();
     private volatile OperationOutput _output = OperationOutput.Empty;
     private ClusterLog? _log;
@@ -40,7 +37,7 @@ internal sealed class OperationWorker(MachineDirectory machine, ToolConsole cons
         var attempt = new OperationAttempt(machine, OperationLease.For(machine, operation), _log, () => _output);
         try
         {
-            attempt.Run(operation.Claims > MaxClaims ? GiveUp : work, () => inputEnd.IsCompleted);
+            attempt.Run(work, () => inputEnd.IsCompleted);
         }
         catch (Exception e) when (e is FencedException || MachineException.IsExpected(e))
         {
@@ -49,9 +46,6 @@ internal sealed class OperationWorker(MachineDirectory machine, ToolConsole cons
 
         return 0;
     }
-
-    private static int GiveUp(OperationContext context) =>
-        context.Log.Fail($"Its process has been lost {MaxClaims} times. See the logs of the services.");
 
     private Operation? Find(string verb)
     {

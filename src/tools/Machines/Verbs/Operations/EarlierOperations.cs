@@ -11,10 +11,15 @@ namespace Hexad.Machines;
 internal static class EarlierOperations
 {
     /// <summary>Waits for those in the way, before the verb looks at a state that they change. It asks nothing.</summary>
-    public static void Await(CommandLine line, NodeSession node, OperationKind wanted) => new OperationGate(line, node, wanted)
+    public static void Await(CommandLine line, NodeSession node, OperationKind wanted)
     {
-        Others = seen => seen.Unfinished.Where(other => Conflicts.With(other, wanted, Ambient.UnixMs) == Conflict.Wait),
-    }.Pass();
+        var heartbeats = new HeartbeatWatch();
+        new OperationGate(line, node, wanted)
+        {
+            Heartbeats = heartbeats,
+            Others = seen => seen.Unfinished.Where(other => Conflicts.With(other, wanted, heartbeats.UnixMsFor(other)) == Conflict.Wait),
+        }.Pass();
+    }
 
     /// <summary>Dismisses those of all regions that wait for the operator, and whose work the verb takes over.</summary>
     public static void Replace(CommandLine line, NodeSession node, Func<Operation, bool> isReplaced)

@@ -18,6 +18,9 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
     /// <summary>The text of a refusal.</summary>
     public string Refusal { get; init; } = "The cluster is busy with another change.";
 
+    /// <summary>What the gate has seen of the workers.</summary>
+    public HeartbeatWatch Heartbeats { get; init; } = new();
+
     /// <summary>The operations that count.</summary>
     public Func<OperationObservation, IEnumerable<Operation>> Others { get; init; } = static observation => observation.Unfinished;
 
@@ -37,10 +40,11 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
             if (TryRead() is not { } observation)
             {
                 if (Ambient.NowMs > deadlineMs) return null;
+                Heartbeats.Reset();
                 continue;
             }
 
-            if (Admits(Others(observation))) return observation;
+            if (!observation.Unfinished.Any(IsInDoubt) && Admits(Others(observation))) return observation;
             // The awaited operation may itself close connections.
             deadlineMs = Ambient.NowMs + OutageMs;
         }
@@ -68,13 +72,17 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
         }
     }
 
+    // One of the wanted kind may be resumed.
+    private bool IsInDoubt(Operation other) =>
+        (other.Kind == wanted || Conflicts.Between(other.Kind, wanted) == Conflict.Wait) && Heartbeats.IsInDoubt(other);
+
     private bool Admits(IEnumerable<Operation> others)
     {
-        ILookup<Conflict, Operation> conflicts = others.ToLookup(other => Conflicts.With(other, wanted, Ambient.UnixMs));
+        ILookup<Conflict, Operation> conflicts = others.ToLookup(other => Conflicts.With(other, wanted, Heartbeats.UnixMsFor(other)));
         RequireNoRefusal(conflicts[Conflict.Refuse]);
         foreach (Operation awaited in Unannounced(Conflict.Wait)) line.Print($">>> Waiting until the {awaited.Title} has ended...");
         if (conflicts.Contains(Conflict.Wait)) return false;
-        Consent.Require(line, [.. Unannounced(Conflict.Warn).Select(static other => new OperationStatus(other, Ambient.UnixMs).Warning)]);
+        Consent.Require(line, [.. Unannounced(Conflict.Warn).Select(it => new OperationStatus(it, Heartbeats.UnixMsFor(it)).Warning)]);
         return true;
 
         List<Operation> Unannounced(Conflict conflict) => [.. conflicts[conflict].Where(it => _announced.Add((conflict, it.Kind, it.Id)))];

@@ -26,18 +26,21 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
 {
     private const int RetryMs = 250, FailoverMs = 5000, ConfirmationMs = 60_000, MaxRefusals = 3;
 
+    private readonly HeartbeatWatch _heartbeats = new();
     private OperationObservation? _observation;
     private int _refusalCount;
 
     private OperationGate Gate => field ??= new OperationGate(line, node, wanted.Kind)
     {
-        Others = seen => seen.Recorded.Exists(it => it.IsRepeatedBy(wanted) && !it.NeedsOperator(Ambient.UnixMs)) ? []
+        Heartbeats = _heartbeats,
+        Others = seen => seen.Recorded.Exists(it => it.IsRepeatedBy(wanted) && !_heartbeats.NeedsOperator(it)) ? []
             : seen.Unfinished.Where(it => !it.IsRepeatedBy(wanted) || !seen.Recorded.Exists(own => own.Id == it.Id)),
     };
 
     /// <summary>Waits or asks until nothing is in the way; false if the cluster commits nothing.</summary>
     public bool AwaitTurn()
     {
+        _heartbeats.Reset();
         if (Polling.Until(() => (_observation = Gate.Pass()) is not null, FailoverMs, RetryMs)) return true;
         // An unrecorded run could not fence the worker of a recorded one.
         Operation? running = Operation.AllIn(node.Facts.ReadCopy(Operation.EntryPrefix))
@@ -52,7 +55,7 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
     {
         OperationObservation observation = _observation!;
         Operation? former = observation.Recorded.FindLast(it => it.Id == wanted.Id || it.IsRepeatedBy(wanted));
-        if (former is not null && !former.NeedsOperator(Ambient.UnixMs) && former.RenewedUnixMs != abandoned?.RenewedUnixMs)
+        if (former is not null && !_heartbeats.NeedsOperator(former) && former.RenewedUnixMs != abandoned?.RenewedUnixMs)
             return (SubmissionOutcome.Attached, former);
 
         Operation next = OperatorShell.NoteIn(Resuming(former), line.Commands).Submitted(Ambient.UnixMs);

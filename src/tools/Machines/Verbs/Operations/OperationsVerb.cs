@@ -9,6 +9,8 @@ namespace Hexad.Machines;
 /// <summary><c>hexad operations</c></summary>
 internal static class OperationsVerb
 {
+    private const int PollMs = 500;
+
     private static readonly Flag Cancel = new("--cancel", "", "Asks a running operation to stop, and waits for its end");
     private static readonly Flag Dismiss = new("--dismiss", "", "Forgets a failed or abandoned operation, and undoes nothing");
 
@@ -39,8 +41,7 @@ internal static class OperationsVerb
 
     private static int Handle(CommandLine line, NodeSession node, Operation operation)
     {
-        if (line.Has(Dismiss.Name))
-            return Show(line, [OperationObservation.Amend(node, operation.Id, stored => Dismissed(line, stored)) ?? operation]);
+        if (line.Has(Dismiss.Name)) return Show(line, [DismissUnlessRunning(line, node, operation)]);
 
         var watch = new OperationWatch(line, node, line.Log(line.Commands));
         if (!line.Has(Cancel.Name)) return watch.Conclude(watch.Follow(operation));
@@ -49,10 +50,18 @@ internal static class OperationsVerb
         return operation.IsActive ? watch.Conclude(operation) : Show(line, [operation]);
     }
 
-    private static Operation Dismissed(CommandLine line, Operation stored) => stored.HasEnded || stored.NeedsOperator(Ambient.UnixMs)
-        ? stored.Dismissed(Ambient.UnixMs)
-        : throw new MachineException(
-            $"The {stored.Title} is under way. To stop it: {line.Typed($"{OperationStatus.Verb} {stored.Id} {Cancel.Name}")}");
+    private static Operation DismissUnlessRunning(CommandLine line, NodeSession node, Operation operation)
+    {
+        var heartbeats = new HeartbeatWatch();
+        while (node.Facts.Get(operation.Entry) is { } text && heartbeats.IsInDoubt(Operation.Parse(operation.Id, text)))
+            Ambient.Sleep(PollMs);
+        return OperationObservation.Amend(node, operation.Id, Dismissed) ?? operation;
+
+        Operation Dismissed(Operation stored) => stored.HasEnded || heartbeats.NeedsOperator(stored)
+            ? stored.Dismissed(Ambient.UnixMs)
+            : throw new MachineException(
+                $"The {stored.Title} is under way. To stop it: {line.Typed($"{OperationStatus.Verb} {stored.Id} {Cancel.Name}")}");
+    }
 
     private static int Show(CommandLine line, IEnumerable<Operation> operations)
     {
