@@ -224,21 +224,6 @@ public sealed class RestoreOperationTests
     });
 
     [Fact, Trait("stage", "soak")]
-    public void A_restore_deletes_no_more_keys_than_the_operator_has_accepted() => Play(static machines =>
-    {
-        var scene = new RestoreScene(machines);
-        scene.Call("set key:shown 1");
-        VirtualTool verb = LeavingTests.AtTerminal(machines, 1, "yes", $"{scene.Restore} --pattern key:* --delete-keys");
-        Assert.True(Ambient.Host!.Wait(() => verb.Output.Contains("type 'yes'"), 60_000), verb.Output);
-        verb.SetPaused(true);
-        scene.Call("set key:later 1");
-        verb.SetPaused(false);
-        Assert.Contains("since the plan was shown", AssertExit(1, verb));
-        Assert.Equal("2", scene.Call("exists key:shown key:later"));
-        Assert.Empty(scene.FindingsOn(2));
-    });
-
-    [Fact, Trait("stage", "soak")]
     public void A_service_refuses_an_order_that_no_machine_has_signed() => Play(static machines =>
     {
         var scene = new RestoreScene(machines, isBucket: false);

@@ -29,6 +29,8 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
 
     private string Detail => Operation.Progress == "" ? Operation.Stage : Operation.Progress;
 
+    private string ResumingVerb => Operation.Kind == OperationKind.Rotation ? "rotate" : Codes.Of(Operation.Kind);
+
     private IEnumerable<OperationKind> HeldUp =>
         Enum.GetValues<OperationKind>().Where(kind => Conflicts.With(Operation, kind, UnixMs) >= Conflict.Wait);
 
@@ -65,7 +67,8 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
 
     private Remedy WayOn(CommandText commands)
     {
-        if (Operation.Command.Count == 0) return "";
+        // A client may have written the record, and an operator will paste this.
+        if (Operation.Command.Count == 0 || Operation.Command[0] != ResumingVerb) return "";
         AdvisedCommand again = commands.ForMachine(Operation.Command[0], [.. Operation.Command.Skip(1).Select(commands.Quoted)])
             .If(Precondition.Chosen);
         return Operation.Place == OperationPlace.AnyMachine

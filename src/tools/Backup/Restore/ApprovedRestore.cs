@@ -41,6 +41,9 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
     /// <inheritdoc cref="RestoreSource.FollowsFlush"/>
     public bool FollowsFlush { get; init; }
 
+    /// <inheritdoc cref="RestoreAttempt.Deletions"/>
+    public required PlannedDeletions Deletions { get; init; }
+
     /// <summary>Whether one of its attempts has been interrupted while it wrote.</summary>
     private bool HasWritten { get; set; }
 
@@ -72,6 +75,7 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
                 Phases = RestorePhases.Execution,
                 Earlier = checkpoint.BeforeAttempt(),
                 FollowsFlush = FollowsFlush,
+                Deletions = Deletions,
                 BeforeWrite = checkpoint.BeforeWrite,
             };
             if (Execute(attempt)) return attempt.Conclude(areStepsDone: true);

@@ -132,8 +132,8 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         }
 
         if (!Import.KeepsExisting && request is { DryRun: true, Replace: false, OnlySlots: null }) guards.WarnOfPresentKeys();
-        // The attempt that writes will have no terminal.
-        bool asksInAdvance = attempt.Phases == RestorePhases.Proposal && log.Console.IsInteractive
+        // The attempt that writes can read no answer, from a terminal or from a pipe.
+        bool asksInAdvance = attempt.Phases == RestorePhases.Proposal
             && source.Replay is not null && request is { Replace: true, Yes: false, DryRun: false };
         return !asksInAdvance || attempt.Loader.ConfirmReplay(source.Dumps);
     }

@@ -27,7 +27,7 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     private readonly Tally _missing = new(), _differing = new();
     private readonly Dictionary<ClusterNode, long> _addedBytes = [];
     private KeyGroups _groups = KeyGroups.None;
-    private long _keptCount, _expiredCount;
+    private long _keptCount, _expiredCount, _deletionCount, _sparedCount;
     private int _spareDatabase, _fileCount;
     private IScratchFolder? _folder;
     private Evictions? _evictions;
@@ -51,10 +51,11 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
 
     public RestoreResult Conclude(bool areStepsDone)
     {
-        (long copiedCount, long deletedCount) = (attempt.Progress.WrittenCount, attempt.DeletionCount);
+        (long copiedCount, long deletedCount) = (attempt.Progress.WrittenCount, attempt.Deletions?.Count ?? _deletionCount);
         if (!areStepsDone)
             return new(RestoreOutcome.Partial, log.Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}."));
         if (_evictions!.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
+        if (_sparedCount > 0) log.Line($"{_sparedCount} matching keys have been created since the plan was shown, and stay.");
         string deletions = deletedCount > 0 ? $", and deleted {deletedCount}" : "";
         return attempt.Finish($"Restored {copiedCount} keys from {backup.Path}{deletions}", isEmpty: copiedCount + deletedCount == 0);
     }
@@ -89,15 +90,29 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
             if (count > 0) steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", Guarded(() => Copy(dump, changed))));
         }
 
-        KeyList later = unsaved.ToList();
-        attempt.DeletionCount = request.DeleteKeys ? later.Count : 0;
-        if (attempt.DeletionCount > 0)
+        KeyList later = request.DeleteKeys ? ChooseDeletions(unsaved.ToList()) : unsaved.ToList();
+        _deletionCount = request.DeleteKeys ? later.Count : 0;
+        if (_deletionCount > 0)
             steps.Add(new PlanStep("delete", $"Delete {later.Count} keys that the backup lacks", Guarded(() => Delete(later))));
         if (!Show(later, attempt.PlanLog)) return null;
         _evictions = new Evictions(_map);
         return new Plan(steps) { Question = steps.Count > 0 ? "Do you want to proceed? (type 'yes' to accept): " : null };
 
         Func<bool> Guarded(Func<bool> step) => () => WithTemporaryFiles(step);
+    }
+
+    private KeyList ChooseDeletions(KeyList unsaved)
+    {
+        if (attempt.Deletions is not { } planned)
+        {
+            if (attempt.Phases == RestorePhases.Proposal && !request.DryRun) attempt.Deletions = PlannedDeletions.Of(unsaved.Read());
+            return unsaved;
+        }
+
+        var chosen = new KeyList(NewFile);
+        foreach (SourceKey key in unsaved.Read().Where(planned.Contains)) chosen.Add(key);
+        _sparedCount = unsaved.Count - chosen.Count;
+        return chosen;
     }
 
     private static byte[][] Command(string name, byte[] key) => [Encoding.ASCII.GetBytes(name), key];

@@ -72,8 +72,8 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
     /// <summary>Whether the plan needs the operator's consent.</summary>
     public bool HasQuestion => _plan?.Question is not null;
 
-    /// <summary>The number of keys that the plan deletes.</summary>
-    public long DeletionCount { get; internal set; }
+    /// <summary>The keys that the shown plan deletes. An attempt that only proposes sets them, and no later one deletes others.</summary>
+    public PlannedDeletions? Deletions { get; internal set; }
 
     /// <summary>The file that marks an unfinished restore where the cluster has no record of it.</summary>
     public StateFile? Marker { get; internal set; }

@@ -33,7 +33,9 @@ public sealed record RestoreOptions
     public bool WithSettings { get; init; }
 
     /// <summary>Whether it can undo what clients or operators have written.</summary>
-    public bool Overwrites => Replace || WithSettings || (Pattern is not null && !OnlyMissing);
+    public bool Overwrites => OverwritesKeys || WithSettings;
+
+    public bool OverwritesKeys => Replace || (Pattern is not null && !OnlyMissing);
 
     /// <summary>The options that are set, by their names without hyphens. A switch has no value.</summary>
     public IEnumerable<(string Name, string? Value)> Given

@@ -13,6 +13,9 @@ namespace Hexad.Machines;
 /// <param name="Options">As they were typed. Only <see cref="Position"/> decides the time.</param>
 internal sealed record RestoreOrder(string Place, RestoreOptions Options)
 {
+    /// <summary>A record has room for so many <see cref="Deletions"/>. With more, the restore runs in its terminal.</summary>
+    public const int MaxStoredDeletions = 500;
+
     private const string OptionPrefix = "option.", VariablePrefix = "variable.";
 
     /// <inheritdoc cref="RestoreSource.Position"/>
@@ -30,8 +33,13 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>The consent to overwriting keys although changes have failed in the replay.</summary>
     public bool AcceptsFailedReplay { get; init; }
 
-    /// <summary>The number of deletions that the operator has agreed to; null for any.</summary>
-    public long? MaxDeletions { get; init; }
+    /// <inheritdoc cref="RestoreAttempt.Deletions"/>
+    public PlannedDeletions Deletions { get; init; } = PlannedDeletions.None;
+
+    public bool FitsInRecord => Deletions.Count <= MaxStoredDeletions;
+
+    /// <summary>When the operator has accepted the plan.</summary>
+    public long OrderedUnixMs { get; init; }
 
     /// <summary>Those of the <see cref="VariableNames"/> that the terminal has.</summary>
     public IReadOnlyDictionary<string, string?> Variables { get; init; } = VariableNames.ToDictionary(static it => it, Ambient.Variable);
@@ -52,7 +60,8 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
             FollowsFlush = operation["follows-flush"] is not null,
             AcceptsPlan = operation["accepts-plan"] is not null,
             AcceptsFailedReplay = operation["accepts-failed-replay"] is not null,
-            MaxDeletions = InfoFields.NumberIn(operation["max-deletions"] ?? ""),
+            Deletions = PlannedDeletions.Parse(operation["deletions"] ?? ""),
+            OrderedUnixMs = InfoFields.NumberIn(operation["ordered"] ?? "") ?? 0,
             Variables = VariableNames.ToDictionary(static name => name, name => operation[VariablePrefix + name]),
         };
 
@@ -78,7 +87,7 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
         .. Variables.Select(static variable => (VariablePrefix + variable.Key, variable.Value)),
         ("place", Place), ("position", Position), ("chain", Chain), ("follows-flush", Mark(FollowsFlush)),
         ("accepts-plan", Mark(AcceptsPlan)), ("accepts-failed-replay", Mark(AcceptsFailedReplay)),
-        ("max-deletions", MaxDeletions is { } count ? $"{count}" : null),
+        ("deletions", Deletions.Count > 0 && FitsInRecord ? Deletions.Encode() : null), ("ordered", $"{OrderedUnixMs}"),
     ]);
 
     public ClusterRequest RequestOn(MachineDirectory machine) => Options.ToRequest() with
@@ -93,13 +102,14 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     public bool Includes(RestoreOrder other) => Options.Includes(other.Options)
         && (Position is null ? Place == other.Place : (Backup, Position) == (other.Backup, other.Position));
 
-    /// <summary>Whether it keeps existing keys that another one was to overwrite.</summary>
-    public bool SkipsKeysOf(RestoreOrder other) =>
-        Options.OnlyMissing && other.Options is { Replace: true } or { Pattern: not null, OnlyMissing: false };
+    /// <summary>Whether it keeps settings or existing keys that another one was to overwrite or delete.</summary>
+    public bool LeavesWorkOf(RestoreOrder other, bool hadKeys) => (other.Options.WithSettings && !Options.WithSettings)
+        || (hadKeys && other.Options.OverwritesKeys && !Options.OverwritesKeys)
+        || (hadKeys && other.Options.DeleteKeys && !Options.DeleteKeys);
 
     /// <summary>Whether its success leaves nothing of another one to be finished.</summary>
-    public bool Supersedes(RestoreOrder other, bool hadKeys) => (Includes(other) && !SkipsKeysOf(other))
-        || (Options.Includes(other.Options) && (!hadKeys || (Backup == other.Backup && Options.Replace)));
+    public bool Supersedes(RestoreOrder other, bool hadKeys) => Options.Includes(other.Options) && !LeavesWorkOf(other, hadKeys)
+        && (Includes(other) || !hadKeys || (Backup == other.Backup && Options.Replace));
 
     private static string? Mark(bool isSet) => isSet ? "yes" : null;
 }

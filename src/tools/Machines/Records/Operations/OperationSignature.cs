@@ -9,7 +9,7 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>
-/// Proves that the arguments of an operation come from a machine, and not from a client that may write the shared document.
+/// Proves that the id, command and arguments of an operation come from a machine, and not from a client that may write its record.
 /// There is one signature for each of two secrets that no node has. An ordinary rotation replaces only one, and a theft both.
 /// </summary>
 internal static class OperationSignature
@@ -34,7 +34,8 @@ internal static class OperationSignature
     {
         var signed = operation.Arguments.RemoveRange([Argument, .. OperatorShell.Arguments, .. RestoreOrder.ProgressNames]);
         string arguments = EntryFields.Encode([.. signed.Select(static it => (it.Key, (object?)it.Value))]);
-        byte[] message = Encoding.UTF8.GetBytes($"operation {operation.Kind}\n{arguments}");
+        string heading = EntryFields.Encode(("id", operation.Id), ("command", string.Join('\0', operation.Command)));
+        byte[] message = Encoding.UTF8.GetBytes($"operation {operation.Kind}\n{heading}\n{arguments}");
         return Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), message));
     }
 }

@@ -58,7 +58,7 @@ internal sealed class RestoreCheckpoint(OperationContext context, RestoreOrder o
     /// <summary>Throws if the plan exceeds the operator's consent. Then it makes the nodes disconnect at the next claim.</summary>
     public bool Admit(RestoreAttempt attempt)
     {
-        if ((attempt.HasQuestion && !order.AcceptsPlan) || attempt.DeletionCount > order.MaxDeletions)
+        if (attempt.HasQuestion && !order.AcceptsPlan)
         {
             throw new MachineException("Clients have written since the plan was shown, so the restore would change more than that. "
                 + "Stop them and run the command again, or add --yes.", ErrorCode.NotConfirmed);

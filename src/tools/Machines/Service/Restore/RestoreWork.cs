@@ -15,7 +15,7 @@ namespace Hexad.Machines;
 /// <summary>The work of a restore, in a service or in a terminal.</summary>
 internal sealed class RestoreWork(OperationContext context)
 {
-    private const int WatchEveryMs = 1000;
+    private const int WatchEveryMs = 1000, OrderLifetimeMs = 24 * 3_600_000;
 
     private readonly RestoreOrder _order = RestoreOrder.In(context.Operation);
     private readonly ClusterLog _log = context.Log;
@@ -26,7 +26,8 @@ internal sealed class RestoreWork(OperationContext context)
     public static int Run(OperationContext context) => new RestoreWork(context).RunFromOwnBackup();
 
     /// <summary>Restores from files that the verb has opened.</summary>
-    public int Run(ClusterRequest request, RestoreSource source) => Supervise(request, restore => restore.Run(source));
+    public int Run(ClusterRequest request, RestoreSource source, PlannedDeletions deletions) =>
+        Supervise(request, deletions, restore => restore.Run(source));
 
     // The service has fewer rights than the terminal, and may be on another machine.
     private static bool IsWritable(string folder)
@@ -45,6 +46,9 @@ internal sealed class RestoreWork(OperationContext context)
     private int RunFromOwnBackup()
     {
         context.Operation.RequireSignature(context.Machine);
+        // A client may have stored a copy of an old record.
+        if (Ambient.UnixMs - _order.OrderedUnixMs > OrderLifetimeMs)
+            throw new MachineException("The restore was ordered more than a day ago, so it does not go on by itself.");
         foreach ((string name, string? value) in _order.Variables.Where(static variable => variable.Value is not null))
         {
             if (name != "TMPDIR" || IsWritable(value!)) Ambient.SetVariable(name, value);
@@ -56,17 +60,17 @@ internal sealed class RestoreWork(OperationContext context)
         {
             Bucket = (access ?? throw BackupTarget.MissingLogin()) with { Chain = _order.Chain },
         };
-        return Supervise(request, restore => restore.Run(_order.Place, _order.Position));
+        return Supervise(request, _order.Deletions, restore => restore.Run(_order.Place, _order.Position));
     }
 
-    private int Supervise(ClusterRequest request, Func<ApprovedRestore, RestoreResult> run)
+    private int Supervise(ClusterRequest request, PlannedDeletions deletions, Func<ApprovedRestore, RestoreResult> run)
     {
         request = request with
         {
             Yes = _order.AcceptsFailedReplay,
             StateFolder = context.IsRecorded ? null : StateFile.FolderOf(ProcessArguments.Variable),
         };
-        var restore = new ApprovedRestore(request, _log, Checkpoint) { FollowsFlush = _order.FollowsFlush };
+        var restore = new ApprovedRestore(request, _log, Checkpoint) { FollowsFlush = _order.FollowsFlush, Deletions = deletions };
         Operation former = context.Operation;
         try
         {

@@ -19,6 +19,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private readonly ClusterLog _log = line.Log(line.Commands);
     private string[] _flushWarnings = [];
     private StateFile? _marker;
+    private PlannedDeletions _deletions = PlannedDeletions.None;
 
     /// <summary>What <c>--until</c> meant when the command began; null if it is not a time.</summary>
     public long? UntilUnixMs { get; init; }
@@ -52,7 +53,8 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             int planCode = ManagerGuard.HoldSlots(node.Node, request, _log, () => (wanted = Propose(request, source)) is null ? 1 : 0);
             _flushWarnings = source.FlushWarnings(node.Node);
             if (wanted is null || request.DryRun) return source.HasFailedReplay ? 1 : planCode;
-            if (wanted.Place == OperationPlace.Terminal) return Submit(wanted, context => new RestoreWork(context).Run(request, source));
+            if (wanted.Place == OperationPlace.Terminal)
+                return Submit(wanted, context => new RestoreWork(context).Run(request, source, _deletions));
             forService = wanted;
             return 0;
         });
@@ -78,11 +80,14 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     {
         RestoreOrder order = Typed with { Position = source.Position, Chain = request.Bucket.Chain };
         Operation fresh = new OperationRun(line, node, _log).New(OperationKind.Restore, ArgumentsFor(order));
-        Operation? former = RestoreOrder.Unfinished(node).FindLast(stored => Continues(order, stored));
+        List<Operation> continued = RestoreOrder.Unfinished(node).FindAll(stored => Continues(order, stored));
+        // One that was to do more keeps its own record, and so its finding.
+        Operation? former = continued.FindLast(stored => stored.IsRepeatedBy(fresh))
+            ?? continued.FindLast(stored => !order.LeavesWorkOf(RestoreOrder.In(stored), hadKeys: true));
         using var attempt = new RestoreAttempt(request, source, _log, _log)
         {
             Phases = RestorePhases.Proposal,
-            Earlier = new RestoreProgress { HasBegun = former is not null && RestoreOrder.ProgressIn(former).HasBegun },
+            Earlier = new RestoreProgress { HasBegun = continued.Exists(static stored => RestoreOrder.ProgressIn(stored).HasBegun) },
         };
         if (!attempt.Plan(node.Node) || !attempt.Propose())
         {
@@ -91,15 +96,17 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         }
 
         _marker = attempt.Marker;
+        _deletions = attempt.Deletions ?? PlannedDeletions.None;
         order = order with
         {
             FollowsFlush = source.FollowsFlush,
             AcceptsPlan = request.Yes || attempt.HasQuestion,
             AcceptsFailedReplay = request.Yes || source.HasFailedReplay,
-            MaxDeletions = request.Yes ? null : attempt.DeletionCount,
+            Deletions = _deletions,
+            OrderedUnixMs = Ambient.UnixMs,
         };
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
-        Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = ChoosePlace() };
+        Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = ChoosePlace(order) };
         wanted = order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
         // A signature would let a client pass the terminal's source on to a service.
         return wanted.Place == OperationPlace.Terminal ? wanted : wanted.SignedBy(line.Machine);
@@ -110,12 +117,13 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     {
         RestoreOrder former = RestoreOrder.In(stored);
         RestoreOptions sameTime = former.Options with { Until = order.Options.Until, BeforeFlush = order.Options.BeforeFlush };
-        return order.Includes(former) && former.Includes(order) && !order.SkipsKeysOf(former)
+        return order.Includes(former) && former.Includes(order)
             && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.Given.SequenceEqual(order.Options.Given));
     }
 
-    private OperationPlace ChoosePlace()
+    private OperationPlace ChoosePlace(RestoreOrder order)
     {
+        if (!order.FitsInRecord) return OperationPlace.Terminal;
         BackupAssignment? own = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
         if (line.Has(InTerminal.Name) || own is not { IsOn: true } || own.Target != Typed.Backup) return OperationPlace.Terminal;
         if (!own.IsBucket) return own.Machine == line.Machine.Settings.Address ? OperationPlace.OneMachine : OperationPlace.Terminal;
@@ -146,6 +154,8 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         int exitCode = new OperationRun(line, node, _log) { OnInterrupt = OnInterrupt.Cancel, WorkHere = RunHere }.Run(wanted);
         // A run without a record may have left it.
         if (exitCode == 0) _marker?.Delete();
+        // A later attempt has fewer steps than the plan that was shown.
+        if (exitCode == 0) _log.Report.DoneSteps = _log.Report.Steps.Count;
         return exitCode;
 
         int RunHere(OperationContext context)
