@@ -76,6 +76,7 @@ public sealed class RestoreOrderTests
     public void A_service_refuses_an_altered_or_old_order(string change, string error) => Play(machines =>
     {
         var scene = new RestoreScene(machines);
+        scene.SetAll("wrong");
         machines.Type(1, $"{scene.Restore} --replace");
         scene.SetAll("newer");
         string id = StoreAgain(machines, done => (change switch
