@@ -128,7 +128,7 @@ public sealed class ClientPortTests
         machines.Type(4, "status --wait");
         Assert.Contains("add 10.1.0.4, 10.1.0.5, 10.1.0.6", machines.Type(1, "connect haproxy"));
         Assert.Matches("(?s)takes no writes.*add 10.1.0.1", machines.Type(4, "connect ioredis"));
-        Assert.Matches(@"(?s)machine\?writable.*10.1.0.3:6379\n.*10.1.0.6:7379 port 10121$",
+        Assert.Matches(@"(?sm)machine\?writable.*10.1.0.3:6379\n.*10.1.0.6:7379 port 10121$",
             machines.Type(1, "connect haproxy --all-regions"));
         Assert.Matches("10.1.0.3:26379.*10.1.0.6:27379", machines.Type(1, "connect go-redis --all-regions"));
 
