@@ -1,3 +1,4 @@
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -5,6 +6,8 @@ namespace Hexad.Machines;
 /// <summary><c>hexad recover</c></summary>
 internal static class RecoverVerb
 {
+    private const int ReopenMs = 3000;
+
     public static readonly Flag From = new("--from", "HOST:PORT", "The node whose data to go on with (default: the one with the most)");
 
     public static readonly MachineCommand Command = new(MachineVerbs.Recover, "", """
@@ -18,8 +21,12 @@ internal static class RecoverVerb
         var tool = ToolCall.Of(line, [From]);
         line.ShowProgress("Recovering");
         int exitCode = tool.Run("recover", ToolCall.AnyMember(line));
-        if (exitCode == 0 && !line.Has(ToolCall.DryRun.Name))
-            line.Print($"Shards may still lack copies. Next, see which machines to start or replace: {line.Typed("status")}");
-        return exitCode;
+        if (exitCode != 0 || line.Has(ToolCall.DryRun.Name)) return exitCode;
+
+        // A node that was isolated opens its port for clients a moment after it has reached a shard that serves.
+        using var nodes = new LocalNodes(line.Machine);
+        if (!Polling.Until(() => !nodes.AreIsolated, ReopenMs)) line.Warn("This machine's port for clients is still closed.");
+        line.Print($"Shards may still lack copies. Next, see which machines to start or replace: {line.Typed("status")}");
+        return 0;
     }
 }
