@@ -88,12 +88,15 @@ public sealed class ImportSourceTests
             // Each save resets the counter of changes. The write comes between the passes.
             ImportOptions writing = scan.Import with
             {
-                WhenClosed = () => Ambient.Spawn(() =>
+                WhenClosed = () =>
                 {
                     scene.Write("SAVE");
-                    Ambient.Sleep(800);
-                    scene.Write(write, "SAVE");
-                }),
+                    Ambient.Spawn(() =>
+                    {
+                        Ambient.Sleep(800);
+                        scene.Write(write, "SAVE");
+                    });
+                },
             };
             Assert.Contains($"the key \"{write.Split(' ')[1]}\"", Run(scene, scan with { Import = writing }, exitCode: 1));
         }
@@ -313,7 +316,8 @@ public sealed class ImportSourceTests
         Task<int> writer = Ambient.Start(() =>
         {
             int count = 0;
-            for (; !isOver; Ambient.Sleep(5), count++) scene.Write(commands);
+            // A copy of a few keys could fit into any pause.
+            for (; !isOver; count++) scene.Write(commands);
             return count;
         });
         action();

@@ -24,6 +24,7 @@ public sealed class StandbySentinelTests
         machines.Type(1, "cli -e acl setuser web on >a >b >c");
         foreach (string change in (string[])["local", "local --rotate", "local --rotate --finish"])
             Assert.Contains("its source does not get this change", machines.Type(4, $"add-user {change}"));
+        machines.Type(4, "cli -e acl deluser local");
         string first = NamedBy(machines, 2);
         for (int number = 4; number <= 6; number++) Await(machines, number, first);
         using Connection listener = Sentinel(machines, 5);
