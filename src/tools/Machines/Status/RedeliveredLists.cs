@@ -26,7 +26,7 @@ internal static class RedeliveredLists
         yield return Finding.Note(FindingCode.AllListsRedelivered, Option, "After a crash, BLPOP and BRPOP are undone on all lists.",
             "That saves jobs, but a list that serves as a lock or a semaphore gains tokens.",
             "Name your job queues instead. For those of Sidekiq and RQ, and Celery's default queue: "
-                + commands.ForNode(used.Host, used.Port, "CONFIG", "SET", Option, OfJobQueues).If(Precondition.Chosen));
+                + commands.ForNode(used.Host, used.Port, "CONFIG", "SET", Option, commands.Quoted(OfJobQueues)).If(Precondition.Chosen));
     }
 
     /// <summary>How to cover a further queue; null if all lists are covered.</summary>
