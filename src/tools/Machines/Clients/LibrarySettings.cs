@@ -191,14 +191,24 @@ internal static class LibrarySettings
     private static string CeleryTls => """{"ssl_cert_reqs": ssl.CERT_REQUIRED, "ssl_ca_certs": login["ssl_ca_certs"]}""";
 
     private static string PythonSentinel(ClientTarget target, string backoffs) => $"""
+        import copy
         import os
         from redis import Sentinel
         from redis.backoff import {backoffs}
         from redis.retry import Retry
 
+        # redis-py reorders its list of sentinels in place. Threads that do so at once can drop one for good.
+        class SafeSentinel(Sentinel):
+            def discover_master(self, service_name):
+                own = copy.copy(self)
+                own.sentinels = list(self.sentinels)
+                address = Sentinel.discover_master(own, service_name)
+                self.sentinels = own.sentinels
+                return address
+
         {PythonLogin(target)}
-        sentinel = Sentinel([{target.Sentinels(static at => $"({Literal(at.Host)}, {at.Port})")}],
-                            sentinel_kwargs=dict(login, socket_timeout=1, retry=Retry(NoBackoff(), 0)))
+        sentinel = SafeSentinel([{target.Sentinels(static at => $"({Literal(at.Host)}, {at.Port})")}],
+                                sentinel_kwargs=dict(login, socket_timeout=1, retry=Retry(NoBackoff(), 0)))
         """;
 
     private static string PythonLogin(ClientTarget target) =>

@@ -29,7 +29,10 @@ def insist(call):
 
 
 def use_redis_py():
-    client = runpy.run_path("redis-py.py")["client"]
+    settings = runpy.run_path("redis-py.py")
+    client, sentinel = settings["client"], settings["sentinel"]
+    # Threads share this list, so settings that let redis-py reorder it in place must fail.
+    sentinel.sentinels = tuple(sentinel.sentinels)
     while ROLE == "block":
         if popped := insist(lambda: client.blpop(f"{NAME}:new", 2)):
             note(int(popped[1]))
