@@ -201,7 +201,16 @@ public sealed class CutOverTests
         tool.SetPaused(false);
         // Messages keep the follower writing in the pause.
         using var publisher = Connection.Open(scene.Source.Endpoint);
-        while (!tool.WaitForExit(1) && !IsOpen(scene)) publisher.Call("PUBLISH", "news", "1");
+        try
+        {
+            while (!tool.WaitForExit(1) && !IsOpen(scene)) publisher.Call("PUBLISH", "news", "1");
+        }
+        catch (ConnectionException)
+        {
+            // The cut-over disconnects the source's clients at its end.
+            Assert.True(IsOpen(scene));
+        }
+
         Assert.Contains("5 keys differed", Finish(tool));
         Assert.Matches(@"cmdstat_dump:calls=\d\d,", Ask(scene.Source.Endpoint, "INFO commandstats"));
         Assert.Equal(("2  1", "3"), (Ask(scene.Cluster, "MGET a b c"), Ask(scene.Cluster, "SELECT 3", "GET late")));
