@@ -42,7 +42,8 @@ internal static class Descriptions
         LogSettings settings = log.Settings;
         var description = new SourceDescription(
             settings.Identity, settings.Era, node.Options.IsSharded && !log.IsUndivided, node.KeySlots.Groups, node.Databases.VisibleCount,
-            clock.Read(node.Now), settings.MaxAgeMs, settings.MaxBytes, keys, bytes) { Referral = node.OwnReferral() };
+            clock.Read(node.Now), settings.MaxAgeMs, settings.MaxBytes, keys, bytes)
+        { Referral = node.OwnReferral() };
         bool isRegrouping = node.KeySlots.Rival is not null;
         rpc.Respond((description with { IsRegrouping = isRegrouping, IsStandby = node.IsStandby, MaxMemoryBytes = share }).Encode());
     }
