@@ -56,7 +56,8 @@ internal sealed class SentinelPort
         bool hasRoom = _serving.Sessions.HasRoomFor(link, 1);
         _clients.Add(client);
         if (!hasRoom) client.Refuse("-ERR max number of clients reached\r\n");
-        else if (_access.AwaitsUsers) client.Refuse("-LOADING This node has yet to compare its users with the cluster\r\n");
+        // Ruby's client passes an error on to the application, and asks the next sentinel only after a closed connection.
+        else if (_access.AwaitsUsers) client.Close(CloseMode.AfterFlush);
         else if (client.User is null && !_access.Admits(link)) client.Refuse(Denied);
     }
 
