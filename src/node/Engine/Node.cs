@@ -96,8 +96,13 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable, Calls);
         Connect();
         if (options is { IsSharded: true, PrimaryPort: > 0 }) Converted = new ConvertedMember(State, Serving, Cluster!);
-        if (Calls is not null) ScriptSharing = new ScriptSharing(State, Scripts, Cluster!, Calls);
-        if (Calls is not null) Stops = new PlannedStops(Serving, Calls, ScriptSharing!, SingleShard?.Relay ?? Converted?.Relay, OneServer);
+        if (Calls is not null)
+        {
+            ScriptSharing = new ScriptSharing(State, Scripts, Cluster!, Calls);
+            Stops = new PlannedStops(Serving, Calls, ScriptSharing, SingleShard?.Redelivery ?? OneServer!.Taken,
+                SingleShard?.Relay ?? Converted?.Relay, OneServer);
+        }
+
         if (Cluster is not null && options.PrimaryPort > 0)
         {
             Action<Predicate<Link>> endRelays = SingleShard is null ? Converted!.EndRelays : SingleShard.EndRelays;

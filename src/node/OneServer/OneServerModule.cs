@@ -74,6 +74,9 @@ public sealed class OneServerModule : IModule, IDisposable
 
     internal PortRedelivery Redelivery { get; }
 
+    /// <summary>The list elements that workers have taken from this node.</summary>
+    public SingleShard.Redelivery Taken => Redelivery.Taken;
+
     internal PopAttempts Attempts { get; }
 
     internal CallsModule Calls { get; }

@@ -1,7 +1,10 @@
 using System.Linq;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.OneServer;
+using Hexad.Engine.Tests.SingleShard;
+using Hexad.Options;
 using Hexad.Serving.Seam;
+using Hexad.Wire.Bus;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Restarts;
@@ -67,6 +70,22 @@ public sealed class PlannedStopTests
         scene.Net.At(1500, () => Assert.Contains("token", worker.Read()));
         scene.Restart(stopped);
         Assert.Equal(":0", scene.Ask(2, "LLEN b"));
+    }
+
+    [Fact]
+    public void A_late_report_that_a_restarted_replica_is_down_puts_nothing_back_but_its_silence_does()
+    {
+        var scene = new RestartScene(isSharded: true);
+        scene.Restart(5);
+        TakeThree(scene, entry: 1, "b");
+        var reporter = new PacketHeader { Sender = scene[4].Node.Calls!.Myself.Id, Address = "" };
+        scene[0].ConnectToBus().Send(PacketWriter.Fail(reporter, scene[5].Node.Calls!.Myself.Id));
+        Assert.Contains("FAIL message received", scene[0].Lines[^1]);
+        scene.Run(1500);
+        Assert.Equal(":0", scene.Ask(1, "LLEN b"));
+        scene[5].IsFrozen = true;
+        scene.Run(4000);
+        Assert.Equal(":3", scene.Ask(1, "LLEN b"));
     }
 
     [Fact, Trait("stage", "soak")]
@@ -157,6 +176,16 @@ public sealed class PlannedStopTests
         scene[0].Kill();
         scene.Run(4000);
         Assert.Equal((":1", ":0"), (scene.Ask(1, "LLEN {b}queue:mail"), scene.Ask(1, "LLEN {b}mutex")));
+    }
+
+    [Fact]
+    public void A_sentinel_that_is_still_starting_sends_no_error_so_that_clients_ask_the_next()
+    {
+        var scene = new ShardScene(true, static options => options.SentinelPortTarget = SentinelTarget.PrimaryPort);
+        NetHost host = scene.Net.Hosts[1];
+        host.Node.Users.Doubt();
+        NetClient client = ShardScene.Sentinel(host);
+        Assert.Equal(("", true), (client.Read(), client.IsClosed));
     }
 
     [Fact]

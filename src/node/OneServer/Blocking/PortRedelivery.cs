@@ -35,6 +35,8 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
 
     public long Count => _taken.Count + _laterCount;
 
+    public Redelivery Taken => _taken;
+
     public NodeLosses Losses { get; } = new();
 
     /// <summary>Whether a command is BLPOP or BRPOP.</summary>
@@ -65,7 +67,7 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
 
         // A worker's next write, which notes its job, may have gone to or through any node.
         if (_node.Options.RedeliveryWindowMs > 0 && _cluster.IsStarted)
-            _hasLostNode |= Losses.Poll(_calls, _node.Now.Monotonic);
+            _hasLostNode |= Losses.Poll(_calls, _node.Now.Monotonic, _node.Options.ClusterNodeTimeoutMs);
         if (isPrimary != _isPrimary || (_hasLostNode && isServing)) _taken.RoleChanged(_isPrimary = isPrimary);
         _hasLostNode &= !isServing;
         if (isServing) _taken.PutBackDue();

@@ -53,9 +53,10 @@ public sealed class PlannedStops : IModule, IPlannedStops
     private Stage _handOver, _exit;
     private MonotonicMs _pollAt;
 
-    public PlannedStops(ServingModule serving, CallsModule calls, ScriptSharing scripts, IRelay? relay, OneServerModule? port)
+    public PlannedStops(ServingModule serving, CallsModule calls, ScriptSharing scripts, Redelivery taken, IRelay? relay,
+        OneServerModule? port)
     {
-        (_node, _serving, _calls, _relay, _port, _taken) = (serving.State, serving, calls, relay, port, (Redelivery)serving.Redelivery!);
+        (_node, _serving, _calls, _relay, _port, _taken) = (serving.State, serving, calls, relay, port, taken);
         _scripts = scripts;
         _arrivals = new Arrivals(serving, calls, _taken, relay);
         serving.PlannedStops = this;
