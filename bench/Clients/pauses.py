@@ -96,8 +96,17 @@ def play(options: argparse.Namespace, machines: list[Machine]) -> None:
     print("All pauses are within their limits.")
 
 
+def variants_of(options: argparse.Namespace) -> list[list[str]]:
+    """Clients that all reconnect at once would mostly wait for each other's processor time. So each group gets its own cluster."""
+    names = faults.chosen_clients(options) if options.faults else []
+    groups = [["--handovers", "0", "--only", *names[first:first + options.together]] for first in range(0, len(names), options.together)]
+    return [["--faults"], *groups] if options.handovers else groups
+
+
 if __name__ == "__main__":
     parser = faults.make_parser(__doc__)
     parser.add_argument("--handovers", type=int, default=7, help="how many to measure, before the clients start")
-    parser.set_defaults(faults=["stopped", "killed", "powerless"], each_machine=True)
-    run_isolated(parser.parse_args(), play)
+    parser.add_argument("--together", type=int, default=3, help="how many clients share a cluster")
+    parser.set_defaults(faults=["stopped", "killed", "powerless"])
+    arguments = parser.parse_args()
+    run_isolated(arguments, play, variants_of(arguments))

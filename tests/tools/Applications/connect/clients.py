@@ -148,11 +148,14 @@ class Writer(Program):
 
 class Worker(Program):
     def __init__(self, name: str, command: list[str], role: str = "work"):
+        self.restored: list[int] = []
         super().__init__(name, role, ["sidekiq", "-c", "2", "-r", command[1]] if name == "sidekiq" else [*command, name, role])
 
     def follow(self) -> None:
         for line in self.process.stdout:
-            if line.startswith("done "):
+            if line.startswith("restored "):
+                self.restored.append(int(line.split()[1]))
+            if line.startswith(("done ", "restored ")):
                 self.successes.append((int(line.split()[1]), time.monotonic()))
             else:
                 self.log.write(line)

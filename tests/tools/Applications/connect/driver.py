@@ -81,7 +81,12 @@ def use_celery():
     app = Celery("notes")
     app.config_from_object("celeryconfig")
     app.conf.worker_redirect_stdouts = False
-    task = app.task(name="note")(note)
+
+    @app.task(name="note", bind=True)
+    def task(self, number):
+        # Celery marks a job that it has itself put back, after an acknowledgement that it could not send.
+        print("restored" if self.request.delivery_info["redelivered"] else "done", number, flush=True)
+
     if ROLE == "work":
         app.worker_main(["--quiet", "worker", "--concurrency", "1", "--hostname", "notes@localhost"])
 

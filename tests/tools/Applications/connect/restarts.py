@@ -2,6 +2,7 @@
 """Runs job queues, a mutex on a list, blocking readers and subscribers through rolling restarts. It needs root.
 
 It fails if a program ends or stalls, if a job or an element is lost or repeated, or if the mutex ends without exactly one token.
+A run that the client marks as its own redelivery is listed apart.
 """
 from __future__ import annotations
 
@@ -30,8 +31,9 @@ def check_jobs(writers: dict[str, Writer], workers: list[Worker]) -> bool:
     faults = []
     for worker in workers:
         runs = Counter(number for number, _ in worker.successes)
-        lost, repeated = lost_by(worker, writers[worker.name]), [number for number, count in runs.items() if count > 1]
-        print(f"{worker.title:20}{len(runs):6} jobs, lost: {lost}, repeated: {repeated}")
+        lost = lost_by(worker, writers[worker.name])
+        repeated = [number for number, count in (runs - Counter(worker.restored)).items() if count > 1]
+        print(f"{worker.title:20}{len(runs):6} jobs, lost: {lost}, repeated: {repeated}, put back by the client: {worker.restored}")
         faults += lost + repeated
     return not faults
 

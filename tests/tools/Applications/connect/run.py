@@ -28,14 +28,17 @@ def make_parser(description: str) -> argparse.ArgumentParser:
     return parser
 
 
+def chosen_clients(options: argparse.Namespace) -> list[str]:
+    return [name for name in options.only if name not in options.without and (name != "go-redis" or options.go_module)]
+
+
 def machine_of_clients(machines: list[Machine]) -> Machine:
     return max(machines, key=lambda it: it.inside("ss", "-Htn", "state", "established", "sport", "6379", "dst", CLIENTS).count("\n"))
 
 
 def play(options: argparse.Namespace, machines: list[Machine]) -> dict[Program, dict[str, float]]:
     """Prints and returns each program's longest pause in each fault."""
-    names = [name for name in options.only if name not in options.without and (name != "go-redis" or options.go_module)]
-    writers, workers = start_clients(machines[0], names, options.stackexchange, options.go_module)
+    writers, workers = start_clients(machines[0], chosen_clients(options), options.stackexchange, options.go_module)
     programs = sorted([*writers.values(), *workers], key=lambda it: it.name)
     pauses = {program: dict.fromkeys(options.faults, 0.0) for program in programs}
     for fault in options.faults:

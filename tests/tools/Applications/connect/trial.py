@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import argparse
+import itertools
 import os
 import re
 import shutil
@@ -10,7 +11,7 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import Callable
+from typing import Callable, Sequence
 
 from clients import HERE, Program, Worker, Writer, build, kind_of, reading_roles
 from machines import Machine, make_bridge, run
@@ -104,8 +105,9 @@ def end_writers(writers: dict[str, Writer]) -> None:
     print(f"\nAll {sum(len(writer.successes) for writer in writers.values())} acknowledged writes are stored.")
 
 
-def run_isolated(options: argparse.Namespace, play: Callable[[argparse.Namespace, list[Machine]], None]) -> None:
-    """Runs this program again for each set-up, in new namespaces."""
+def run_isolated(options: argparse.Namespace, play: Callable[[argparse.Namespace, list[Machine]], None],
+                 variants: Sequence[Sequence[str]] = ((),)) -> None:
+    """Runs this program again for each set-up and each variant, in new namespaces. A variant is a list of further arguments."""
     if os.getpid() == 1 and "TRIAL_DIRECTORY" in os.environ:
         # The first process of the namespace has to collect the services that are killed. All others end with it.
         if child := os.fork():
@@ -117,11 +119,11 @@ def run_isolated(options: argparse.Namespace, play: Callable[[argparse.Namespace
         return
 
     codes = []
-    for setup in options.setups:
+    for setup, variant in itertools.product(options.setups, variants):
         print(f"\nhexad {setup}", flush=True)
         directory = tempfile.mkdtemp(prefix="hexad-connect-")
-        codes.append(subprocess.call(["unshare", "--net", "--pid", "--mount-proc", "--kill-child", sys.executable, "-u", *sys.argv],
-                                     env={**os.environ, "TRIAL_DIRECTORY": directory, "TRIAL_SETUP": setup}))
+        command = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child", sys.executable, "-u", *sys.argv, *variant]
+        codes.append(subprocess.call(command, env={**os.environ, "TRIAL_DIRECTORY": directory, "TRIAL_SETUP": setup}))
         if options.keep:
             print(f"The logs are in {directory}.")
         else:
