@@ -107,6 +107,8 @@ if __name__ == "__main__":
     parser = faults.make_parser(__doc__)
     parser.add_argument("--handovers", type=int, default=7, help="how many to measure, before the clients start")
     parser.add_argument("--together", type=int, default=3, help="how many clients share a cluster")
-    parser.set_defaults(faults=["stopped", "killed", "powerless"])
+    parser.set_defaults(faults=["stopped", "killed", "powerless"], each_machine=True)
     arguments = parser.parse_args()
+    if not variants_of(arguments):
+        parser.error("these options leave nothing to measure")
     run_isolated(arguments, play, variants_of(arguments))

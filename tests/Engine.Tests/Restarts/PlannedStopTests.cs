@@ -72,17 +72,19 @@ public sealed class PlannedStopTests
         Assert.Equal(":0", scene.Ask(2, "LLEN b"));
     }
 
-    [Fact]
-    public void A_late_report_that_a_restarted_replica_is_down_puts_nothing_back_but_its_silence_does()
+    [Theory]
+    [InlineData(1, ":0")]
+    [InlineData(5, ":3")]
+    public void A_late_report_that_a_restarted_replica_is_down_counts_only_if_it_has_workers_or_is_silent(int entry, string length)
     {
         var scene = new RestartScene(isSharded: true);
         scene.Restart(5);
-        TakeThree(scene, entry: 1, "b");
+        TakeThree(scene, entry, "b");
         var reporter = new PacketHeader { Sender = scene[4].Node.Calls!.Myself.Id, Address = "" };
         scene[0].ConnectToBus().Send(PacketWriter.Fail(reporter, scene[5].Node.Calls!.Myself.Id));
         Assert.Contains("FAIL message received", scene[0].Lines[^1]);
         scene.Run(1500);
-        Assert.Equal(":0", scene.Ask(1, "LLEN b"));
+        Assert.Equal(length, scene.Ask(1, "LLEN b"));
         scene[5].IsFrozen = true;
         scene.Run(4000);
         Assert.Equal(":3", scene.Ask(1, "LLEN b"));

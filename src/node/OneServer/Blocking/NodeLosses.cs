@@ -1,12 +1,14 @@
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Core;
+using Hexad.SingleShard;
 
 namespace Hexad.OneServer;
 
 /// <summary>Notices that another node has failed, restarted or been replaced without notice: any client may have got errors.</summary>
-internal sealed class NodeLosses
+internal sealed class NodeLosses(Redelivery taken)
 {
     private const int PollEveryMs = 50, HandOverMs = 10_000, RejoinMs = 10_000;
     private readonly Dictionary<NodeId, string?> _stoppedRuns = [];
@@ -54,6 +56,8 @@ internal sealed class NodeLosses
     }
 
     // A node that has yet to reconnect to a restarted one still reports it as failed, with the votes from the time of its stop.
+    // The report can also be true, so it counts if a worker has entered there.
     private bool IsRejoining(ClusterNode node, MonotonicMs now) =>
-        node is { ServesSlots: false, Link.Up: true } && now < _rejoinsUntil.GetValueOrDefault(node.Id);
+        node is { ServesSlots: false, Link.Up: true } && now < _rejoinsUntil.GetValueOrDefault(node.Id)
+        && !taken.HandedOut.Any(element => element.Origin == node);
 }

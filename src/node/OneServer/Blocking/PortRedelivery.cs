@@ -31,13 +31,14 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
     {
         (_node, _serving, _cluster, _calls, _crossShard) = (serving.State, serving, cluster, calls, crossShard);
         _taken = new Redelivery(_node, serving, this);
+        Losses = new NodeLosses(_taken);
     }
 
     public long Count => _taken.Count + _laterCount;
 
     public Redelivery Taken => _taken;
 
-    public NodeLosses Losses { get; } = new();
+    public NodeLosses Losses { get; }
 
     /// <summary>Whether a command is BLPOP or BRPOP.</summary>
     public static bool TakesJobs(CommandRow row) => row.Has(Traits.TakesFirstJob | Traits.TakesLastJob);

@@ -2,7 +2,7 @@
 """Runs job queues, a mutex on a list, blocking readers and subscribers through rolling restarts. It needs root.
 
 It fails if a program ends or stalls, if a job or an element is lost or repeated, or if the mutex ends without exactly one token.
-A run that the client marks as its own redelivery is listed apart.
+Celery may itself put back one job for each acknowledgement that it could not send.
 """
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import json
 import sys
 import time
 from collections import Counter
+from pathlib import Path
 
 from clients import MUTEXES, Worker, Writer
 from machines import Machine
@@ -23,6 +24,10 @@ def lost_by(worker: Worker, writer: Writer) -> list[int]:
     return sorted(dict(writer.successes).keys() - dict(worker.successes).keys())
 
 
+def failed_acknowledgements(worker: Worker) -> int:
+    return Path(worker.log.name).read_text(encoding="utf-8").count("Couldn't ack")
+
+
 def check_jobs(writers: dict[str, Writer], workers: list[Worker]) -> bool:
     # BullMQ takes up to a minute to hand out a job whose worker has missed it.
     deadline = time.monotonic() + PATIENCE_SECONDS
@@ -32,7 +37,8 @@ def check_jobs(writers: dict[str, Writer], workers: list[Worker]) -> bool:
     for worker in workers:
         runs = Counter(number for number, _ in worker.successes)
         lost = lost_by(worker, writers[worker.name])
-        repeated = [number for number, count in (runs - Counter(worker.restored)).items() if count > 1]
+        by_client = set(worker.restored[:failed_acknowledgements(worker)])
+        repeated = [number for number, count in (runs - Counter(by_client)).items() if count > 1]
         print(f"{worker.title:20}{len(runs):6} jobs, lost: {lost}, repeated: {repeated}, put back by the client: {worker.restored}")
         faults += lost + repeated
     return not faults

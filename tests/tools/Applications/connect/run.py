@@ -24,7 +24,8 @@ def make_parser(description: str) -> argparse.ArgumentParser:
     parser.add_argument("--only", nargs="+", choices=NAMES, default=NAMES)
     parser.add_argument("--without", nargs="+", choices=NAMES, default=[])
     parser.add_argument("--faults", nargs="*", choices=FAULTS, default=FAULTS)
-    parser.add_argument("--each-machine", action="store_true", help="each fault hits all in turn, not only the one with most clients")
+    parser.add_argument("--each-machine", action=argparse.BooleanOptionalAction,
+                        help="each fault hits all in turn, not only the one with most clients")
     return parser
 
 
