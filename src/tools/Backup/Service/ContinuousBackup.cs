@@ -108,7 +108,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     }
 
     // A pause follows from another trouble, and the operator needs both.
-    private static string? TroubleOf(Duty[] duties)
+    private static string? TroubleOf(BackupLoop[] duties)
     {
         string? cause = duties.Where(static it => it is not RoomDuty).SelectMany(static it => it.Troubles).Min(StringComparer.Ordinal);
         return duties.OfType<RoomDuty>().SelectMany(static it => it.Troubles).FirstOrDefault() is { } pause ? $"{pause} {cause}" : cause;
@@ -151,7 +151,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             TheftEndUnixMs = TheftEndUnixMs,
             Requests = _requests,
         };
-        Duty[] duties = [reading, snapshots, retention,
+        BackupLoop[] duties = [reading, snapshots, retention,
             folder.Spool is { } spool ? new RoomDuty(spool, _log) : new FlushDuty(history, _log)];
         using UploadDuty? upload = request.Bucket.Address is { } address ? new(address, request, folder, Link, _log) : null;
         upload?.Writer = history;

@@ -5,7 +5,7 @@ using Hexad.Client;
 namespace Hexad.Backup;
 
 /// <summary>Keeps the <see cref="FlushIndex"/> of a directory current.</summary>
-internal sealed class FlushDuty(SharedWriter history, ServiceLog log) : Duty(log)
+internal sealed class FlushDuty(SharedWriter history, ServiceLog log) : BackupLoop(log)
 {
     private const int EveryMs = 60_000;
 

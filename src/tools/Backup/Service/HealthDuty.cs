@@ -8,7 +8,7 @@ namespace Hexad.Backup;
 /// Looks whether the files of the backup are there, and reports to the cluster what is stored and until when it can be restored. A span
 /// that has lost a file ends, so that a new snapshot follows.
 /// </summary>
-internal sealed class HealthDuty(SharedWriter history, ChangeSource source, Duty[] others, ServiceLog log) : Duty(log)
+internal sealed class HealthDuty(SharedWriter history, ChangeSource source, BackupLoop[] others, ServiceLog log) : BackupLoop(log)
 {
     private const int EveryMs = 1000, AfterRefusalsMs = 30_000, RefusalsBeforePause = 5;
 

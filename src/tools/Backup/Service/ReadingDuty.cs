@@ -7,7 +7,8 @@ using Hexad.Client;
 namespace Hexad.Backup;
 
 /// <summary>Reads the stream of changes, appends and commits, and begins a span where there is none.</summary>
-internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, ReadRefusals refusals, ServiceLog log) : Duty(log)
+internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, ReadRefusals refusals, ServiceLog log)
+    : BackupLoop(log)
 {
     private const int CommitEveryMs = 500;
 

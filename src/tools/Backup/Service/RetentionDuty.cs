@@ -6,7 +6,7 @@ using Hexad.Client;
 namespace Hexad.Backup;
 
 /// <summary>Deletes old snapshots and changes. It needs neither the cluster nor free space.</summary>
-internal sealed class RetentionDuty(SharedWriter history, long ageMs, int minSnapshots, ServiceLog log) : Duty(log)
+internal sealed class RetentionDuty(SharedWriter history, long ageMs, int minSnapshots, ServiceLog log) : BackupLoop(log)
 {
     private const int EveryMs = 1000;
 

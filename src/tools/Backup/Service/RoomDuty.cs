@@ -1,7 +1,7 @@
 namespace Hexad.Backup;
 
 /// <summary>Measures the room of an <see cref="UploadSpool"/>, and reports when the backup waits for lack of it.</summary>
-internal sealed class RoomDuty(UploadSpool spool, ServiceLog log) : Duty(log)
+internal sealed class RoomDuty(UploadSpool spool, ServiceLog log) : BackupLoop(log)
 {
     private const int EveryMs = 1000;
 

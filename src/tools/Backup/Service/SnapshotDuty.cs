@@ -10,7 +10,7 @@ namespace Hexad.Backup;
 
 /// <summary>Takes a snapshot when one is due, or when the options of a replay have changed. Between two, it saves the settings.</summary>
 internal sealed class SnapshotDuty(
-    ClusterRequest request, SharedWriter history, ChangeSource source, SnapshotSchedule schedule, ServiceLog log) : Duty(log)
+    ClusterRequest request, SharedWriter history, ChangeSource source, SnapshotSchedule schedule, ServiceLog log) : BackupLoop(log)
 {
     private const int PollEveryMs = 100, CompareEveryMs = 10_000;
 

@@ -8,7 +8,7 @@ using Hexad.ClusterTool;
 namespace Hexad.Backup;
 
 /// <summary>Keeps the copy in the bucket current.</summary>
-internal sealed class UploadDuty : Duty, IDisposable
+internal sealed class UploadDuty : BackupLoop, IDisposable
 {
     /// <summary>The time between two uploads while the cluster has no changes.</summary>
     public const int IdleMs = 60_000;

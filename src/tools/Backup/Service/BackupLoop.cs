@@ -8,7 +8,7 @@ using Hexad.Client;
 namespace Hexad.Backup;
 
 /// <summary>Work that a continuous backup repeats on a thread of its own, whatever has failed before.</summary>
-internal abstract class Duty(ServiceLog log)
+internal abstract class BackupLoop(ServiceLog log)
 {
     protected const int RetryMs = 500;
 
