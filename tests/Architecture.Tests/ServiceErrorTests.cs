@@ -1,4 +1,3 @@
-using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Xunit;
@@ -19,18 +18,11 @@ public sealed class ServiceErrorTests
     [InlineData("silences a log", @"ClusterLog\.Quiet|Stream\.Null, Stream\.Null")]
     [InlineData("runs a command", @"new (?!Advised)\w+Commands?\(|new Managed(Cluster|Scale)\(|LayoutGuard\.")]
     [InlineData("logs in without the client", @"\.Authenticate\(")]
+    [InlineData("reads the errors of a log", @"\.Errors\b|\.ErrorLine|\[ERR\]")]
     public void No_file_of_the_service(string offense, string pattern)
     {
         string[] offenders = FilesWith(pattern);
         Assert.True(offenders.Length == 0, $"Each of these {offense}: {string.Join(", ", offenders)}");
-    }
-
-    // The log of an operation is the output of the verb that watches it, and its errors are stored for that verb.
-    [Fact]
-    public void Only_the_runners_of_operations_read_the_errors_of_a_log()
-    {
-        string[] runners = ["OperationAttempt.cs", "OperationResult.cs", "ImportJob.cs", "ImportWork.cs"];
-        Assert.Empty(FilesWith(@"[rR]eport\.Errors|\.ErrorLine|[lL]og\.Errors").Select(Path.GetFileName).Except(runners));
     }
 
     private static string[] FilesWith(string pattern)

@@ -81,33 +81,30 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     }
 
     /// <summary>Prints an error.</summary>
-    public void Bad(string text)
-    {
-        Report.Errors.Add(text);
-        Colored("\x1b[31;1m", text);
-    }
+    public void Bad(string text) => Bad(ClusterError.Of(text), text);
+
+    /// <summary>Prints an error, without its cause.</summary>
+    public void Bad(ClusterError error) => Bad(error, $"{error}");
 
     /// <summary>Prints the error that ends a command; returns its exit code.</summary>
     public int Fail(string text)
     {
-        Bad($"[ERR] {text}");
+        Bad(new ClusterError(text));
         return 1;
     }
 
     /// <summary>The same for an error in its arguments, to standard error.</summary>
     public int FailUsage(string text)
     {
-        Refuse($"[ERR] {text}");
+        Refuse(new ClusterError(text));
         return 1;
     }
 
     /// <summary>Prints an error about the arguments or a connection, to standard error.</summary>
-    public void Refuse(string text)
-    {
-        Report.Errors.Add(text);
-        ClearStatus();
-        console.WriteError(text + "\n");
-    }
+    public void Refuse(string text) => Refuse(ClusterError.Of(text), text);
+
+    /// <summary>Prints an error to standard error, without its cause.</summary>
+    public void Refuse(ClusterError error) => Refuse(error, $"{error}");
 
     /// <summary>Prints a line.</summary>
     public void Line(string text)
@@ -157,6 +154,19 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
         ClearStatus();
         console.Write((_isWithinLine ? "\n" : "") + $"Interrupted. To finish, run {Repetition}.\n");
         console.Flush();
+    }
+
+    private void Bad(ClusterError error, string text)
+    {
+        Report.Errors.Add(error);
+        Colored("\x1b[31;1m", text);
+    }
+
+    private void Refuse(ClusterError error, string text)
+    {
+        Report.Errors.Add(error);
+        ClearStatus();
+        console.WriteError(text + "\n");
     }
 
     private void Colored(string color, string text)

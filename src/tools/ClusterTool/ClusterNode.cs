@@ -490,7 +490,7 @@ public sealed class ClusterNode : IDisposable
     private void ReportLoss(string why)
     {
         _error = new ClusterError($"Lost the connection to node {Address}: {why}", FailureCode.ReplyLost, ErrorStyle.Plain);
-        if (IsLost) _log?.Report.Errors.Add(_error.Message);
+        if (IsLost) _log?.Report.Errors.Add(_error);
         else Fail(_error);
         _lostConnection = _connection;
     }

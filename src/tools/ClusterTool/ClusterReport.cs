@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -28,7 +27,7 @@ public sealed class ClusterReport
     public List<string> Warnings { get; } = [];
 
     /// <summary>The errors.</summary>
-    public List<string> Errors { get; } = [];
+    public List<ClusterError> Errors { get; } = [];
 
     /// <summary>Whether the last question has got another answer than "yes", or none.</summary>
     public bool WasDeclined { get; set; }
@@ -37,8 +36,7 @@ public sealed class ClusterReport
     public (string Code, string Message)? Failure { get; set; }
 
     /// <summary>The errors as one line for a status, each once.</summary>
-    public string ErrorLine => string.Join(' ', Errors.Distinct()
-        .SelectMany(static error => error.Replace("[ERR] ", "", StringComparison.Ordinal).Split('\n', StringSplitOptions.TrimEntries)));
+    public string ErrorLine => string.Join(' ', Errors.Select(static error => error.Line).Distinct());
 
     /// <summary>Adds a result, for a command that has several kinds of them.</summary>
     public void Add(string kind, params (string Name, object? Value)[] facts) => Results.Add([("kind", kind), .. facts]);
@@ -61,7 +59,7 @@ public sealed class ClusterReport
             foreach (IReadOnlyList<(string, object?)> result in Results) Object(json, result);
             json.WriteEndArray();
             Texts(json, "warnings", Warnings);
-            Texts(json, "errors", Errors);
+            Texts(json, "errors", Errors.Select(static error => $"{error}"));
             if (Failure is var (code, message))
             {
                 json.WritePropertyName("error");

@@ -47,7 +47,7 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
 
         if (plan.Question is { } question && !request.Yes && !Question.IsAccepted(log, question))
         {
-            log.Report.Errors.Add(NotConfirmed);
+            log.Report.Errors.Add(ClusterError.Of(NotConfirmed));
             return false;
         }
 

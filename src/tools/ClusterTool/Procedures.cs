@@ -1,6 +1,4 @@
 using System;
-using System.Collections.Generic;
-using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -8,7 +6,7 @@ namespace Hexad.ClusterTool;
 
 /// <summary>
 /// The long procedures that the service shares with the cluster tool. They ask no questions, write their steps to a log, and return null
-/// or their error. <see cref="Run"/> turns the errors that such a procedure has reported into that value.
+/// or their error.
 /// </summary>
 public static class Procedures
 {
@@ -32,13 +30,8 @@ public static class Procedures
     /// <summary>Returns the last error of work that has failed, with the earlier ones as its causes.</summary>
     public static ClusterError? Run(ClusterLog log, Func<bool> work)
     {
-        int earlierCount = log.Errors;
-        if (work()) return null;
-        ClusterError? error = null;
-        IEnumerable<string> messages = log.Report.Errors.Skip(earlierCount).Distinct().DefaultIfEmpty("The log has the reason.");
-        foreach (string message in messages)
-            error = new ClusterError(message.Replace("[ERR] ", "", StringComparison.Ordinal)) { Cause = error };
-        return error;
+        var result = WorkResult.Of(log.Report, () => work() ? 0 : 1);
+        return result.ExitCode == 0 ? null : result.Error ?? new ClusterError("The log has the reason.");
     }
 
     /// <summary>Finishes or undoes a move of keys, given the state of the map's first node. Its steps are not logged.</summary>

@@ -22,7 +22,7 @@ internal sealed class ScaleRound : IDisposable
         {
             // The node that answers is the listed one, also if the connection has gone on to its own port.
             if (TryObserve(endpoint, out bool isAbsent)) addresses[index] = nodes[^1].Address;
-            else silence ??= quiet.Report.Errors[^1];
+            else silence ??= $"{quiet.Report.Errors[^1]}";
             if (isAbsent) stoppedCount++;
         }
 

@@ -39,7 +39,8 @@ internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, st
         var snapshot = new StampedSnapshot(request, log, folder, era, history.Spool is { } spool ? new SnapshotRoom(spool).Take : null);
         return snapshot.Take(node, settings) ?? throw new InvalidDataException(string.Join('\n',
             Encoding.UTF8.GetString(messages.ToArray()).Split('\n')
-                .Where(static line => line.StartsWith("Error ", StringComparison.Ordinal)).Concat(log.Report.Errors).Distinct()));
+                .Where(static line => line.StartsWith("Error ", StringComparison.Ordinal))
+                .Concat(log.Report.Errors.Select(static error => $"{error}")).Distinct()));
     }
 
     /// <summary>The mark of a dump.</summary>

@@ -196,7 +196,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         if (new ChangesCommand(inner, quiet).Run(side.Endpoint, ["off"]) == 0 && own.All.All(group => Change("remove", group.Name))
             && (wanted.IsEmpty || Change("add", $"{wanted}")))
             return true;
-        foreach (string error in quiet.Report.Errors) log.Bad(error);
+        quiet.Report.Errors.ForEach(log.Bad);
         return false;
     }
 

@@ -71,7 +71,7 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
     {
         ClusterLog quiet = ClusterLog.Quiet();
         using ClusterNode? source = Connect(address, quiet);
-        string fault = quiet.Report.Errors is [var first, ..] ? first.ReplaceLineEndings(" ") : $"'{address}' is no address";
+        string fault = quiet.Report.Errors is [var first, ..] ? $"{first}".ReplaceLineEndings(" ") : $"'{address}' is no address";
         if (source is null || SideComparison.Of(node, source, out fault) is not { } difference)
         {
             log.Warn($"*** Users, options and versions are not compared with those of the source: {fault}. For another address or login, "

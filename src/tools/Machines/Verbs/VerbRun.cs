@@ -61,7 +61,7 @@ internal static class VerbRun
             if (!writesJson) return code;
             progress?.Dispose();
             ClusterReport report = line?.Report ?? new ClusterReport();
-            if (cause is not null) report.Errors.Add(cause.Message);
+            if (cause is not null) report.Errors.Add(ClusterError.Of(cause.Message));
             if (code != 0) report.Failure = (Codes.Of(line is null ? ErrorCode.Usage : CodeOf(cause, report)), MessageOf(report));
             report.Findings ??= [];
             try

@@ -25,13 +25,13 @@ public sealed class CutOverWatch : IDisposable
         _log = log;
     }
 
-    /// <summary>Waits for the end of a cut-over, and brings that about if it is abandoned. Returns the exit code.</summary>
-    public static int Recover(Endpoint cluster, ClusterRequest request, ClusterLog log)
+    /// <summary>Waits for the end of a cut-over, and brings that about if it is abandoned. Returns null, or the error.</summary>
+    public static ClusterError? Recover(Endpoint cluster, ClusterRequest request, ClusterLog log)
     {
-        using var entrance = ClusterNode.LoadAny(cluster, log, request.Credentials);
-        if (entrance is null) return 1;
+        using ClusterNode? entrance = NodeLoader.LoadAny(cluster, request.Credentials, out ClusterError? error);
+        if (entrance is null) return error;
         using var watch = new CutOverWatch(entrance, request, log);
-        return watch.TryRecover() is { } problem ? log.Fail(problem) : 0;
+        return watch.TryRecover() is { } problem ? new ClusterError(problem) : null;
     }
 
     public void Dispose()

@@ -31,7 +31,9 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
             if (request.DryRun) return Import();
             if (store.Read().Record is { Phase: CutOverPhase.Opening })
             {
-                if (CutOverWatch.Recover(cluster, request, log) != 0) return 1;
+                ClusterError? unfinished = CutOverWatch.Recover(cluster, request, log);
+                unfinished?.PrintTo(log);
+                if (unfinished is not null) return 1;
                 target.Observe();
                 if (!target.Shards[0].IsImporting) return ReportEnd();
             }

@@ -19,8 +19,8 @@ internal sealed class ImportJob
     private readonly Task _thread;
 
     /// <param name="output">The service's log.</param>
-    /// <param name="work">Returns the stage to which it has brought the import; null after a failure.</param>
-    public ImportJob(ToolConsole output, Func<ClusterLog, ImportStage?> work) => _thread = Ambient.Spawn(() => Run(output, work));
+    /// <param name="work">Prints its steps, and returns its result.</param>
+    public ImportJob(ToolConsole output, Func<ClusterLog, ImportWorkResult> work) => _thread = Ambient.Spawn(() => Run(output, work));
 
     /// <summary>The other members may be read only then.</summary>
     public bool HasEnded => _thread.IsCompleted;
@@ -35,7 +35,7 @@ internal sealed class ImportJob
 
     private static string Shortened(string line) => line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line;
 
-    private void Run(ToolConsole output, Func<ClusterLog, ImportStage?> work)
+    private void Run(ToolConsole output, Func<ClusterLog, ImportWorkResult> work)
     {
         using var journal = new DutyLog("import", output);
         using var stream = new LineStream(line =>
@@ -46,16 +46,18 @@ internal sealed class ImportJob
             if (_lines.Count > MaxLines) _lines.Dequeue();
         });
         var log = new ClusterLog(new ToolConsole(Stream.Null, stream, stream), CommandText.Verbs);
+        ClusterError? error;
         try
         {
-            Reached = work(log);
+            (Reached, error) = work(log);
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            log.Fail(e.Message);
+            error = new ClusterError(e.Message);
+            error.PrintTo(log);
         }
 
         log.Console.Flush();
-        (Error, EndedAtMs) = (Shortened(log.Report.ErrorLine), Ambient.NowMs);
+        (Error, EndedAtMs) = (Shortened(error?.Line ?? ""), Ambient.NowMs);
     }
 }

@@ -5,10 +5,12 @@ using Hexad.Transfer;
 
 namespace Hexad.Machines;
 
-/// <summary>
-/// Calls the transfer for a goal, as the cluster tool does for its options. Each call returns the stage that the shards are in afterwards,
-/// or null if it has failed and has to be repeated.
-/// </summary>
+/// <summary>The end of a call of <see cref="ImportWork"/>.</summary>
+/// <param name="Reached">The stage that the shards are in, or null if the call has to be repeated.</param>
+/// <param name="Error">Why the call has failed, or null.</param>
+internal sealed record ImportWorkResult(ImportStage? Reached, ClusterError? Error = null);
+
+/// <summary>Calls the transfer for a goal, as the cluster tool does for its options.</summary>
 internal sealed class ImportWork(MachineDirectory machine, Endpoint node, ImportGoal goal)
 {
     private ImportShards Shards => ImportShards.Of(node, machine.Login);
@@ -17,7 +19,7 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
         ?? throw new MachineException($"{machine.Settings.Address} lacks the login of the source.");
 
     /// <summary>Copies the source. If that has a stream, this returns only when the import is over.</summary>
-    public ImportStage? Copy(ImportProgress progress, Action whenClosed, ClusterLog log)
+    public ImportWorkResult Copy(ImportProgress progress, Action whenClosed, ClusterLog log)
     {
         if (goal.Stage != ImportStage.Starting && !Shards.IsImporting) return Watch(log);
         ClusterRequest request = Request;
@@ -30,41 +32,44 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
             WithSettings = goal.CopiesSettings,
             Import = request.Import with { Progress = progress, WhenClosed = whenClosed, DropsCopy = goal.DropsCopy },
         };
-        return !Transfer(request, log) ? null : isOnce ? ImportStage.Done : Watch(log);
+        if (Transfer(request, log) is { } error) return new(null, error);
+        return isOnce ? new(ImportStage.Done) : Watch(log);
     }
 
-    public ImportStage? End(ImportProgress progress, ClusterLog log) => goal.Stage switch
+    public ImportWorkResult End(ImportProgress progress, ClusterLog log) => goal.Stage switch
     {
         ImportStage.CuttingOver => CutOver(progress, log),
         ImportStage.Cancelling => Cancel(log),
         _ => Watch(log),
     };
 
-    private ImportStage? CutOver(ImportProgress progress, ClusterLog log)
+    private ImportWorkResult CutOver(ImportProgress progress, ClusterLog log)
     {
-        if (StageIfOver(log) is { } over) return over;
+        if (StageIfOver(log) is { } over) return new(over);
         ClusterRequest request = Request with { AcceptLoss = goal.AcceptsLoss };
         ImportOptions options = request.Import with { CutsOver = true, Compares = !goal.SkipsComparison, Progress = progress };
-        if (Transfer(request with { Import = options }, log)) return ImportStage.Done;
-        return Observe().IsOpening || Shards is not { IsImporting: true, IsOpening: false } ? null : ImportStage.Running;
+        if (Transfer(request with { Import = options }, log) is not { } error) return new(ImportStage.Done);
+        return new(Observe().IsOpening || Shards is not { IsImporting: true, IsOpening: false } ? null : ImportStage.Running, error);
     }
 
-    private ImportStage? Cancel(ClusterLog log)
+    private ImportWorkResult Cancel(ClusterLog log)
     {
         if (!goal.CanBeReadOn(goal.Machine) && Observe().HasOpenCutOver)
             log.Warn($"*** A cut-over may have closed the source on {goal.Home}. Check its min-replicas-to-write there.");
-        if (StageIfOver(log) is { } over) return over;
+        if (StageIfOver(log) is { } over) return new(over);
         ClusterRequest request = SourceSecrets.RequestFor(machine, goal) ?? SourceSecrets.RequestWithoutSource(machine);
-        if (Transfer(request with { Yes = true, Import = request.Import with { Cancels = true } }, log)) return ImportStage.Cancelled;
+        if (Transfer(request with { Yes = true, Import = request.Import with { Cancels = true } }, log) is not { } error)
+            return new(ImportStage.Cancelled);
         // The end of the import has come first, and has to be finished.
-        return Shards is { IsOpening: true, KeyCount: > 0 } or { IsImporting: false } ? ImportStage.Running : null;
+        return new(Shards is { IsOpening: true, KeyCount: > 0 } or { IsImporting: false } ? ImportStage.Running : null, error);
     }
 
     // Returns Watching if the import is not over yet.
-    private ImportStage? Watch(ClusterLog log)
+    private ImportWorkResult Watch(ClusterLog log)
     {
-        if (Observe().HasOpenCutOver) CutOverWatch.Recover(node, Request, log);
-        return StageIfOver(log) ?? (log.Errors == 0 ? ImportStage.Watching : null);
+        ClusterError? error = Observe().HasOpenCutOver ? CutOverWatch.Recover(node, Request, log) : null;
+        error?.PrintTo(log);
+        return new(StageIfOver(log) ?? (error is null ? ImportStage.Watching : null), error);
     }
 
     // An earlier worker or the cluster tool may have ended the import.
@@ -81,7 +86,8 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
         };
     }
 
-    private bool Transfer(ClusterRequest request, ClusterLog log) => new ClusterImport(request, log).Run(node) == 0;
+    private ClusterError? Transfer(ClusterRequest request, ClusterLog log) =>
+        Procedures.Run(log, () => new ClusterImport(request, log).Run(node) == 0);
 
     private ImportObservation Observe()
     {

@@ -21,18 +21,19 @@ internal sealed class OperationAttempt(MachineDirectory machine, OperationLease 
     public int? Run(OperationWork work, Func<bool> mustLeave)
     {
         if (lease.Operation.State == OperationState.Cancelling) lease.Cancel();
-        Task<int> running = Ambient.Start(() => work(new OperationContext(machine, lease, log)));
+        var context = new OperationContext(machine, lease, log);
+        Task<WorkResult> running = Ambient.Start(() => WorkResult.Of(log.Report, () => work(context)));
         Task<bool> renewal = Ambient.Start(() => Renew(running));
         if (!Await(Task.WhenAny(running, renewal), mustLeave)) return null;
         if (!running.IsCompleted) Ambient.ResultOf(renewal);
 
         Exception? cause = running.Exception?.InnerException;
-        if (cause is FencedException) return Ambient.ResultOf(running);
+        if (cause is FencedException) return Ambient.ResultOf(running).ExitCode;
         log.Console.Flush();
-        Task<bool> end = Ambient.Start(() => TryEnd(cause is null ? Ambient.ResultOf(running) : 1, cause));
+        Task<bool> end = Ambient.Start(() => TryEnd(cause is null ? Ambient.ResultOf(running) : new WorkResult(1, null), cause));
         if (!Await(end, mustLeave)) return null;
         if (!Ambient.ResultOf(end)) log.Warn("*** The cluster has not confirmed the end of this operation. See 'hexad status'.");
-        return Ambient.ResultOf(running);
+        return Ambient.ResultOf(running).ExitCode;
     }
 
     private static bool Await(Task task, Func<bool> mustLeave)
@@ -60,8 +61,9 @@ internal sealed class OperationAttempt(MachineDirectory machine, OperationLease 
     private Operation WithProgress(Operation operation) =>
         operation with { Output = output(), Progress = OperationOutput.Shortened(log.Figures ?? operation.Progress) };
 
-    private bool TryEnd(int exitCode, Exception? cause)
+    private bool TryEnd(WorkResult outcome, Exception? cause)
     {
+        int exitCode = outcome.ExitCode;
         ErrorCode code = cause switch
         {
             MachineException refusal => refusal.Code,
@@ -70,7 +72,7 @@ internal sealed class OperationAttempt(MachineDirectory machine, OperationLease 
         };
         if (cause is not null)
             log.Report.Failure = (Codes.Of(code), MachineException.IsExpected(cause) ? cause.Message : $"Internal error: {cause.Message}");
-        string error = exitCode == 0 ? "" : log.Report.Failure?.Message ?? log.Report.ErrorLine;
+        string error = exitCode == 0 ? "" : log.Report.Failure?.Message ?? outcome.Error?.Line ?? "";
         if (exitCode != 0 && error == "" && lease.Cancellation.IsCancellationRequested) error = Operation.Interrupted;
         string result = OperationResult.Encode(log.Report, exitCode);
         try

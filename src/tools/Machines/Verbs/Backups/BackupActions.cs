@@ -52,7 +52,7 @@ internal static class BackupActions
         line.Print(reply[^1].TrimEnd());
         if (reply is ["0", var keys, var time, ..])
             line.Report.Results.Add(RestoreRehearsal.ResultOf(InfoFields.NumberIn(keys), InfoFields.NumberIn(time)));
-        else if (reply is ["1", var error, ..]) line.Report.Errors.Add(error);
+        else if (reply is ["1", var error, ..]) line.Report.Errors.Add(ClusterError.Of(error));
         return reply[0] == "0" ? 0 : 1;
     }
 
