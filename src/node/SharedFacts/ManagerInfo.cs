@@ -1,6 +1,3 @@
-using System.Collections.Generic;
-using System.Linq;
-
 using Hexad.Control;
 using Hexad.Core;
 using Hexad.Durability;
@@ -16,14 +13,15 @@ internal sealed class ManagerInfo(NodeState node, NodeCopy copy)
     private const string StatusEntry = SharedDocument.ToolPrefix + ManagerStatus.Entry;
     private const int MeasureEveryMs = 5000;
 
+    private readonly OperationInfo _operations = new(node, copy);
     private (string? Text, ClusterGoal? Goal) _parsed;
-    private (SharedDocument? Document, Operation[] Parsed) _operations = (null, []);
     private MonotonicMs _measureAt;
     private long? _freeBytes;
 
     /// <summary>Measures the free space of the disk, which the manager needs to know before it begins a copy.</summary>
     public void Upkeep()
     {
+        _operations.Upkeep();
         if (node.Now.Monotonic < _measureAt || copy.Document[GoalEntry] is null) return;
         _measureAt = new MonotonicMs(long.MaxValue);
         node.Host.Submit(new FileWork
@@ -43,17 +41,6 @@ internal sealed class ManagerInfo(NodeState node, NodeCopy copy)
         var status = ManagerStatus.Shown(goal, copy.Document[StatusEntry], node.Now.Wall.Value, CommandText.Plain);
         foreach ((string name, string value) in status.InfoLines) text.Line(name, value);
         if (_freeBytes is { } bytes) text.Line("facts_disk_free_bytes", bytes);
-        AddOperations(text, goal, node.Now.Wall.Value);
-    }
-
-    // Any user may read INFO, so it has no arguments or errors, which can name keys and paths.
-    private void AddOperations(InfoText text, ClusterGoal goal, long unixMs)
-    {
-        if (!ReferenceEquals(_operations.Document, copy.Document))
-            _operations = (copy.Document, [.. ClusterOperations.BesideGoal(copy.Document.Under(SharedDocument.ToolPrefix).ToDictionary())]);
-        List<OperationStatus> listed = OperationStatus.Of(ClusterOperations.InGoal(goal, unixMs).Concat(_operations.Parsed), unixMs);
-        string summary = string.Join("; ", listed.Select(static it => $"{it.Operation.Title} ({it.State})"));
-        text.Line("facts_operations", summary.ReplaceLineEndings(" "));
-        text.Line("facts_operations_failed", listed.Count(it => it.Operation.NeedsOperator(unixMs)));
+        _operations.AddTo(text, goal);
     }
 }

@@ -35,7 +35,7 @@ public sealed class DeletionWhileReadingTests
         Assert.Empty(report.Errors);
         Assert.Contains(("from", TimeText.Of(writer.Index.Spans[0].First + 1)), report.Results[^1]);
         store.Objects.Remove(store.Objects.Keys.First(static name => name.Contains(".rdb")));
-        Assert.Contains("is not whole", Check(damaged).Errors[^1]);
+        Assert.Contains("is not whole", Check(damaged).Errors[^1].Message);
         store.Objects.Clear();
         Assert.Throws<DeletedFileException>(() => Check(deleted));
 

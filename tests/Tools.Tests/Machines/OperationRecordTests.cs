@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Machines;
@@ -53,7 +54,7 @@ public sealed class OperationRecordTests
     public void Any_output_and_report_fit_into_a_record()
     {
         string wide = new('€', 5000);
-        var report = new ClusterReport { Errors = { wide }, Failure = ("failed", wide) };
+        var report = new ClusterReport { Errors = { new(wide) }, Failure = ("failed", wide) };
         var operation = new Operation("1", OperationKind.Restore)
         {
             Output = Enumerable.Range(0, 100).Aggregate(OperationOutput.Empty, (all, n) => all.With(new(OutputChannel.Error, n + wide))),
@@ -79,9 +80,31 @@ public sealed class OperationRecordTests
     }
 
     [Fact]
+    public void A_procedure_returns_its_own_errors_with_their_codes_and_causes()
+    {
+        var log = ClusterLog.Quiet();
+        log.Fail("An earlier error.");
+        var error = new ClusterError("No key '[ERR] a'.", FailureCode.Unavailable) { Cause = new("It is off.") { IsAbsent = true } };
+        Assert.Equal(error, Procedures.Run(log, () =>
+        {
+            error.PrintTo(log);
+            return false;
+        }));
+    }
+
+    [Fact]
+    public void A_claim_with_a_slow_clock_counts_the_pause_that_the_nodes_have_measured()
+    {
+        var stored = new Operation("a,b", OperationKind.Restore) { RenewedUnixMs = 900_000 };
+        var info = new InfoFields($"{Silences.Field}:{Silences.Encode([new("a,b", 900_000, 700_000)])}");
+        Operation claimed = new Silences(info).AddTo(stored).ClaimedBy("a", unixMs: 1000);
+        Assert.Equal((700_000, false), (claimed.PausedMs, claimed.IsAbandoned(1000)));
+    }
+
+    [Fact]
     public void A_verb_gets_the_document_and_the_exception_of_its_work()
     {
-        var report = new ClusterReport { DoneSteps = 1, Warnings = { "careful" }, Errors = { "[ERR] full" } };
+        var report = new ClusterReport { DoneSteps = 1, Warnings = { "careful" }, Errors = { new("full") } };
         report.Steps.Add(new Step("copy", "Copy it") { Facts = [("keys", 3L), ("files", (string[])["a", "b"])] });
         report.Add("range", ("whole", true), ("until", null));
         var replayed = new ClusterReport();

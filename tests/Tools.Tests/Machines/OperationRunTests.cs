@@ -33,7 +33,8 @@ public sealed class OperationRunTests
         Until(() => machines.Type(2, "operations").Contains("abandoned"));
         string advice = $"on 10.1.0.1: hexad restore '/my dump'\n.*hexad operations {id} --dismiss";
         foreach (int number in (int[])[1, 2, 3]) Assert.Matches(advice, machines.Type(number, "status", exitCode: 1));
-        string info = machines.Type(3, "cli -p 6380 info facts");
+        string info = "";
+        Until(() => (info = machines.Type(3, "cli -p 6380 info facts")).Contains("abandoned"));
         Assert.Matches($@"facts_operations:restore {id} on 10.1.0.1 \(abandoned\)\s+facts_operations_failed:1", info);
         machines.Type(2, "cli -e config set cluster-durable-commit all aof-preallocate no redelivery-lists all standby-names-source no");
         Until(() => machines.Type(2, "service check --downgrade", exitCode: 1).Contains($"nor report the restore {id}"));

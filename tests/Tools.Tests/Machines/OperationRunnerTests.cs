@@ -22,6 +22,7 @@ public sealed class OperationRunnerTests
 {
     private const int HourMs = 3_600_000;
 
+    // The pauses between the workers add up to minutes of simulated time.
     [Fact]
     public void A_worker_that_crashes_at_its_start_is_tried_on_other_machines_and_then_given_up() => Play(static machines =>
     {
@@ -79,15 +80,88 @@ public sealed class OperationRunnerTests
         VirtualTool rival = scene.Submit(2, OperationKind.Switch, "east", static _ => 0);
         Assert.False(Polling.Until(() => Beat() && (rival.ExitCode ?? repetition.ExitCode) is not null, 20_000, Operation.HeartbeatMs));
         Assert.Contains("is under way", AssertExit(1, dismissal));
+        foreach (string command in (string[])["operations", "cli -p 6380 info facts"])
+            Assert.Matches(@"restore far\W+running", machines.Type(3, command));
+        Assert.Contains("restore far: running", machines.Type(3, "status", exitCode: 1));
+        Assert.Contains("A stop can interrupt it", machines.Type(3, "service check"));
         Assert.Contains("under way already", repetition.Output);
         repetition.Kill();
         Assert.Contains("does not go on by itself", AssertExit(0, rival));
+        Assert.Contains("restore far: abandoned", machines.Type(3, "status", exitCode: 1));
+        Assert.Contains("restore far: cancelled", machines.Type(3, "operations far --dismiss"));
 
         bool Beat()
         {
             scene.Store(running with { RenewedUnixMs = Ambient.UnixMs + skewMs });
             return true;
         }
+    });
+
+    [Fact]
+    public void A_single_heartbeat_from_the_future_can_be_dismissed() => Play(static machines =>
+    {
+        var scene = new OperationScene(machines);
+        var far = new Operation("far", OperationKind.Restore) { Place = OperationPlace.Terminal };
+        scene.Store(far with { RenewedUnixMs = Ambient.UnixMs + HourMs });
+        Until(() => machines.Type(2, "operations").Contains("abandoned"));
+        machines.Type(2, "operations far --dismiss");
+        machines.Type(3, "status");
+    });
+
+    [Fact]
+    public void Stuck_work_with_a_heartbeat_is_ended_by_the_advised_commands_and_can_be_resumed() => Play(static machines =>
+    {
+        var scene = new OperationScene(machines);
+        VirtualTool stuck = scene.Submit(1, OperationKind.Restore, "/dump", static context =>
+        {
+            context.Store("half");
+            Until(static () => false);
+            return 0;
+        });
+        Until(() => machines.Type(2, "operations").Contains("half"));
+        VirtualTool rival = scene.Submit(2, OperationKind.Switch, "east", static _ => 0);
+        VirtualTool cancellation = machines.Begin(3, AdviceOf(rival));
+        string force = AdviceOf(cancellation);
+        Assert.False(rival.WaitForExit(20_000));
+        Assert.Contains("--cancel", machines.Type(3, force.Replace(" --cancel", ""), exitCode: 1));
+
+        Assert.Contains("failed, half", machines.Type(3, force));
+        AssertExit(1, stuck);
+        AssertExit(0, cancellation);
+        Assert.Contains("does not go on by itself", AssertExit(0, rival));
+        Assert.Contains("hexad restore /dump", machines.Type(2, "status", exitCode: 1));
+        AssertExit(0, scene.Submit(1, OperationKind.Restore, "/dump", static context => context.Operation.Stage == "half" ? 0 : 1));
+
+        static string AdviceOf(VirtualTool tool)
+        {
+            Until(() => tool.Output.Contains(": hexad operations"));
+            return tool.Output.Split(": hexad ")[1].Split('\n')[0];
+        }
+    });
+
+    [Fact]
+    public void The_nodes_list_the_rotation_of_another_region_until_it_ends() => Play(static machines =>
+    {
+        var scene = new OperationScene(machines);
+        Form(machines, $"create --standby-of {machines.Type(1, "token")}", first: 4);
+        scene.Store(new Operation("far", OperationKind.Rotation) { State = OperationState.Failed });
+        AwaitListed(machines, 5, "rotation far (failed)", failedCount: 1);
+        machines.Type(5, "operations far --dismiss");
+        AwaitListed(machines, 5, "", failedCount: 0);
+    });
+
+    [Fact]
+    public void The_nodes_list_an_unfinished_rotation_after_a_theft() => Play(static machines =>
+    {
+        Form(machines, "create");
+        string code = machines.Type(2, "rotate --stolen none", exitCode: 1).Split("--confirm ")[^1].Split()[0];
+        VirtualTool theft = machines.Begin(2, $"rotate --stolen none --confirm {code}");
+        theft.BeforeSend = (_, bytes) =>
+        {
+            if (bytes.AsSpan().IndexOf("KILL"u8) >= 0) theft.Abort();
+        };
+        AssertExit(137, theft);
+        AwaitListed(machines, 3, "rotation after a theft (running)", failedCount: 0);
     });
 
     [Fact]
@@ -105,4 +179,7 @@ public sealed class OperationRunnerTests
         Assert.NotEqual(0, lossCount);
         Assert.Contains(": done", machines.Type(2, "operations"));
     });
+
+    private static void AwaitListed(SimulatedMachines machines, int number, string text, int failedCount) => Until(() =>
+        machines.Type(number, "cli -p 6380 info facts").Contains($"facts_operations:{text}\r\nfacts_operations_failed:{failedCount}"));
 }

@@ -17,12 +17,20 @@ export function showUpkeep() {
   byId('repair').parentElement.hidden = !manager;
   if (log) show(byId('backup'), ...backup(log));
   if (manager) show(byId('repair'), ...repair(manager));
-  byId('long-operations').parentElement.hidden = !manager?.facts_operations;
-  if (manager?.facts_operations) show(byId('long-operations'), ...operations(manager));
+  const work = manager ? operations(manager).join('; ') : '', hasFailed = Number(manager?.facts_operations_failed) > 0;
+  byId('long-operations').parentElement.hidden = !work;
+  if (work) show(byId('long-operations'), hasFailed ? `${work}. For the next step, run: hexad status` : work, hasFailed ? 'warn' : '');
 }
 
-function operations({ facts_operations: text, facts_operations_failed: failedCount }) {
-  return Number(failedCount) > 0 ? [`${text}. For the next step, run: hexad status`, 'warn'] : [text, ''];
+// Some work is stored only on the nodes that take part in it. An import of the service has a record too.
+function operations({ facts_operations: text }) {
+  const recorded = text ? text.split('; ') : [], nodes = cluster.shards.flat().map(node => node.figures);
+  const onNodes = [
+    nodes.some(node => node.standby_state === 'importing') && 'import',
+    nodes.some(node => node.standby_state === 'copying') && 'standby copy',
+    nodes.some(node => node.cluster_key_groups_move) && 'key move',
+  ];
+  return [...recorded, ...onNodes.filter(kind => kind && !recorded.some(it => it.startsWith(kind))).map(kind => `${kind} (running)`)];
 }
 
 function backup(log) {

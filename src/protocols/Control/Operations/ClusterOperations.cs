@@ -9,7 +9,7 @@ namespace Hexad.Control;
 /// </summary>
 public static class ClusterOperations
 {
-    public const string ImportEntry = "manager-import", CutOverEntry = "manager-cut-over";
+    public const string ImportEntry = "manager-import", ImportReportEntry = "manager-import-progress", CutOverEntry = "manager-cut-over";
 
     /// <summary>Those in the other entries of the shared document that have not ended.</summary>
     public static IEnumerable<Operation> BesideGoal(IReadOnlyDictionary<string, string> entries)

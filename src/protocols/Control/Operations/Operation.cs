@@ -59,6 +59,9 @@ public sealed record Operation(string Id, OperationKind Kind)
     /// <summary>When it was last submitted, claimed or renewed, by the clock of that machine.</summary>
     public long RenewedUnixMs { get; init; }
 
+    /// <summary>The age of that heartbeat when it was read, from <see cref="Silences"/>; null if unknown. It is not stored.</summary>
+    public long? MeasuredSilenceMs { get; init; }
+
     /// <summary>The longest time without a worker since the operator's last command.</summary>
     public long PausedMs { get; init; }
 
@@ -165,7 +168,13 @@ public sealed record Operation(string Id, OperationKind Kind)
     }
 
     /// <summary>With a heartbeat. A worker that was suspended counts as absent for that time.</summary>
-    public Operation Renewed(long unixMs) => this with { RenewedUnixMs = unixMs, PausedMs = Math.Max(PausedMs, unixMs - RenewedUnixMs) };
+    public Operation Renewed(long unixMs) => this with
+    {
+        RenewedUnixMs = unixMs,
+        MeasuredSilenceMs = null,
+        // Only the clocks know of a time in which all nodes were off.
+        PausedMs = Math.Max(PausedMs, Math.Max(MeasuredSilenceMs ?? 0, unixMs - RenewedUnixMs)),
+    };
 
     /// <summary>As the operator's command submits it, for the first time or again.</summary>
     public Operation Submitted(long unixMs) => this with
@@ -173,6 +182,7 @@ public sealed record Operation(string Id, OperationKind Kind)
         State = OperationState.Running,
         Attempt = Attempt + 1,
         RenewedUnixMs = unixMs,
+        MeasuredSilenceMs = null,
         Claims = 0,
         PausedMs = 0,
         Output = Output.Cleared(),
@@ -188,14 +198,16 @@ public sealed record Operation(string Id, OperationKind Kind)
         return this with { State = end, ExitCode = exitCode };
     }
 
-    /// <summary>Whether it needs a worker, and has not heard of one for long.</summary>
-    public bool IsSilent(long unixMs) => IsActive && RenewedUnixMs > 0 && unixMs - RenewedUnixMs > SilenceMs;
-
-    public bool IsAbandoned(long unixMs) => IsSilent(unixMs) && unixMs - RenewedUnixMs > AbandonedAfterMs;
+    /// <summary>Whether it needs a worker, and has not heard of one for long. The time counts only without a measured silence.</summary>
+    public bool IsAbandoned(long unixMs) =>
+        IsActive && RenewedUnixMs > 0 && (MeasuredSilenceMs ?? unixMs - RenewedUnixMs) > AbandonedAfterMs;
 
     public bool NeedsOperator(long unixMs) => State is OperationState.Failed or OperationState.Unknown || IsAbandoned(unixMs);
 
     public Operation AskedToCancel() => State == OperationState.Running ? this with { State = OperationState.Cancelling } : this;
+
+    /// <summary>Fences a worker that does not stop when it is asked to. Unfinished work stays a finding, and can be resumed.</summary>
+    public Operation Aborted() => IsActive ? EndedWith(1) with { Attempt = Attempt + 1, Error = Interrupted } : this;
 
     /// <summary>Ends it as it is, and fences its worker.</summary>
     public Operation Dismissed(long unixMs) =>

@@ -68,7 +68,7 @@ function loseMachine(nodes) {
   nodes.push({ ...nodes[1], id: '4', address: '10.0.0.1:6380', slots: '' });
   for (const node of nodes) Object.assign(node, node.primary ? { machine: '<b>0', health: 'failed' } : { machine: '<b>1' });
   Object.assign(nodes[0].report.figures, { facts_manager_phase: 'working', facts_manager_text: 'Copy <b>shard 1', changes_enabled: '1',
-    facts_operations: 'restore <b>1 (failed)', facts_operations_failed: '1',
+    facts_operations: 'restore <b>1 (failed)', facts_operations_failed: '1', cluster_key_groups_move: 'a',
     facts_backup_restorable_until_ms: String(now), facts_backup_uploaded_at_ms: String(now - 5000) });
 }
 
@@ -150,7 +150,8 @@ exports.states = async (browser, { open, address, picture }) => {
   assert.deepEqual(await page.locator('.machine').allTextContents(), ['Machine <b>0no node answers', 'Machine <b>13 nodes']);
   assert.match(await page.locator('#node-rows tr').last().textContent(), /^10.0.0.1:6380spare/);
   assert.equal(await page.locator('#repair').textContent(), 'Working: Copy <b>shard 1');
-  assert.equal(await page.locator('#long-operations').textContent(), 'restore <b>1 (failed). For the next step, run: hexad status');
+  assert.equal(await page.locator('#long-operations').textContent(),
+    'restore <b>1 (failed); key move (running). For the next step, run: hexad status');
   assert.match(await page.locator('#backup').textContent(), /^Running: restorable until .*; its bucket is restorable until /);
   await picture(page, 'repair');
   nodes[4].health = 'failed';

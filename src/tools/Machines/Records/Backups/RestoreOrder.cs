@@ -66,7 +66,7 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
         };
 
     /// <summary>The restores that are running or have failed.</summary>
-    public static List<Operation> Unfinished(NodeSession node) => Operation.AllIn(node.KnownEntries(Operation.EntryPrefix))
+    public static List<Operation> Unfinished(NodeSession node) => node.KnownOperations()
         .FindAll(static operation => operation is { Kind: OperationKind.Restore, HasEnded: false });
 
     public static RestoreProgress ProgressIn(Operation operation) => new()

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Transfer;
 
 namespace Hexad.Machines;
@@ -21,16 +22,24 @@ internal sealed class ImportObservation(Dictionary<string, string> entries)
     /// <summary>Whether that can no longer be undone.</summary>
     public bool IsOpening => CutOverRecord.Parse(entries.GetValueOrDefault(CutOverRecord.Entry)) is { Phase: CutOverPhase.Opening };
 
+    /// <summary>The age of the report by the clock of a node; null if unknown.</summary>
+    public long? MeasuredSilenceMs { get; private init; }
+
     private Dictionary<string, string?> SameGoal => new() { [ImportGoal.Entry] = entries.GetValueOrDefault(ImportGoal.Entry) };
 
     /// <summary>The committed entries.</summary>
     public static ImportObservation Read(NodeSession node) => new(node.Facts.Read(MachineFacts.Prefix));
 
     /// <summary>See <see cref="NodeSession.KnownEntries"/>.</summary>
-    public static ImportObservation Known(NodeSession node) => new(node.KnownEntries(MachineFacts.Prefix));
+    public static ImportObservation Known(NodeSession node) => new ImportObservation(node.KnownEntries(MachineFacts.Prefix)).Measured(node);
 
     /// <summary>Whether the node has heard that its cluster imports.</summary>
     public static bool IsImporting(NodeSession node) => InfoText.Field(node.KnownInfo("facts"), "facts_role") == "importing";
+
+    /// <summary>Adds <see cref="MeasuredSilenceMs"/>.</summary>
+    public ImportObservation Measured(NodeSession node) => Report is { } report
+        ? new(entries) { MeasuredSilenceMs = node.KnownSilences().DurationMsOf(Silences.ImportId, report.UnixMs) }
+        : this;
 
     /// <summary>False if the goal has changed since it was read, or another condition does not hold.</summary>
     public bool TryStore(NodeSession node, ImportGoal next, Dictionary<string, string?>? conditions = null)

@@ -9,7 +9,7 @@ namespace Hexad.Machines;
 /// <param name="Reading">The state of the transfer.</param>
 internal sealed record WorkerReport(string Worker, long UnixMs, ImportReading Reading)
 {
-    public const string Entry = "manager-import-progress";
+    public const string Entry = ClusterOperations.ImportReportEntry;
 
     public const int EveryMs = 2000, SilenceMs = 15_000;
 

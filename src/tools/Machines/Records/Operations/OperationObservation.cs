@@ -9,7 +9,7 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>The entries with the operations of a cluster at one time, and changes that hold only if no other has begun since.</summary>
-internal sealed class OperationObservation(Dictionary<string, string> entries)
+internal sealed class OperationObservation(Dictionary<string, string> entries, Silences silences)
 {
     /// <summary>Begins the names of the records, and of the entry that each submission changes.</summary>
     public const string Prefix = "operation";
@@ -24,14 +24,14 @@ internal sealed class OperationObservation(Dictionary<string, string> entries)
         [LastEntry, ClusterGoal.Entry, ClusterOperations.ImportEntry, ClusterOperations.CutOverEntry];
 
     /// <summary>Also the ended ones, with the oldest first.</summary>
-    public List<Operation> Recorded { get; } = Operation.AllIn(entries);
+    public List<Operation> Recorded { get; } = Operation.AllIn(entries).ConvertAll(silences.AddTo);
 
     public IEnumerable<Operation> InGoal =>
         ClusterOperations.InGoal(ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)), Ambient.UnixMs);
 
     /// <summary>The other unfinished ones. The nodes also report an import that has an entry.</summary>
-    public IEnumerable<Operation> BesideGoal =>
-        ClusterOperations.BesideGoal(entries).Concat(Elsewhere).DistinctBy(static operation => (operation.Kind, operation.Id));
+    public IEnumerable<Operation> BesideGoal => ClusterOperations.BesideGoal(entries).Select(silences.AddTo)
+        .Concat(Elsewhere).DistinctBy(static operation => (operation.Kind, operation.Id));
 
     public IEnumerable<Operation> Unfinished => InGoal.Concat(BesideGoal);
 
@@ -57,7 +57,7 @@ internal sealed class OperationObservation(Dictionary<string, string> entries)
         Task<OperationObservation> reading = Ambient.Start(() =>
         {
             using NodeSession node = NodeSession.ToCluster(machine);
-            return Of(machine, EntriesFrom(node.KnownEntries), [])
+            return Of(machine, EntriesFrom(node.KnownEntries), [new InfoFields(node.Call("INFO", "facts").Text)])
                 .With(RegionOperations.Concerning(OperationKind.Stop, machine, node, timeoutMs / 3));
         });
         try
@@ -70,15 +70,20 @@ internal sealed class OperationObservation(Dictionary<string, string> entries)
         }
     }
 
+    /// <summary>Those that a machine stores in its directory.</summary>
+    public static IEnumerable<Operation> OnMachine(MachineDirectory machine) =>
+        ClusterOperations.OnMachine(machine.Settings.Address, RebuildPlan.Exists(machine), TheftMark.IsOn(machine));
+
     /// <summary>Commits a function of a record, which may run several times. Returns the result, or null if there is no record.</summary>
     public static Operation? Amend(NodeSession node, string id, Func<Operation, Operation> change)
     {
-        string? Changed(string? text) => text is null ? null : change(Operation.Parse(id, text)).Encode();
+        Silences measured = node.KnownSilences();
+        string? Changed(string? text) => text is null ? null : change(measured.AddTo(Operation.Parse(id, text))).Encode();
         return node.Facts.Update(Operation.EntryPrefix + id, Changed) is { } stored ? Operation.Parse(id, stored) : null;
     }
 
     /// <summary>Adds unfinished operations of other regions.</summary>
-    public OperationObservation With(IEnumerable<Operation> others) => new(entries) { Elsewhere = [.. Elsewhere, .. others] };
+    public OperationObservation With(IEnumerable<Operation> others) => new(entries, silences) { Elsewhere = [.. Elsewhere, .. others] };
 
     public bool HasRoomFor(Operation submitted)
     {
@@ -104,12 +109,8 @@ internal sealed class OperationObservation(Dictionary<string, string> entries)
     private static InfoFields InfoOf(NodeSession node) => new(node.KnownInfo("cluster", "facts", "standby"));
 
     private static OperationObservation Of(MachineDirectory machine, Dictionary<string, string> entries, IEnumerable<InfoFields> nodes) =>
-        new(entries)
+        new(entries, new Silences(nodes))
         {
-            Elsewhere =
-            [
-                .. ClusterOperations.OnNodes(nodes),
-                .. ClusterOperations.OnMachine(machine.Settings.Address, RebuildPlan.Exists(machine), TheftMark.IsOn(machine)),
-            ],
+            Elsewhere = [.. ClusterOperations.OnNodes(nodes), .. OnMachine(machine)],
         };
 }

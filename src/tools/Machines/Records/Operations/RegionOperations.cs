@@ -33,22 +33,26 @@ internal sealed record RegionOperations(Endpoint Node, List<Operation> Recorded)
     /// <summary>Ends some of the unfinished operations in the region of a node, and returns those.</summary>
     public static List<Operation> Dismiss(NodeSession node, Func<Operation, bool> isMeant)
     {
-        List<Operation> meant = Operation.AllIn(node.Facts.Read(Operation.EntryPrefix)).FindAll(it => !it.HasEnded && isMeant(it));
+        List<Operation> meant = node.OperationsIn(node.Facts.Read(Operation.EntryPrefix)).FindAll(it => !it.HasEnded && isMeant(it));
         foreach (Operation operation in meant)
             OperationObservation.Amend(node, operation.Id, stored => isMeant(stored) ? stored.Dismissed(Ambient.UnixMs) : stored);
         return meant;
     }
 
+    /// <summary>From one node's replies to CLUSTER FACTS GET and INFO facts.</summary>
+    public static List<Operation> In(Reply entries, Reply info) =>
+        Operation.AllIn(new ClusterFacts(_ => entries).Read()).ConvertAll(new Silences(new InfoFields(info.Text)).AddTo);
+
     // A machine that is off must not delay each command.
     private static RegionOperations? FirstAnswer(MachineDirectory machine, KnownRegion region, int timeoutMs)
     {
-        string[] command = ["CLUSTER", "FACTS", "GET", Operation.EntryPrefix];
-        var calls = region.FirstNodes().Select(node => Ambient.Start(() => QuickCalls.Ask(machine, [node], timeoutMs, command))).ToList();
+        string[][] commands = [["CLUSTER", "FACTS", "GET", Operation.EntryPrefix], ["INFO", "facts"]];
+        var calls = region.FirstNodes().Select(node => Ambient.Start(() => QuickCalls.Ask(machine, [node], timeoutMs, commands))).ToList();
         while (calls.Count > 0)
         {
             Task<Dictionary<Endpoint, Reply[]>> first = Ambient.ResultOf(Task.WhenAny(calls));
             if (Ambient.ResultOf(first).ToArray() is [var (node, replies)])
-                return new RegionOperations(node, Operation.AllIn(new ClusterFacts(_ => replies[0]).Read()));
+                return new RegionOperations(node, In(replies[0], replies[1]));
             calls.Remove(first);
         }
 

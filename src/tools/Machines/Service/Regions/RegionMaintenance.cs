@@ -22,6 +22,7 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
 
     // Of the regions that have answered in this round.
     private readonly List<RegionShape> _shapes = [];
+    private readonly List<Operation> _sharedOperations = [];
 
     private string OwnId => machine.Settings.Cluster;
 
@@ -36,9 +37,11 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
         List<KnownRegion> others = KnownRegion.AllIn(entries);
         KeepLinks(others);
         _shapes.Clear();
+        _sharedOperations.Clear();
         if (others.Count == 0)
         {
             if (MayDivide(node)) FollowDivisions(node, log, others, isStandby: false);
+            NoteOperations(node);
             return;
         }
 
@@ -67,7 +70,26 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
 
         if (MayDivide(node)) FollowDivisions(node, log, others, status.IsStandby);
         log.Console.Flush();
+        NoteOperations(node);
         if (failures.Count > 0) throw new MachineException(string.Join(' ', failures.Distinct()));
+    }
+
+    // The node's copy is read, since a region without a quorum must not delay the round.
+    private void CollectOperations(NodeSession other)
+    {
+        List<Operation> shared = Operation.AllIn(other.Facts.ReadCopy(Operation.EntryPrefix))
+            .FindAll(static it => !it.HasEnded && Conflicts.SpansRegions(it.Kind));
+        if (shared.Count == 0) return;
+        var silences = new Silences(new InfoFields(other.Call("INFO", "facts").Text));
+        _sharedOperations.AddRange(shared.Select(silences.AddTo));
+    }
+
+    private void NoteOperations(NodeSession node)
+    {
+        IEnumerable<Operation> unknownToNodes = OperationObservation.OnMachine(machine).Concat(_sharedOperations);
+        string? notes = OperationNote.Encode(OperationNote.Of(unknownToNodes, Ambient.UnixMs));
+        string? stored = node.Facts.ReadCopy(OperationNote.Entry).GetValueOrDefault(OperationNote.Entry);
+        if (stored != notes) node.Facts.TrySet(OperationNote.Entry, stored, notes);
     }
 
     private void KeepLinks(List<KnownRegion> others)
@@ -120,7 +142,7 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
         Action[] steps =
         [
             () => DeliverFence(round, view, other), () => FollowUsers(round, view, other), () => Learn(round, view),
-            () => ExchangeMachines(round, view),
+            () => ExchangeMachines(round, view), () => CollectOperations(other),
             () => NoteShape(round, view, other), () => DismissSupersededSwitches(round, view),
         ];
         List<string> failures = [];

@@ -27,7 +27,7 @@ internal sealed class ImportStatus(ImportObservation observation, CommandText co
     public string? CutOverDelay =>
         Reading is { Phase: ImportPhase.Following, Reason: not "" and var reason } ? $"A cut-over would have to wait: {reason}." : null;
 
-    private bool IsSilent => unixMs - observation.Report?.UnixMs > WorkerReport.SilenceMs;
+    private bool IsSilent => (observation.MeasuredSilenceMs ?? unixMs - observation.Report?.UnixMs) > WorkerReport.SilenceMs;
 
     private Remedy GivingUp => "\n    To give the import up, with all keys that it has copied: " + Chosen("--cancel");
 

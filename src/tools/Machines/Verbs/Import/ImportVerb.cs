@@ -69,7 +69,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
 
     private int Continue()
     {
-        ImportObservation observation = ImportObservation.Read(node);
+        ImportObservation observation = ImportObservation.Read(node).Measured(node);
         if (line.Has("--cancel")) return Cancel(observation);
         if (observation.Goal is not { IsActive: true } goal)
         {

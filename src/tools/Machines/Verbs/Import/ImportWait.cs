@@ -37,7 +37,7 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
     {
         try
         {
-            return ImportObservation.Read(node);
+            return ImportObservation.Read(node).Measured(node);
         }
         catch (Exception e) when (e is MachineException or FactsException)
         {

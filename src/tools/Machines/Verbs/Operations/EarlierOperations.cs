@@ -26,7 +26,7 @@ internal static class EarlierOperations
     {
         bool IsMeant(Operation operation) => operation.NeedsOperator(Ambient.UnixMs) && isReplaced(operation);
 
-        List<Operation> own = Operation.AllIn(node.KnownEntries(Operation.EntryPrefix));
+        List<Operation> own = node.KnownOperations();
         foreach (RegionOperations region in RegionOperations.OfOthers(line.Machine, node).Prepend(new(node.Node, own)))
         {
             if (region.Recorded.Exists(IsMeant)) Dismiss(line, region.Node, IsMeant);

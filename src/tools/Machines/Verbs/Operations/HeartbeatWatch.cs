@@ -14,7 +14,7 @@ internal sealed class HeartbeatWatch
     // By id: the first heartbeat that was read, the last one, and when that was new.
     private readonly Dictionary<string, (long First, long Last, long HeardAtMs)> _heartbeats = [];
 
-    /// <summary>Whether only this machine's clock says that it is abandoned. Further reads settle that within seconds.</summary>
+    /// <summary>Whether it seems abandoned, which an outage or a clock can cause too. Further reads settle that within seconds.</summary>
     public bool IsInDoubt(Operation operation) => SilenceMsOf(operation) < ConfirmationMs
         && _heartbeats[operation.Id].First == operation.RenewedUnixMs && operation.IsAbandoned(Ambient.UnixMs);
 

@@ -80,7 +80,12 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
     {
         ILookup<Conflict, Operation> conflicts = others.ToLookup(other => Conflicts.With(other, wanted, Heartbeats.UnixMsFor(other)));
         RequireNoRefusal(conflicts[Conflict.Refuse]);
-        foreach (Operation awaited in Unannounced(Conflict.Wait)) line.Print($">>> Waiting until the {awaited.Title} has ended...");
+        foreach (Operation awaited in Unannounced(Conflict.Wait))
+        {
+            line.Print($">>> Waiting until the {awaited.Title} has ended...");
+            if (awaited.Id != "") line.Print($"    {OperationsVerb.AdviceToStop(line, awaited)}");
+        }
+
         if (conflicts.Contains(Conflict.Wait)) return false;
         Consent.Require(line, [.. Unannounced(Conflict.Warn).Select(it => new OperationStatus(it, Heartbeats.UnixMsFor(it)).Warning)]);
         return true;

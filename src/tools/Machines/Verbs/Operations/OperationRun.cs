@@ -37,7 +37,7 @@ internal sealed class OperationRun(CommandLine line, NodeSession node, ClusterLo
 
     /// <summary>The running or failed operation with the same kind and command, or null.</summary>
     public Operation? Find(Operation wanted) =>
-        Operation.AllIn(node.KnownEntries(Operation.EntryPrefix)).FindLast(stored => stored.IsRepeatedBy(wanted));
+        node.KnownOperations().FindLast(stored => stored.IsRepeatedBy(wanted));
 
     /// <summary>
     /// Returns the exit code of the work. If the same command is running, it attaches to that. If that has failed or is abandoned, it is
@@ -106,7 +106,7 @@ internal sealed class OperationRun(CommandLine line, NodeSession node, ClusterLo
             throw new MachineException(e.Message);
         }
 
-        static Operation GivenUp(Operation stored) => stored.EndedWith(1) with { Error = Operation.Interrupted };
+        static Operation GivenUp(Operation stored) => stored.Aborted();
 
         bool MustLeave()
         {
@@ -118,10 +118,7 @@ internal sealed class OperationRun(CommandLine line, NodeSession node, ClusterLo
     private int Interrupted(Operation operation, Interruption interruption)
     {
         if (operation is { IsActive: true, Place: not OperationPlace.Terminal })
-        {
-            string cancel = line.Typed($"{OperationStatus.Verb} {operation.Id} --cancel");
-            log.Warn($"*** The {operation.Title} has not stopped yet. To make sure that it does: {cancel}");
-        }
+            log.Warn($"*** The {operation.Title} has not stopped yet. {OperationsVerb.AdviceToStop(line, operation)}");
 
         log.Interrupted();
         return interruption.ExitCode;

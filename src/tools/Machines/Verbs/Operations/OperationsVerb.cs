@@ -12,17 +12,28 @@ internal static class OperationsVerb
     private const int PollMs = 500;
 
     private static readonly Flag Cancel = new("--cancel", "", "Asks a running operation to stop, and waits for its end");
+    private static readonly Flag Force = new("--force", "", "With --cancel: ends the work where it is, and undoes nothing");
     private static readonly Flag Dismiss = new("--dismiss", "", "Forgets a failed or abandoned operation, and undoes nothing");
 
     public static readonly MachineCommand Command = new(OperationStatus.Verb, "[ID]", """
         Lists the long operations, such as a restore, that are running, have failed, or have just ended.
         With an id, it prints the output of that operation until it ends, and returns its exit code.
-        """, [Cancel, Dismiss, VerbRun.Json], Run)
+        """, [Cancel, Force, Dismiss, VerbRun.Json], Run)
     { Example = "5f3a9c01\n5f3a9c01 --dismiss" };
+
+    /// <summary>The next way to stop an operation that has a worker.</summary>
+    public static string AdviceToStop(CommandLine line, Operation operation)
+    {
+        string cancel = $"{OperationStatus.Verb} {operation.Id} {Cancel.Name}";
+        return operation.State == OperationState.Cancelling
+            ? $"If it is stuck, to end it halfway: {line.Typed($"{cancel} {Force.Name}")}"
+            : $"To stop it: {line.Typed(cancel)}";
+    }
 
     private static int Run(CommandLine line)
     {
         if (line.Has(Cancel.Name) && line.Has(Dismiss.Name)) throw MachineException.Usage("--cancel and --dismiss are separate commands.");
+        if (!line.Has(Cancel.Name)) ToolCall.Forbid(line, $"{OperationStatus.Verb} ID {Cancel.Name}", Force);
         if (line.Argument is null) ToolCall.Forbid(line, $"{OperationStatus.Verb} ID", Cancel, Dismiss);
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
@@ -45,7 +56,10 @@ internal static class OperationsVerb
 
         var watch = new OperationWatch(line, node, line.Log(line.Commands));
         if (!line.Has(Cancel.Name)) return watch.Conclude(watch.Follow(operation));
-        operation = watch.Follow(OperationObservation.Amend(node, operation.Id, static stored => stored.AskedToCancel()) ?? operation);
+        Operation Stopped(Operation stored) => line.Has(Force.Name) ? stored.Aborted() : stored.AskedToCancel();
+        operation = OperationObservation.Amend(node, operation.Id, Stopped) ?? operation;
+        if (operation.IsActive) line.Print($">>> Waiting until it has stopped. {AdviceToStop(line, operation)}");
+        operation = watch.Follow(operation);
         if (operation.State == OperationState.Done) throw new MachineException($"The {operation.Title} has been completed.");
         return operation.IsActive ? watch.Conclude(operation) : Show(line, [operation]);
     }
@@ -53,14 +67,13 @@ internal static class OperationsVerb
     private static Operation DismissUnlessRunning(CommandLine line, NodeSession node, Operation operation)
     {
         var heartbeats = new HeartbeatWatch();
-        while (node.Facts.Get(operation.Entry) is { } text && heartbeats.IsInDoubt(Operation.Parse(operation.Id, text)))
+        while (node.OperationsIn(node.Facts.Read(operation.Entry)).Exists(heartbeats.IsInDoubt))
             Ambient.Sleep(PollMs);
         return OperationObservation.Amend(node, operation.Id, Dismissed) ?? operation;
 
         Operation Dismissed(Operation stored) => stored.HasEnded || heartbeats.NeedsOperator(stored)
             ? stored.Dismissed(Ambient.UnixMs)
-            : throw new MachineException(
-                $"The {stored.Title} is under way. To stop it: {line.Typed($"{OperationStatus.Verb} {stored.Id} {Cancel.Name}")}");
+            : throw new MachineException($"The {stored.Title} is under way. {AdviceToStop(line, stored)}");
     }
 
     private static int Show(CommandLine line, IEnumerable<Operation> operations)

@@ -94,7 +94,7 @@ internal sealed class RegionObservation
         return new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields($"{replies[1].Text}\n{replies[2].Text}"))
         {
             IsSpare = nodes.Exists(static it => it is { IsMyself: true, IsSlave: false, Slots.Count: 0 }),
-            Operations = replies.Length > 4 ? Operation.AllIn(new ClusterFacts(_ => replies[4]).Read()) : null,
+            Operations = replies.Length > 4 ? RegionOperations.In(replies[4], replies[1]) : null,
             KnownNodes = [.. nodes.Where(static it => it is { Host.Length: > 0, Port: > 0 })
                 .Select(static it => new Endpoint(it.Host, it.Port))],
         };
