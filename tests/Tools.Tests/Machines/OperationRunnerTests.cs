@@ -156,11 +156,8 @@ public sealed class OperationRunnerTests
         Form(machines, "create");
         string code = machines.Type(2, "rotate --stolen none", exitCode: 1).Split("--confirm ")[^1].Split()[0];
         VirtualTool theft = machines.Begin(2, $"rotate --stolen none --confirm {code}");
-        theft.BeforeSend = (_, bytes) =>
-        {
-            if (bytes.AsSpan().IndexOf("KILL"u8) >= 0) theft.Abort();
-        };
-        AssertExit(137, theft);
+        Assert.True(Ambient.Host!.Wait(() => theft.Output.Contains("1/4"), 60_000));
+        theft.Kill();
         AwaitListed(machines, 3, "rotation after a theft (running)", failedCount: 0);
     });
 

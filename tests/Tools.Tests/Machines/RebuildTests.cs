@@ -106,6 +106,7 @@ public sealed class RebuildTests
         bucket.Fault = BucketFault.Unavailable;
         Join(machines, 5);
         Assert.Contains("The backup is not restored yet", Join(machines, 6, exitCode: 1));
+        Assert.Contains("facts_operations:rebuild on 10.1.0.4 (running)", machines.Type(4, "cli -p 6380 info facts"));
 
         // The power fails between the dumps of two shards.
         VirtualTool duties = machines.World.ToolsOn(machines[4]).Last(static tool => tool.Arguments is ["service", "duties", ..]);

@@ -24,6 +24,8 @@ internal sealed class Rebuilder(MachineDirectory machine)
         using var node = new NodeSession(machine, machine.Nodes);
         try
         {
+            // The manager's machine removes the note once it is a member.
+            OperationNotes.Store(machine, node, ofOtherRegions: []);
             if (plan.Stage != RebuildStage.Admitting) plan = Copy(plan, node, log);
             Admit(plan, node);
             StartupOptions.Forget(machine);

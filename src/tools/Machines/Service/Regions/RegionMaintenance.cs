@@ -41,7 +41,7 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
         if (others.Count == 0)
         {
             if (MayDivide(node)) FollowDivisions(node, log, others, isStandby: false);
-            NoteOperations(node);
+            OperationNotes.Store(machine, node, _sharedOperations);
             return;
         }
 
@@ -70,7 +70,7 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
 
         if (MayDivide(node)) FollowDivisions(node, log, others, status.IsStandby);
         log.Console.Flush();
-        NoteOperations(node);
+        OperationNotes.Store(machine, node, _sharedOperations);
         if (failures.Count > 0) throw new MachineException(string.Join(' ', failures.Distinct()));
     }
 
@@ -82,14 +82,6 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
         if (shared.Count == 0) return;
         var silences = new Silences(new InfoFields(other.Call("INFO", "facts").Text));
         _sharedOperations.AddRange(shared.Select(silences.AddTo));
-    }
-
-    private void NoteOperations(NodeSession node)
-    {
-        IEnumerable<Operation> unknownToNodes = OperationObservation.OnMachine(machine).Concat(_sharedOperations);
-        string? notes = OperationNote.Encode(OperationNote.Of(unknownToNodes, Ambient.UnixMs));
-        string? stored = node.Facts.ReadCopy(OperationNote.Entry).GetValueOrDefault(OperationNote.Entry);
-        if (stored != notes) node.Facts.TrySet(OperationNote.Entry, stored, notes);
     }
 
     private void KeepLinks(List<KnownRegion> others)
