@@ -21,4 +21,19 @@ public sealed class SilentNodeTests
         Assert.Equal(4, log.Errors);
         Assert.InRange(Ambient.NowMs - startMs, 0, 11_000);
     }, replicas: 1);
+
+    [Fact]
+    public void A_node_that_refuses_the_login_of_a_new_connection_is_not_taken_for_silent()
+    {
+        string login = "+OK\r\n";
+        using var server = new ScriptedServer(words => words[0] switch { "AUTH" => login, "PING" => "+PONG\r\n", _ => "-ERR no\r\n" });
+        using ClusterNode node = ClusterNode.Connect(new("127.0.0.1", server.Port), ClusterLog.Quiet(), new Credentials("a", "b"))!;
+        login = "-WRONGPASS invalid username-password pair\r\n";
+        Assert.Null(node.RequestViews());
+        Assert.Equal((true, false), (node.RefusesLogin, node.TryRequest(out _, out _, "PING")));
+
+        login = "+OK\r\n";
+        Assert.Null(node.RequestViews());
+        Assert.Equal((false, true), (node.RefusesLogin, node.TryRequest(out _, out _, "PING")));
+    }
 }

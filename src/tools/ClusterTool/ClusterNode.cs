@@ -335,9 +335,13 @@ public sealed class ClusterNode : IDisposable
     {
         if (TryRequest(out Reply reply, out _, "CLUSTER", "NODES"))
             return NodeView.TryParse(reply.Text, out List<NodeView> views) ? views : null;
+        // After a failure, calls fail as on any lost connection, and the next one of these tries again.
+        _connection?.Abort();
+        var opened = NodeClient.Open(Endpoint, _credentials, new CallTimeouts(ConnectMs: 1000, ConnectTimeoutMs));
+        RefusesLogin = opened.Error?.Code == FailureCode.LoginRefused;
+        if (opened.Value is not { } fresh) return null;
         _connection?.Dispose();
-        // After a failure, the next call tries again.
-        _connection = NodeClient.Open(Endpoint, _credentials, new CallTimeouts(ConnectMs: 1000, ConnectTimeoutMs)).Value ?? _connection;
+        _connection = fresh;
         return null;
     }
 

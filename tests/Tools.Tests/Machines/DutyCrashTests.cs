@@ -29,6 +29,17 @@ public sealed class DutyCrashTests
     });
 
     [Fact, Trait("stage", "soak")]
+    public void Repeated_crashes_are_a_risk_until_the_duty_has_run_for_a_while() => SimulatedMachines.Play(static machines =>
+    {
+        machines.World.PlantedCrash = Bug;
+        OperationFaults.Form(machines, "create");
+        VirtualTool duties = CrashManager(machines, times: 3);
+        OperationFaults.Until(() => duties.BeforeSend is null);
+        Assert.Contains("the duty 'manager' crashed", machines.Type(2, "status --wait 20", exitCode: 1));
+        Assert.Contains("the duty 'manager' crashed", machines.Type(2, "status --wait 90"));
+    });
+
+    [Fact, Trait("stage", "soak")]
     public void The_simulator_fails_when_a_duty_crashes()
     {
         var violation = Assert.Throws<ViolationException>(static () => SimulatedMachines.Play(static machines =>
@@ -39,15 +50,15 @@ public sealed class DutyCrashTests
         Assert.Contains(Bug, violation.Message);
     }
 
-    // It crashes twice, so the end of the fault proves a restart.
-    private static VirtualTool CrashManager(SimulatedMachines machines)
+    // It crashes more than once, so the end of the fault proves a restart.
+    private static VirtualTool CrashManager(SimulatedMachines machines, int times = 2)
     {
         VirtualTool duties = machines.World.ToolsOn(machines[1]).Single(static tool => tool.Arguments.Contains("duties"));
         int crashCount = 0;
         duties.BeforeSend = (_, _) =>
         {
             if (!Environment.StackTrace.Contains("ManageLoop")) return;
-            if (++crashCount == 2) duties.BeforeSend = null;
+            if (++crashCount == times) duties.BeforeSend = null;
             throw new InvalidOperationException(Bug);
         };
         return duties;

@@ -109,6 +109,17 @@ public sealed class OperationRunnerTests
     });
 
     [Fact]
+    public void A_machine_with_a_fast_clock_sees_the_progress_of_an_import() => Play(static machines =>
+    {
+        Form(machines, "create");
+        var source = new OldServers(machines.World, ["10.2.0.1"]);
+        source.Call("SET", "a", "1");
+        machines.Type(1, $"import {source.Url}");
+        machines[3].StepWallClock(60_000_000);
+        Until(() => machines.Type(3, "status", exitCode: 1).Contains("following, 1 key"));
+    });
+
+    [Fact]
     public void Stuck_work_with_a_heartbeat_is_ended_by_the_advised_commands_and_can_be_resumed() => Play(static machines =>
     {
         var scene = new OperationScene(machines);

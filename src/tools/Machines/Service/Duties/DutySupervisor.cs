@@ -3,6 +3,7 @@
 //   it has returned                   the duty is healthy
 //   with an expected exception        the duty is failing; the message is logged once
 //   with any other exception          the same with the stack, and a note that outlasts the duty's recovery
+//   so, again and again               the note is a risk, since the duty looks healthy between its crashes
 //
 // In each case the duty runs again after a pause, and the other duties go on meanwhile.
 using System;
@@ -23,16 +24,19 @@ internal sealed class DutySupervisor
 
     public const int FailurePauseMs = 1000;
 
+    // A series of crashes ends when the duty has run this long without one.
+    private const int RecoveryMs = 60_000, RiskyCrashCount = 3;
+
     private readonly ConcurrentDictionary<DutyKind, DutyFailure> _failures = [];
     private readonly ConcurrentDictionary<DutyKind, Crash> _crashes = [];
 
     /// <summary>The duties whose last run has failed.</summary>
     public DutyFailure[] Failures => [.. _failures.Values.OrderBy(static failure => $"{failure}", StringComparer.Ordinal)];
 
-    /// <summary>A note for each duty that has crashed since this process began.</summary>
+    /// <summary>A finding for each duty that has crashed since this process began.</summary>
     public IEnumerable<Finding> CrashFindings(string address) =>
-        _crashes.Values.OrderBy(static crash => crash.Duty.Name, StringComparer.Ordinal).Select(crash => Finding.Note(
-            FindingCode.DutyCrashed, address,
+        _crashes.Values.OrderBy(static crash => crash.Duty.Name, StringComparer.Ordinal).Select(crash => new Finding(
+            crash is { IsRecent: true, SeriesCount: >= RiskyCrashCount } ? Severity.Risk : Severity.Note, FindingCode.DutyCrashed, address,
             $"On {address}, the duty '{crash.Duty.Name}' crashed at {TimeText.Of(crash.UnixMs)}, and was restarted.", crash.Summary,
             "This is a bug in Hexad. Please report it with the stack trace from the service's log."));
 
@@ -67,13 +71,25 @@ internal sealed class DutySupervisor
         // An interrupted thread is meant to end.
         catch (Exception e) when (e is not ThreadInterruptedException)
         {
-            var crash = new Crash(duty.Kind, $"{e.GetType().Name}: {e.Message.ReplaceLineEndings(" ")}", e.StackTrace, Ambient.UnixMs);
+            Crash? last = _crashes.GetValueOrDefault(duty.Kind);
+            var crash = new Crash(duty.Kind, $"{e.GetType().Name}: {e.Message.ReplaceLineEndings(" ")}", e.StackTrace, Ambient.UnixMs)
+            {
+                SeriesCount = last is { IsRecent: true } ? last.SeriesCount + 1 : 1,
+                RecentUntilMs = Ambient.NowMs + Math.Max(duty.PauseMs, FailurePauseMs) + RecoveryMs,
+            };
             // A bug that strikes in every run must not fill the disk.
-            if (!_crashes.TryGetValue(duty.Kind, out Crash? last) || last.Stack != crash.Stack) context.Log($"{CrashNotice}: {e}");
+            if (last is null || last.Stack != crash.Stack) context.Log($"{CrashNotice}: {e}");
             _crashes[duty.Kind] = crash;
             return $"{CrashNotice}: {crash.Summary}";
         }
     }
 
-    private sealed record Crash(DutyKind Duty, string Summary, string? Stack, long UnixMs);
+    private sealed record Crash(DutyKind Duty, string Summary, string? Stack, long UnixMs)
+    {
+        public long SeriesCount { get; init; }
+
+        public long RecentUntilMs { get; init; }
+
+        public bool IsRecent => Ambient.NowMs < RecentUntilMs;
+    }
 }

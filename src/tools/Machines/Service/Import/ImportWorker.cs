@@ -44,7 +44,7 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
         Task inputEnd = Ambient.Spawn(() => output.Input.CopyTo(Stream.Null));
         using var journal = new DutyLog("import", output);
         string? failure = null;
-        // The jobs keep the login with which they have begun, so a rotation needs a new worker.
+        // A rotation closes the jobs' connections. A new worker begins at once, whereas a failed job would pause first.
         for (; !inputEnd.IsCompleted && machine.Login.Password == _password; Ambient.Wait(inputEnd, ObserveMs))
         {
             try
