@@ -55,6 +55,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Queues = new KeyQueues(_node, serving.KeyWaits, calls);
         DrainingSessions = new DrainingSessions(_node, serving);
         Attempts = new PopAttempts(serving, calls);
+        serving.ApplicationPause.Ended += Attempts.RetryDeferred;
         Redelivery = new PortRedelivery(serving, cluster, calls, crossShard);
         serving.Sessions.Accepted += session =>
         {

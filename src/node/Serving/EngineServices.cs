@@ -188,7 +188,8 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override bool BeginsPop(bool mayBlock) => serving.Redelivery?.Asked(serving.Dispatcher.Running!, mayBlock) == true;
 
     /// <inheritdoc/>
-    public override bool DefersPop() => serving.PlannedStops?.DefersPop(serving.Dispatcher.Running!) == true;
+    public override bool DefersPop() => serving.PlannedStops?.DefersPop(serving.Dispatcher.Running!) == true
+        || serving.ApplicationPause.AppliesTo(serving.Dispatcher.Running!);
 
     /// <inheritdoc/>
     public override void Popped(in PoppedElement popped) => serving.Redelivery!.Taken(serving.Dispatcher.Running!, popped);

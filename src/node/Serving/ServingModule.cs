@@ -32,6 +32,7 @@ public sealed class ServingModule : IDisposable
         Transactions = new Transactions(State, this);
         LongScripts = new LongScripts(State, this);
         Pause = new ClientPause(State, this);
+        ApplicationPause = new ApplicationPause(this);
         Handover = new ClientHandover(State, this);
         Atomic = new AtomicRun(State, this);
         Part = new RunningPart(State, this);
@@ -90,6 +91,9 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>CLIENT PAUSE, and pauses during a failover.</summary>
     public ClientPause Pause { get; }
+
+    /// <summary>Keeps applications out during a restore.</summary>
+    public ApplicationPause ApplicationPause { get; }
 
     /// <summary>Keeps the clients of a single shard until its next primary has been announced.</summary>
     public ClientHandover Handover { get; }

@@ -15,7 +15,7 @@ namespace Hexad.SharedFacts;
 public static class EntryCommand
 {
     [Command("CLUSTER|FACTS", arity: -3, Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript | Flags.NoMulti, Group.Cluster,
-        since: "8.4.0", syntax: "action:(GET | COPY | AMEND | FENCE) [argument+]",
+        since: "8.4.0", syntax: "action:(GET | COPY | AMEND | FENCE | PAUSE) [argument+]",
         Summary = "Returns the entries that tools have stored for the whole cluster, or changes them if they have the expected values.",
         Complexity = "O(N) where N is the size of all entries and shared settings.")]
     public static void Facts(
@@ -37,6 +37,12 @@ public static class EntryCommand
         }
 
         for (int i = 3; i < call.Count; i++) arguments[i - 3] = Encoding.Latin1.GetString(call[i]);
+        if (call.IsKeyword(2, "PAUSE"u8))
+        {
+            Pause(ref call, session, serving.State, facts!);
+            return;
+        }
+
         // FENCE name line. Its read brings this node's copy up to date, which closes the connections of earlier claims.
         bool isFence = call.IsKeyword(2, "FENCE"u8) && arguments.Length == 2;
         bool isLocal = call.IsKeyword(2, "COPY"u8);
@@ -64,6 +70,18 @@ public static class EntryCommand
         (session.Flags & SessionFlags.Unconfirmed) != 0 ? Refusals.IsUnconfirmed
         : entries.All(static name => name.StartsWith(SharedDocument.ToolPrefix + "manager", StringComparison.Ordinal)) ? null
         : FactsCommands.WhyNoRightToUsers(session, node, isRead);
+
+    // PAUSE milliseconds. It needs the same right as the record of an operation, but also works before the node admits clients.
+    private static void Pause(ref CommandContext call, Session session, NodeState node, FactsModule facts)
+    {
+        if (call.Count != 4 || !int.TryParse(call[3], out int durationMs) || durationMs < 0) call.Reply.Error(ErrorReplies.Syntax);
+        else if (FactsCommands.WhyNoRightToUsers(session, node, false) is { } refusal) call.Reply.Error(refusal);
+        else
+        {
+            facts.Pauses.PauseLocally(durationMs);
+            call.Reply.Simple("OK"u8);
+        }
+    }
 
     // (SET name value | DEL name | IF name value | IFNOT name)+
     private static Amendment? Parse(string[] arguments)

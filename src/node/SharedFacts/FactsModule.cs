@@ -56,6 +56,7 @@ public sealed class FactsModule : IModule
         _inheritance = new Inheritance(node, cluster, calls, changes, standby, _copy);
         _manager = new ManagerInfo(node, _copy);
         Fences = new ConnectionFences(serving, _copy);
+        Pauses = new PauseOrders(node, serving.ApplicationPause);
         var grants = new Grants(users);
         _reporter = new GrantReporter(node, serving, calls, standby, grants);
         Registry = new Registry(node, calls, _copy, _amendments, new ReportedGrants(calls, _copy, _amendments, grants));
@@ -86,8 +87,8 @@ public sealed class FactsModule : IModule
     public IObservationStore? Observations => _observations;
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake =>
-        _isActive || _amendments.HasRefused || _observations is { HasWaiting: true } ? _upkeepAt : new(long.MaxValue);
+    public MonotonicMs NextWake => _isActive || _amendments.HasRefused || _observations is { HasWaiting: true } || Pauses.IsPaused
+        ? _upkeepAt : new(long.MaxValue);
 
     internal Registry Registry { get; }
 
@@ -96,6 +97,8 @@ public sealed class FactsModule : IModule
     internal StartGate Gate { get; }
 
     internal ConnectionFences Fences { get; }
+
+    internal PauseOrders Pauses { get; }
 
     // The primary of slot 0, or else one that knows the role and the log.
     private ClusterNode? Informant =>
@@ -137,6 +140,7 @@ public sealed class FactsModule : IModule
     {
         if (_node.SharesSettings) OwnSettings.ApplyUsers(Document);
         if (_node.SharesSettings || _copy.IsDamaged) Gate.Close();
+        Pauses.Follow(Document);
         (_upkeepAt, _isActive) = (_node.Now.Monotonic, !_copy.IsEmpty || Gate.IsClosed);
         FollowMembership();
         then();
@@ -155,6 +159,7 @@ public sealed class FactsModule : IModule
         _amendments.RetryRefused();
         _copy.Save();
         _reporter.Upkeep();
+        Pauses.Upkeep();
         _observations?.Upkeep();
         _cluster.Machine.NoteSharedSettings(_node.Now, _node.SharesSettings || _copy.IsDamaged);
         _cluster.Machine.KeepsFacts = _changes.Settings.Era > 0 || !_standby.Role.Role.AcceptsWrites() || !Document.Entries.IsEmpty;
@@ -186,6 +191,7 @@ public sealed class FactsModule : IModule
         text.Line("facts_version", $"{Document.Version}");
         text.Line("facts_shared_settings", _node.SharesSettings);
         text.Line("facts_admits_clients", !Gate.IsClosed);
+        text.Line(Control.OperationStatus.PauseField, Pauses.IsPaused);
         text.Line("facts_inheriting", (_node.Conditions & (uint)NodeConditions.Inheriting) != 0);
         Registry.AddInfo(text);
         _manager.AddTo(text);
@@ -283,6 +289,7 @@ public sealed class FactsModule : IModule
     {
         ExchangeSoon();
         Registry.FollowDocument(former);
+        Pauses.Follow(Document);
         _node.SharesSettings = SettingEntries.AreShared(Document);
         if (!_node.SharesSettings || Document[SettingEntries.Revision] == former[SettingEntries.Revision]) return;
         OwnSettings.ApplyOptions(Document);

@@ -95,7 +95,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
 
     private void Try(int keyCount)
     {
-        if (request.Row.MayWrite && !port.Attempts.TryBegin(this))
+        if (port.Attempts.DefersForPause(this) || (request.Row.MayWrite && !port.Attempts.TryBegin(this)))
         {
             _hasLostPlace = true;
             pipeline.NoteBlocked();

@@ -35,6 +35,14 @@ internal sealed class PopAttempts(ServingModule serving, CallsModule calls)
         return !waits;
     }
 
+    /// <summary>Whether a call, also one that only reads, has to wait because applications are paused. It is continued later.</summary>
+    public bool DefersForPause(BlockedCall call)
+    {
+        bool waits = serving.ApplicationPause.AppliesTo(call.Session);
+        if (waits) _deferred.Add(call);
+        return waits;
+    }
+
     public void End(BlockedCall call)
     {
         _running.Remove(call);

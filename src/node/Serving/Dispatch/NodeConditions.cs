@@ -52,4 +52,6 @@ public enum NodeConditions : uint
     KeepsKeys = 1 << 19,
     /// <summary>The shard has got slots, and has yet to take the role and the log of its cluster.</summary>
     Inheriting = 1 << 20,
+    /// <summary>The calls of applications on data wait for the end of an <see cref="ApplicationPause"/>.</summary>
+    ApplicationsPaused = 1 << 21,
 }

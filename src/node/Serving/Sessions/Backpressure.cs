@@ -24,7 +24,8 @@ public static class Backpressure
         int waitingBytes = session.PendingBytes - (isHeld ? session.HeldBytes : 0);
         int excessBytes = WaitsForNode(session) ? (int)Math.Max(0, waitingBytes - Math.Max(MaxWaitingBytes, link.Output.Length)) : 0;
         ReadAheadBudget budget = session.Serving.Sessions.ReadAhead;
-        bool growsInPause = excessBytes > 0 && isHeld && !session.IsForwarded && session.Serving.Pause.Scope != PauseScope.None;
+        bool growsInPause = excessBytes > 0 && isHeld && !session.IsForwarded
+            && (session.Serving.Pause.Scope != PauseScope.None || session.Serving.ApplicationPause.IsHolding(session));
         budget.Set(session, excessBytes, growsInPause);
         bool stops = growsInPause ? budget.IsSpentInPause(session)
             : excessBytes > 0 && budget.IsSpent(session.Serving.State.Options.MaxMemoryBytes);

@@ -41,7 +41,7 @@ public enum FindingCode
     MachinePartlyUp, DutyFailing, DutyCrashed, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
     SecretsUnconfirmed, MachineShutOut, BackupNotPruned,
     MemoryFilling, MemoryUnused, StandbyTooSmall, Resizing, ResizeUndone,
-    ImportStuck, ImportNeedsConsent, CutOverUnfinished, OperationRunning, OperationFailed,
+    ImportStuck, ImportNeedsConsent, CutOverUnfinished, OperationRunning, OperationFailed, ClientsPaused,
     BadConfiguration, EditIgnored, EditAwaitsRestart,
     AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished, BackupShortens, BackupLacksObjects,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,

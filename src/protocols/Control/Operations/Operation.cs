@@ -37,6 +37,9 @@ public sealed record Operation(string Id, OperationKind Kind)
     /// <summary>How far the work has come, in the terms of its kind. It is empty while there is nothing to finish or undo.</summary>
     public string Stage { get; init; } = "";
 
+    /// <summary>The nodes follow it. It stays after a failure halfway, and goes with any other end and with a cancellation.</summary>
+    public PauseStage Pause { get; init; }
+
     /// <summary>What the work needs in order to begin or resume. Names have no white space.</summary>
     public ImmutableSortedDictionary<string, string> Arguments { get; init; } =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
@@ -121,6 +124,7 @@ public sealed record Operation(string Id, OperationKind Kind)
         {
             State = fields.Choice<OperationState>("state"),
             Stage = fields["stage"] ?? "",
+            Pause = PauseIn(text),
             Arguments = fields.Under(ArgumentPrefix).ToImmutableSortedDictionary(StringComparer.Ordinal),
             Command = fields["command"] is { Length: > 0 } command ? command.Split('\0') : [],
             Place = fields.Choice<OperationPlace>("place"),
@@ -139,13 +143,16 @@ public sealed record Operation(string Id, OperationKind Kind)
         };
     }
 
+    /// <summary>The <see cref="Pause"/> of an encoded record.</summary>
+    public static PauseStage PauseIn(string text) => new EntryFields(text).Choice<PauseStage>("clients-paused");
+
     public string Encode() => Stored.EncodeWith(
     [
         ("kind", Kind), ("state", State), ("stage", Stage), ("command", string.Join('\0', Command)),
         ("place", Place), ("owner", Owner), ("attempt", Attempt), ("claims", Claims),
         ("started", StartedUnixMs), ("renewed", RenewedUnixMs), ("paused-ms", PausedMs),
         ("progress", Progress), ("output-start", Output.Start), ("output", Output.Encode()),
-        ("exit-code", ExitCode), ("error", Error), ("result", Result),
+        ("exit-code", ExitCode), ("error", Error), ("result", Result), ("clients-paused", Pause == PauseStage.None ? null : Pause),
         .. Arguments.Select(static argument => (ArgumentPrefix + argument.Key, (object?)argument.Value)),
     ]);
 
@@ -195,7 +202,7 @@ public sealed record Operation(string Id, OperationKind Kind)
     {
         Invariant.That(IsActive);
         OperationState end = exitCode == 0 ? OperationState.Done : Stage == "" ? OperationState.Cancelled : OperationState.Failed;
-        return this with { State = end, ExitCode = exitCode };
+        return this with { State = end, ExitCode = exitCode, Pause = end == OperationState.Failed ? Pause : PauseStage.None };
     }
 
     /// <summary>Whether it needs a worker, and has not heard of one for long. The time counts only without a measured silence.</summary>
@@ -204,14 +211,20 @@ public sealed record Operation(string Id, OperationKind Kind)
 
     public bool NeedsOperator(long unixMs) => State is OperationState.Failed or OperationState.Unknown || IsAbandoned(unixMs);
 
-    public Operation AskedToCancel() => State == OperationState.Running ? this with { State = OperationState.Cancelling } : this;
+    /// <summary>A cancellation may have come first, and then applications stay unpaused.</summary>
+    public Operation Pausing(PauseStage stage) => State == OperationState.Running ? this with { Pause = stage } : this;
+
+    /// <summary>Applications go on at once, since there may be no worker.</summary>
+    public Operation AskedToCancel() =>
+        this with { State = State == OperationState.Running ? OperationState.Cancelling : State, Pause = PauseStage.None };
 
     /// <summary>Fences a worker that does not stop when it is asked to. Unfinished work stays a finding, and can be resumed.</summary>
-    public Operation Aborted() => IsActive ? EndedWith(1) with { Attempt = Attempt + 1, Error = Interrupted } : this;
+    public Operation Aborted() =>
+        IsActive ? AskedToCancel().EndedWith(1) with { Attempt = Attempt + 1, Error = Interrupted } : AskedToCancel();
 
     /// <summary>Ends it as it is, and fences its worker.</summary>
     public Operation Dismissed(long unixMs) =>
-        HasEnded ? this : this with { State = OperationState.Cancelled, Attempt = Attempt + 1, RenewedUnixMs = unixMs };
+        HasEnded ? this : AskedToCancel() with { State = OperationState.Cancelled, Attempt = Attempt + 1, RenewedUnixMs = unixMs };
 
     public bool IsRepeatedBy(Operation other) => !HasEnded && Kind == other.Kind && Command.SequenceEqual(other.Command);
 }

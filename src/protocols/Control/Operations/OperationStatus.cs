@@ -10,10 +10,14 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
     /// <summary>The verb that lists, cancels and dismisses operations.</summary>
     public const string Verb = "operations";
 
+    /// <summary>The field of INFO that is 1 while a node pauses applications.</summary>
+    public const string PauseField = "facts_clients_paused";
+
     public string State => Operation.IsAbandoned(UnixMs) ? "abandoned" : Codes.Of(Operation.State);
 
     /// <summary>Such as <c>restore 5f3a9c01 on 10.0.0.1: running, 1200 keys</c>.</summary>
-    public string Summary => $"{Operation.Title}: {State}{(Detail == "" ? "" : $", {Detail}")}";
+    public string Summary => $"{Operation.Title}: {State}{(Detail == "" ? "" : $", {Detail}")}"
+        + (Operation.Pause == PauseStage.None ? "" : "; applications are paused");
 
     /// <summary>For a command that conflicts with it.</summary>
     public string Warning => Operation.NeedsOperator(UnixMs)
@@ -53,6 +57,15 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
         Remedy dismiss = "To leave things as they are: " + commands.ForMachine(Verb, Operation.Id, "--dismiss").If(Precondition.Chosen);
         return Finding.Risk(FindingCode.OperationFailed, Operation.Id, Warning, Cause(), WayOn(commands) + dismiss);
     }
+
+    /// <summary>Null unless it pauses applications.</summary>
+    public Finding? ToPauseFinding(CommandText commands) => Operation.Pause == PauseStage.None ? null
+        : Finding.Fault(FindingCode.ClientsPaused, Operation.Id, $"Applications are paused until the {Operation.Title} is complete.",
+            "Their reads and writes wait.",
+            "To call it off, and resume them with the data as it is: " + CancelOf(Operation, commands).If(Precondition.Chosen));
+
+    /// <summary>The command that stops an operation, and ends its pause in any state.</summary>
+    public static AdvisedCommand CancelOf(Operation operation, CommandText commands) => commands.ForMachine(Verb, operation.Id, "--cancel");
 
     private static string? OrNull(string text) => text == "" ? null : text;
 

@@ -91,6 +91,10 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
         return databases;
     }
 
+    /// <summary>Loads the dumps, and returns how long their restore will take; null after an error, which is printed.</summary>
+    public long? EstimateMs(List<BackupDump> dumps) =>
+        DatabasesOf(dumps) is null ? null : dumps.Sum(dump => _prepared[dump].Contents.Estimate.DurationMs);
+
     /// <summary>Loads the dumps, and asks now about changes that fail in their replay; false after an error or a refusal.</summary>
     public bool ConfirmReplay(List<BackupDump> dumps) =>
         DatabasesOf(dumps) is not null && dumps.TrueForAll(dump => AcceptsReplay(dump, _prepared[dump].Contents));
@@ -124,6 +128,11 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     /// <summary>What the parts of a dump have together.</summary>
     private sealed class Contents(ClusterRequest request)
     {
+        private readonly long _startMs = Ambient.NowMs;
+
+        /// <summary>The first load follows the preparation at once where a plan is only proposed.</summary>
+        public RestoreEstimate Estimate { get; private set; }
+
         public bool IsKnown { get; private set; }
 
         public HashSet<string> Failures { get; } = [];
@@ -136,10 +145,12 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
 
         public bool Add(DumpServer server, ClusterNode source)
         {
-            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
+            if (!source.Ask(out Reply info, "INFO", "keyspace") || !source.Ask(out Reply memory, "INFO", "memory")) return false;
             Failures.UnionWith(server.Failures);
             KeyCount += request.CountChosenKeys(source);
             Databases.UnionWith(InfoText.Databases(info.Text).Where(request.Chooses));
+            long bytes = InfoText.Number(memory.Text, "used_memory") ?? 0;
+            Estimate = new RestoreEstimate(Ambient.NowMs - _startMs, KeyCount, Estimate.MemoryBytes + bytes);
             IsKnown = true;
             return true;
         }

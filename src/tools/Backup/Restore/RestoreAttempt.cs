@@ -69,6 +69,8 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
     /// <summary>Whether the cluster had keys before the restore.</summary>
     public bool HadKeys { get; private set; }
 
+    public bool HasSteps => _plan is { Steps.Count: > 0 };
+
     /// <summary>Whether the plan needs the operator's consent.</summary>
     public bool HasQuestion => _plan?.Question is not null;
 
@@ -108,6 +110,12 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
         _plan = plan with { Steps = [.. plan.Steps, .. InStage(RestoreStage.Settings, settings)] };
         return true;
     }
+
+    /// <summary>How long the copy will take. It loads the dumps to measure that; null after an error, which is printed.</summary>
+    public long? EstimateMs() => Loader.EstimateMs(source.Dumps);
+
+    /// <summary>Begins a proposal with a step that the operation carries out itself.</summary>
+    public void Announce(string action, string text) => _plan = _plan! with { Steps = [new Step(action, text), .. _plan.Steps] };
 
     /// <inheritdoc cref="PlanRun.Propose"/>
     public bool Propose() => Run.Propose(_plan!);

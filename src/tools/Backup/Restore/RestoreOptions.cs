@@ -12,6 +12,9 @@ public sealed record RestoreOptions
 
     public bool BeforeFlush { get; init; }
 
+    /// <summary>Whether applications wait until it is complete.</summary>
+    public bool PauseClients { get; init; }
+
     public string? OnlySlots { get; init; }
 
     public string? Databases { get; init; }
@@ -49,7 +52,7 @@ public sealed record RestoreOptions
             ];
             (string Name, bool IsSet)[] switches =
             [
-                ("before-flush", BeforeFlush), ("only-regrouped", OnlyRegrouped && RegroupedBy is null),
+                ("before-flush", BeforeFlush), ("only-regrouped", OnlyRegrouped && RegroupedBy is null), ("pause-clients", PauseClients),
                 ("replace", Replace), ("only-missing", OnlyMissing), ("only-definitions", OnlyDefinitions),
                 ("delete-keys", DeleteKeys), ("with-settings", WithSettings),
             ];
@@ -63,6 +66,7 @@ public sealed record RestoreOptions
     {
         Until = option("until"),
         BeforeFlush = option("before-flush") is not null,
+        PauseClients = option("pause-clients") is not null,
         OnlySlots = option("only-slots"),
         Databases = option("database"),
         RegroupedBy = option("regrouped-by"),
@@ -91,6 +95,10 @@ public sealed record RestoreOptions
         DeleteKeys = DeleteKeys,
         WithSettings = WithSettings,
     };
+
+    /// <summary>Whether it has the same options, or differs only in a pause, which may have been chosen at a question.</summary>
+    public bool Fulfills(RestoreOptions typed) =>
+        Given.SequenceEqual(typed.Given) || Given.SequenceEqual((typed with { PauseClients = true }).Given);
 
     /// <summary>Whether it selects at least the keys that another restore selects.</summary>
     public bool Includes(RestoreOptions other) => (OnlySlots is null || OnlySlots == other.OnlySlots)

@@ -36,6 +36,8 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <inheritdoc cref="RestoreAttempt.Deletions"/>
     public PlannedDeletions Deletions { get; init; } = PlannedDeletions.None;
 
+    public bool PausesClients => Options.PauseClients;
+
     public bool FitsInRecord => Deletions.Count <= MaxStoredDeletions;
 
     /// <summary>When the operator has accepted the plan.</summary>

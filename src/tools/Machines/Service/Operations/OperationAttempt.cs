@@ -61,6 +61,10 @@ internal sealed class OperationAttempt(MachineDirectory machine, OperationLease 
     private Operation WithProgress(Operation operation) =>
         operation with { Output = output(), Progress = OperationOutput.Shortened(log.Figures ?? operation.Progress) };
 
+    // In a terminal, only the lease knows of Ctrl-C.
+    private Operation Final(Operation operation) =>
+        WithProgress(lease.Cancellation.IsCancellationRequested ? operation.AskedToCancel() : operation);
+
     private bool TryEnd(WorkResult outcome, Exception? cause)
     {
         int exitCode = outcome.ExitCode;
@@ -77,7 +81,7 @@ internal sealed class OperationAttempt(MachineDirectory machine, OperationLease 
         string result = OperationResult.Encode(log.Report, exitCode);
         try
         {
-            lease.Store(it => WithProgress(it).EndedWith(exitCode) with { Error = OperationOutput.Shortened(error), Result = result });
+            lease.Store(it => Final(it).EndedWith(exitCode) with { Error = OperationOutput.Shortened(error), Result = result });
             return true;
         }
         catch (Exception e) when (e is FencedException or MachineException)

@@ -42,6 +42,9 @@ internal sealed class OperationContext(MachineDirectory machine, OperationLease 
     /// <summary>Commits another <see cref="Operation.Command"/>, when the present one could not finish the work.</summary>
     public void StoreCommand(string[] command) => lease.Store(operation => operation with { Command = command });
 
+    /// <summary>Commits a step of <see cref="ClientPausing"/>.</summary>
+    public void StorePause(PauseStage stage) => lease.Store(operation => operation.Pausing(stage));
+
     /// <summary>Sets the line that <c>hexad status</c> and the watching verb show. It does not wait.</summary>
     public void ReportProgress(string text) => log.Figures = text;
 

@@ -16,7 +16,7 @@ internal sealed class RestoreCheckpoint(OperationContext context, RestoreOrder o
 
     private (RestoreStage? Stage, long AtMs) _stored;
 
-    private bool IsLate => context.Operation.PausedMs > LateMs;
+    private bool IsLate => context.Operation.PausedMs > LateMs && context.Operation.Pause != PauseStage.All;
 
     /// <summary>Empty if no node answers. An attempt then finds that out, and reports it.</summary>
     public static NodeView[] ViewsOf(NodeSession node)
@@ -40,6 +40,8 @@ internal sealed class RestoreCheckpoint(OperationContext context, RestoreOrder o
     public RestoreProgress BeforeAttempt()
     {
         RequirePermission();
+        // The plan compares the backup with the cluster, which must not change afterwards.
+        if (order.PausesClients) ClientPausing.Begin(context);
         RestoreProgress stored = RestoreOrder.ProgressIn(context.Operation);
         return IsLate ? stored with { HadKeys = null } : stored;
     }

@@ -68,7 +68,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private bool IsRunningAsTyped(Operation operation) =>
         operation is { State: OperationState.Running, Place: not OperationPlace.Terminal }
         && !operation.NeedsOperator(Ambient.UnixMs) && !options.BeforeFlush
-        && RestoreOrder.In(operation) is var order && order.Place == Typed.Place && order.Options.Given.SequenceEqual(options.Given);
+        && RestoreOrder.In(operation) is var order && order.Place == Typed.Place && order.Options.Fulfills(options);
 
     private int Read(ClusterRequest request, Func<string, BackupFiles, int> command) =>
         new SpoolFolder(line.Machine, place) is { Destination: var (bucket, _) } spool
@@ -89,7 +89,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             Phases = RestorePhases.Proposal,
             Earlier = new RestoreProgress { HasBegun = continued.Exists(static stored => RestoreOrder.ProgressIn(stored).HasBegun) },
         };
-        if (!attempt.Plan(node.Node) || !attempt.Propose())
+        if (!attempt.Plan(node.Node) || AgreeOn(attempt) is not { } agreed)
         {
             attempt.Conclude(areStepsDone: false);
             return null;
@@ -99,6 +99,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         _deletions = attempt.Deletions ?? PlannedDeletions.None;
         order = order with
         {
+            Options = agreed,
             FollowsFlush = source.FollowsFlush,
             AcceptsPlan = request.Yes || attempt.HasQuestion,
             AcceptsFailedReplay = request.Yes || source.HasFailedReplay,
@@ -106,10 +107,20 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             OrderedUnixMs = Ambient.UnixMs,
         };
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
-        Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = ChoosePlace(order) };
+        string[] command = [line.Verb, .. ArgumentsFor(order)];
+        Operation wanted = (former ?? fresh) with { Command = command, Owner = fresh.Owner, Place = ChoosePlace(order) };
         wanted = order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
         // A signature would let a client pass the terminal's source on to a service.
         return wanted.Place == OperationPlace.Terminal ? wanted : wanted.SignedBy(line.Machine);
+    }
+
+    // Shows the plan, and returns the options as the answers leave them; null after an error or a refusal.
+    private RestoreOptions? AgreeOn(RestoreAttempt attempt)
+    {
+        var pause = new PauseChoice(line, node, _log);
+        if ((options.PauseClients && !pause.AddTo(attempt)) || !attempt.Propose()) return null;
+        if (options.PauseClients || options.OnlyDefinitions || !attempt.HasSteps) return options;
+        return pause.Offer(attempt) is { } isWanted ? options with { PauseClients = isWanted } : null;
     }
 
     // A restore that has stopped can go on with other options, such as the --only-missing that it has advised.
@@ -118,7 +129,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         RestoreOrder former = RestoreOrder.In(stored);
         RestoreOptions sameTime = former.Options with { Until = order.Options.Until, BeforeFlush = order.Options.BeforeFlush };
         return order.Includes(former) && former.Includes(order)
-            && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.Given.SequenceEqual(order.Options.Given));
+            && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.Fulfills(order.Options));
     }
 
     private OperationPlace ChoosePlace(RestoreOrder order)
@@ -136,7 +147,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     {
         // That form also names the loss which the restore undoes.
         bool namesLoss = options.Until?.StartsWith(KeyLoss.EndOf, StringComparison.Ordinal) == true;
-        RestoreOptions resolved = namesLoss ? options : options with { Until = order.Position, BeforeFlush = false };
+        RestoreOptions resolved = namesLoss ? order.Options : order.Options with { Until = order.Position, BeforeFlush = false };
         List<string> words = line.Argument is null ? [] : [order.Place];
         foreach ((string name, string? value) in resolved.Given)
         {
@@ -151,7 +162,16 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
 
     private int Submit(Operation wanted, OperationWork work)
     {
-        int exitCode = new OperationRun(line, node, _log) { OnInterrupt = OnInterrupt.Cancel, WorkHere = RunHere }.Run(wanted);
+        int exitCode;
+        try
+        {
+            exitCode = new OperationRun(line, node, _log) { OnInterrupt = OnInterrupt.Cancel, WorkHere = RunHere }.Run(wanted);
+        }
+        finally
+        {
+            PauseChoice.WarnIfStillPaused(line, node);
+        }
+
         // A run without a record may have left it.
         if (exitCode == 0) _marker?.Delete();
         // A later attempt has fewer steps than the plan that was shown.

@@ -11,7 +11,7 @@ internal static class OperationsVerb
 {
     private const int PollMs = 500;
 
-    private static readonly Flag Cancel = new("--cancel", "", "Asks a running operation to stop, and waits for its end");
+    private static readonly Flag Cancel = new("--cancel", "", "Asks an operation to stop, resumes paused applications, and waits for its end");
     private static readonly Flag Force = new("--force", "", "With --cancel: ends the work where it is, and undoes nothing");
     private static readonly Flag Dismiss = new("--dismiss", "", "Forgets a failed or abandoned operation, and undoes nothing");
 
@@ -57,7 +57,9 @@ internal static class OperationsVerb
         var watch = new OperationWatch(line, node, line.Log(line.Commands));
         if (!line.Has(Cancel.Name)) return watch.Conclude(watch.Follow(operation));
         Operation Stopped(Operation stored) => line.Has(Force.Name) ? stored.Aborted() : stored.AskedToCancel();
+        bool wasPausing = operation.Pause != PauseStage.None;
         operation = OperationObservation.Amend(node, operation.Id, Stopped) ?? operation;
+        if (wasPausing) line.Print($"The {operation.Title} no longer pauses applications.");
         if (operation.IsActive) line.Print($">>> Waiting until it has stopped. {AdviceToStop(line, operation)}");
         operation = watch.Follow(operation);
         if (operation.State == OperationState.Done) throw new MachineException($"The {operation.Title} has been completed.");

@@ -94,6 +94,7 @@ internal static class StatusCommand
             List<OperationStatus> operations =
                 Listed(OperationObservation.Known(machine, node, report.State.Cluster).With(regions?.SharedOperations ?? []));
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToFinding(commands)).OfType<Finding>());
+            ofCluster = ofCluster.Concat(operations.Select(it => it.ToPauseFinding(commands)).OfType<Finding>());
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets];
             IEnumerable<string> ofOperations = operations.Select(static it => $"Work:     {it.Summary}");

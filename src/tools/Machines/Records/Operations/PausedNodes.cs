@@ -1,0 +1,40 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Asks the nodes about the pause of applications. Those that count as failed are left out.</summary>
+internal sealed class PausedNodes(MachineDirectory machine, NodeSession node)
+{
+    private const int AnswerMs = 3000;
+
+    /// <summary>Why the cluster cannot pause applications, or null.</summary>
+    public string? WhyUnable() => WhyUnable(QuickCalls.Ask(machine, Living(), AnswerMs, ["INFO", "facts"]));
+
+    /// <summary>Makes each node read the record of an operation, and so apply its pause. Returns why one has not, or null.</summary>
+    public string? Refresh(Operation operation)
+    {
+        try
+        {
+            Endpoint[] nodes = Living();
+            Dictionary<Endpoint, Reply[]> replies =
+                QuickCalls.Ask(machine, nodes, AnswerMs, ["INFO", "facts"], ["CLUSTER", "FACTS", "GET", operation.Entry]);
+            return WhyUnable(replies) ?? nodes.Except(replies.Keys).Select(static it => $"{it} does not confirm it.").FirstOrDefault();
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return e.Message;
+        }
+    }
+
+    private static string? WhyUnable(Dictionary<Endpoint, Reply[]> replies) => replies
+        .Where(static it => InfoText.Field(it.Value[0].Text, OperationStatus.PauseField) is null)
+        .Select(static it => $"The machine {it.Key.Host} runs release 0.7.0 or older, which cannot pause applications.").FirstOrDefault();
+
+    private Endpoint[] Living() =>
+        [.. node.Views().Where(static view => !view.IsGone).Select(view => view.IsMyself ? node.Node : new Endpoint(view.Host, view.Port))];
+}

@@ -1,0 +1,66 @@
+using System;
+using System.Linq;
+
+using Hexad.Backup;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Decides whether a restore pauses applications: by its options, by a question at a terminal, or else not.</summary>
+internal sealed class PauseChoice(CommandLine line, NodeSession node, ClusterLog log)
+{
+    public static readonly Flag Flag = new("--pause-clients", "", "Makes applications wait until the restore is complete");
+
+    private const string Risk = "*** Applications that are running see partial data until the restore ends, and workers can lose jobs.";
+
+    /// <summary>For the end of a verb: names the operations that still pause applications, and how to end that.</summary>
+    public static void WarnIfStillPaused(CommandLine line, NodeSession node)
+    {
+        try
+        {
+            foreach (Operation operation in node.KnownOperations().Where(static it => it.Pause != PauseStage.None))
+            {
+                line.Warn($"Applications stay paused until the {operation.Title} is complete. "
+                    + $"To resume them with the data as it is: {OperationStatus.CancelOf(operation, line.Commands)}");
+            }
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            line.Warn($"To see whether applications are paused, run '{line.Typed("status")}'. {e.Message}");
+        }
+    }
+
+    /// <summary>Adds the pause to a plan that has yet to be shown; false after an error, which is printed.</summary>
+    public bool AddTo(RestoreAttempt attempt)
+    {
+        if (new PausedNodes(line.Machine, node).WhyUnable() is { } reason)
+            throw new MachineException($"{reason} Upgrade it first, or stop the applications and restore without a pause.");
+        if (DurationOf(attempt) is not { } duration) return false;
+        attempt.Announce("pause-clients", $"Pause applications until the restore is complete, for {duration}");
+        return true;
+    }
+
+    /// <summary>For an accepted plan without a pause: whether the operator wants one. Null after an error, which is printed.</summary>
+    public bool? Offer(RestoreAttempt attempt)
+    {
+        if (!Consent.Asks(line) || line.Has("--dry-run"))
+        {
+            log.Warn($"{Risk} {Flag.Name} prevents that.");
+            return false;
+        }
+
+        string? reason = new PausedNodes(line.Machine, node).WhyUnable();
+        log.Warn($"{Risk} {reason}".TrimEnd());
+        if (reason is not null) return false;
+        return DurationOf(attempt) is not { } duration ? null
+            : Consent.Ask(line, $"Pause them for {duration}? Otherwise it restores while they run. (type 'yes' to pause): ") == "yes";
+    }
+
+    private static string? DurationOf(RestoreAttempt attempt) => (attempt.EstimateMs() + ClientPausing.RecordingMs) switch
+    {
+        null => null,
+        < 120_000 and long ms => $"about {(ms / 1000) + 1} seconds",
+        long ms => $"about {(ms / 60_000) + 1} minutes",
+    };
+}
