@@ -23,6 +23,14 @@ public sealed class ConnectTests(ITestOutputHelper output)
     [Fact, Trait("stage", "soak")]
     public void Ten_rolling_restarts_of_each_shape_lose_and_repeat_no_job_and_leave_a_mutex_one_token() => Run("restarts.py", []);
 
+    [Theory, Trait("stage", "soak"), InlineData(false), InlineData(true)]
+    public void Job_queues_work_through_a_flush_and_its_undoing_and_lose_no_job(bool crashes)
+    {
+        Assert.SkipUnless(File.Exists(SourceTree.PathTo(".servers/seaweedfs/bin/weed")),
+            "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
+        Run("flush.py", ["--bucket-port", $"{FreePorts.Take(4)}", .. crashes ? (string[])["--crash"] : []]);
+    }
+
     private void RunFaults(params string[] options) =>
         Run("run.py", ["--stackexchange", typeof(ConnectionMultiplexer).Assembly.Location, .. options]);
 

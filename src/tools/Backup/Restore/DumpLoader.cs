@@ -149,7 +149,7 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
             Failures.UnionWith(server.Failures);
             KeyCount += request.CountChosenKeys(source);
             Databases.UnionWith(InfoText.Databases(info.Text).Where(request.Chooses));
-            long bytes = InfoText.Number(memory.Text, "used_memory") ?? 0;
+            long bytes = InfoText.Number(memory.Text, "used_memory");
             Estimate = new RestoreEstimate(Ambient.NowMs - _startMs, KeyCount, Estimate.MemoryBytes + bytes);
             IsKnown = true;
             return true;

@@ -107,6 +107,7 @@ class Writer(Program):
     def __init__(self, name: str, command: list[str]):
         self.number = 0
         self.is_resting = False
+        self.interval_seconds = WRITE_EVERY_SECONDS
         self.waits: list[tuple[float, float]] = []
         self.worker: Program | None = None
         self.ending = threading.Event()
@@ -115,7 +116,7 @@ class Writer(Program):
 
     def follow(self) -> None:
         first_attempt = None
-        while not self.ending.wait(WRITE_EVERY_SECONDS):
+        while not self.ending.wait(self.interval_seconds):
             if self.is_resting or self.is_worker_behind():
                 continue
             self.number += 1
@@ -149,13 +150,16 @@ class Writer(Program):
 class Worker(Program):
     def __init__(self, name: str, command: list[str], role: str = "work"):
         self.restored: list[int] = []
+        self.without_data: list[str] = []
         super().__init__(name, role, ["sidekiq", "-c", "2", "-r", command[1]] if name == "sidekiq" else [*command, name, role])
 
     def follow(self) -> None:
         for line in self.process.stdout:
             if line.startswith("restored "):
                 self.restored.append(int(line.split()[1]))
-            if line.startswith(("done ", "restored ")):
+            if line.startswith("done ") and not line[5:].strip().isdigit():
+                self.without_data.append(line)
+            elif line.startswith(("done ", "restored ")):
                 self.successes.append((int(line.split()[1]), time.monotonic()))
             else:
                 self.log.write(line)

@@ -95,10 +95,14 @@ def await_progress(writers: dict[str, Writer], programs: list[Program], what: st
     await_all(programs, lambda it: sum(number > sent[it.name] for number, _ in it.successes) >= 3, what)
 
 
-def end_writers(writers: dict[str, Writer]) -> None:
+def stop_writers(writers: dict[str, Writer]) -> None:
     for writer in writers.values():
         writer.ending.set()
     await_all(list(writers.values()), lambda writer: writer.stored is not None, "read its writes")
+
+
+def end_writers(writers: dict[str, Writer]) -> None:
+    stop_writers(writers)
     for writer in writers.values():
         if lost := [number for number, _ in writer.successes if number not in writer.stored]:
             sys.exit(f"{writer.name} has lost the acknowledged writes {lost}")

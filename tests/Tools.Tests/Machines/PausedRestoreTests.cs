@@ -1,0 +1,102 @@
+using System.IO;
+using System.Text;
+using System.Text.RegularExpressions;
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Life;
+using Hexad.Machines;
+using Xunit;
+using static Hexad.Tools.Tests.RestoreScene;
+using static Hexad.Tools.Tests.SimulatedMachines;
+using Operation = Hexad.Control.Operation;
+
+namespace Hexad.Tools.Tests;
+
+[Trait("length", "long")]
+public sealed class PausedRestoreTests
+{
+    [Fact]
+    public void Only_a_failure_halfway_keeps_the_pause_and_a_cancellation_ends_it_in_any_state()
+    {
+        Operation begun = new Operation("1", OperationKind.Restore).Pausing(PauseStage.All), halfway = begun with { Stage = "keys" };
+        Operation failed = Operation.Parse("1", halfway.EndedWith(1).Encode());
+        Assert.Equal((PauseStage.All, PauseStage.All), (failed.Pause, failed.Submitted(1).Pause));
+        Operation[] resumed =
+        [
+            begun.EndedWith(1), halfway.EndedWith(0), halfway.Aborted(), halfway.AskedToCancel().Pausing(PauseStage.All),
+            failed.AskedToCancel(), failed.Aborted(), failed.Dismissed(1),
+        ];
+        Assert.All(resumed, static it => Assert.Equal(PauseStage.None, Operation.PauseIn(it.Encode())));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true, Traits = ["stage", "soak"])]
+    [InlineData(true, true, Traits = ["stage", "soak"])]
+    public void An_application_sees_only_the_complete_data(bool isSharded, bool losesMachine) => Play(machines =>
+    {
+        RestoreScene scene = Flushed(machines, isSharded);
+        Assert.Contains("--pause-clients prevents", machines.Type(1, $"{scene.Restore} --dry-run"));
+        Assert.Matches(@"1\. Pause applications .* about \d+ seconds", machines.Type(1, $"{scene.Restore} --pause-clients --dry-run"));
+        scene.BeginAndHold($"{scene.Restore} --pause-clients");
+        if (losesMachine)
+        {
+            machines[1].PowerFailure();
+            Ambient.Sleep(8000);
+        }
+
+        VirtualTool application = BeginWaiting(machines);
+        scene.Release();
+        Assert.Equal($"{KeyCount}", AssertExit(0, application));
+        if (!losesMachine) machines.Type(3, "status --wait");
+    });
+
+    [Theory, Trait("stage", "soak"), InlineData(false), InlineData(true)]
+    public void A_restore_that_stops_halfway_is_a_fault_whose_command_resumes_applications(bool losesTerminal) => Play(machines =>
+    {
+        RestoreScene scene = Flushed(machines);
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients{(losesTerminal ? " --in-terminal" : "")}");
+        if (losesTerminal) verb.Kill();
+        else scene.SetAll("other");
+        scene.Release();
+        if (!losesTerminal) Assert.Contains("Applications stay paused", AssertExit(1, verb));
+        scene.AwaitFailure(3);
+
+        VirtualTool application = BeginWaiting(machines);
+        Assert.Contains("clients-paused", machines.Type(3, "status --json", exitCode: 1));
+        machines.Type(3, Regex.Match(machines.Type(3, "status", exitCode: 1), @"operations \w+ --cancel").Value);
+        AssertExit(0, application);
+        scene.AwaitFailure(3);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void At_a_terminal_the_answer_decides_about_the_pause() => Play(machines =>
+    {
+        RestoreScene scene = Flushed(machines);
+        foreach (string answer in (string[])["no", "yes"])
+        {
+            using var input = new MemoryStream(Encoding.UTF8.GetBytes($"{answer}\n"));
+            int Run(Stream output) => RestoreVerb.Command.Run(
+                scene.Restore.Split(' ')[1..], new(input, output, output) { InputIsTerminal = true, OutputIsTerminal = true });
+            string printed = AssertExit(0, new VirtualTool(machines.World, Run) { Machine = machines[1] });
+            Assert.Contains("Pause them for about", printed);
+            Assert.Equal((answer == "yes", KeyCount), (printed.Contains("Pausing applications"), scene.CountOf("saved")));
+            scene.Call("flushall");
+        }
+    });
+
+    private static RestoreScene Flushed(SimulatedMachines machines, bool isSharded = false)
+    {
+        var scene = new RestoreScene(machines, isSharded);
+        scene.Call("acl setuser shop ~* +@all");
+        scene.Call("flushall");
+        return scene;
+    }
+
+    private static VirtualTool BeginWaiting(SimulatedMachines machines)
+    {
+        VirtualTool application = machines.Begin(3, "cli -e --user shop --pass shop --no-auth-warning dbsize");
+        Assert.False(application.WaitForExit(2000), application.Output);
+        return application;
+    }
+}
