@@ -117,6 +117,7 @@ public sealed class MixedMachineTests
         terminal.Require("hexad rotate secrets --dir b && hexad status --dir b --wait 120");
         terminal.Require("hexad service restart --dir a && hexad status --wait 120");
         terminal.Require("hexad cli -p 6380 config set cluster-durable-commit majority | grep 'First upgrade.*127.0.0.3'");
+        terminal.Require("hexad restore --only-missing --pause-clients 2>&1 | grep '127.0.0.3 runs release 0.7.0 or older'");
         terminal.Require("hexad service restart --dir c && hexad status --wait 120");
     }
 

@@ -69,7 +69,7 @@ public sealed class ApplicationPauseTests
         Store(PauseStage.All);
         _region.Lose(_region[0]);
         Assert.Equal(Ok, Tool("SET b restored"));
-        _region[0].Start();
+        _region[0].Boot();
         _region.Net.Run(3000);
         NetClient[] readers = [.. Enumerable.Range(0, 3).Select(node => Begin(node, "GET b"))];
         AssertWaiting(readers);
@@ -85,6 +85,7 @@ public sealed class ApplicationPauseTests
         _region.SwitchLogOn();
         Store(PauseStage.All);
         Assert.Equal(Ok, Tool("SET b restored"));
+        _region.Net.Run(1000);
         Assert.Contains("restored", _region.Run($"XREAD BLOCK 0 STREAMS {_region.Info(_region[0], "stream", "facts")} 0"));
     }
 

@@ -56,8 +56,10 @@ internal static class OperationsVerb
 
         var watch = new OperationWatch(line, node, line.Log(line.Commands));
         if (!line.Has(Cancel.Name)) return watch.Conclude(watch.Follow(operation));
-        Operation Stopped(Operation stored) => line.Has(Force.Name) ? stored.Aborted() : stored.AskedToCancel();
         bool wasPausing = operation.Pause != PauseStage.None;
+        // A worker that is only suspended must not wake up among running applications.
+        bool fences = line.Has(Force.Name) || (wasPausing && operation.IsAbandoned(Ambient.UnixMs));
+        Operation Stopped(Operation stored) => fences ? stored.Aborted() : stored.AskedToCancel();
         operation = OperationObservation.Amend(node, operation.Id, Stopped) ?? operation;
         if (wasPausing) line.Print($"The {operation.Title} no longer pauses applications.");
         if (operation.IsActive) line.Print($">>> Waiting until it has stopped. {AdviceToStop(line, operation)}");
