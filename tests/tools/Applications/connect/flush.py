@@ -77,9 +77,12 @@ def restore_through_crash(machines: list[Machine], command: list[str]) -> str:
 
 def conflicting_jobs(machine: Machine, queue: str) -> set[int]:
     """BullMQ begins its ids anew after a flush, so later jobs take the keys of earlier ones."""
-    keys = machine.hexad("cli", "-e", "keys", f"hexad-conflict:*bull:{queue}:[0-9]*").split()
-    listed = machine.hexad("conflicts", "--json") if keys else ""
-    return {json.loads(machine.hexad("cli", "-e", "hget", key, "data"))["number"] for key in keys if key in listed and ":lock" not in key}
+    # An earlier release has no such keys, and no command that lists them.
+    if not machine.hexad("cli", "-e", "keys", "hexad-conflict:*").strip():
+        return set()
+    listed = json.loads(machine.hexad("conflicts", "--pattern", f"bull:{queue}:[0-9]*", "--json"))["result"]
+    copies = [it["copy"] for it in listed if it.get("type") == "hash"]
+    return {json.loads(machine.hexad("cli", "-e", "hget", copy, "data"))["number"] for copy in copies}
 
 
 def check_jobs(machine: Machine, writer: Writer, worker: Worker, overlap: range) -> bool:
