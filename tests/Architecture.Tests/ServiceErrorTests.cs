@@ -33,6 +33,11 @@ public sealed class ServiceErrorTests
         Assert.Empty(FilesWith(@"[rR]eport\.Errors|\.ErrorLine|[lL]og\.Errors").Select(Path.GetFileName).Except(runners));
     }
 
+    [Fact]
+    public void No_part_of_a_restore_reads_the_errors_of_a_log() => Assert.DoesNotContain(
+        Repository.Files("*.cs", "src/tools/Backup/Restore"),
+        static file => Regex.IsMatch(Repository.Read(file), @"[rR]eport\.Errors|\.ErrorLine|[lL]og\.Errors"));
+
     private static string[] FilesWith(string pattern)
     {
         string[] files = [.. Repository.Files("*.cs", Folders)];

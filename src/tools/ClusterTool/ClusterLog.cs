@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using Hexad.Client;
 using Hexad.Control;
@@ -12,6 +13,9 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     private const string ClearLine = "\r\x1b[K";
     private bool _hasStatus;
     private bool _isWithinLine;
+
+    /// <summary>Passes each error to a caller that decides what becomes of it.</summary>
+    public event Action<ClusterError>? Failed;
 
     /// <summary>The console.</summary>
     public ToolConsole Console => console;
@@ -84,6 +88,7 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     public void Bad(string text)
     {
         Report.Errors.Add(text);
+        Failed?.Invoke(new ClusterError(text, Style: ErrorStyle.Plain));
         Colored("\x1b[31;1m", text);
     }
 
@@ -105,9 +110,13 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     public void Refuse(string text)
     {
         Report.Errors.Add(text);
+        Failed?.Invoke(new ClusterError(text, Style: ErrorStyle.StandardError));
         ClearStatus();
         console.WriteError(text + "\n");
     }
+
+    /// <summary>Takes an error of <see cref="Failed"/> out of the report, because the work is tried again.</summary>
+    public void Withdraw(ClusterError error) => Report.Errors.Remove(error.Message);
 
     /// <summary>Prints a line.</summary>
     public void Line(string text)

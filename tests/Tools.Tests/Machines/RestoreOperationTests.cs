@@ -31,21 +31,31 @@ public sealed class RestoreOperationTests
             Traits = (loss, stage, isSharded) is (Loss.Terminal, RestoreStage.Keys, false) ? [] : new() { ["stage"] = ["soak"] },
         };
 
+    public static MatrixTheoryData<Loss, RestoreStage, bool> LossesInTerminal =>
+        new(Enum.GetValues<Loss>(), Enum.GetValues<RestoreStage>(), [false, true]);
+
+    [Theory, MemberData(nameof(LossesInTerminal)), Trait("stage", "soak")]
+    public void A_restore_in_a_terminal_is_a_finding_after_a_loss(Loss loss, RestoreStage stage, bool isSharded) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isSharded);
+        string command = $"{Damage(scene, stage)} --in-terminal";
+        VirtualTool verb = scene.BeginAndHold(stage == RestoreStage.Groups ? $"restore {scene.CopyDumpWithGroups()}" : command, stage);
+        if (loss == Loss.Terminal) verb.Kill();
+        else machines[1].PowerFailure();
+
+        string advised = scene.AwaitFailure(loss == Loss.Terminal ? [1, 2, 3] : [2, 3]);
+        machines.Type(2, $"{advised} --yes");
+        Assert.Equal((KeyCount, $"{KeyCount}"), (scene.CountOf("saved"), scene.Call("dbsize")));
+        Assert.Empty(scene.FindingsOn(3));
+    });
+
     [Theory, MemberData(nameof(Losses))]
     public void A_restore_ends_by_itself_after_a_loss(Loss loss, RestoreStage? stage, bool isSharded) => Play(machines =>
     {
         var scene = new RestoreScene(machines, isSharded);
-        (string[] accident, string options) = stage switch
-        {
-            RestoreStage.Definitions => ((string[])["function flush"], " --only-definitions"),
-            RestoreStage.Deletions => (["mset key:1 wrong key:new wrong"], " --pattern key:* --delete-keys --yes"),
-            RestoreStage.Changes => (["set key:1 wrong"], " --replace"),
-            RestoreStage.Settings => (["flushall", "acl deluser shop"], " --with-settings"),
-            _ => (["flushall", "function flush"], ""),
-        };
-        foreach (string command in accident) scene.Call(command);
+        string command = Damage(scene, stage);
         string? stream = StreamOf(scene);
-        VirtualTool verb = scene.BeginAndHold(scene.Restore + options, stage);
+        VirtualTool verb = scene.BeginAndHold(command, stage);
         Assert.Equal(FindingCode.OperationRunning, Assert.Single(scene.FindingsOn(3)).Code);
         if (loss == Loss.Terminal) verb.Kill();
         else machines[1].PowerFailure();
@@ -275,6 +285,21 @@ public sealed class RestoreOperationTests
         Assert.Equal([true, true], imported.Select(static text => text.Contains("500000000")));
         Assert.EndsWith("500000000", machines.Type(2, "cli config get maxmemory"));
     });
+
+    // Returns the command that undoes the damage, and passes the stage.
+    private static string Damage(RestoreScene scene, RestoreStage? stage)
+    {
+        (string[] accident, string options) = stage switch
+        {
+            RestoreStage.Definitions => ((string[])["function flush"], " --only-definitions"),
+            RestoreStage.Deletions => (["mset key:1 wrong key:new wrong"], " --pattern key:* --delete-keys --yes"),
+            RestoreStage.Changes => (["set key:1 wrong"], " --replace"),
+            RestoreStage.Settings => (["flushall", "acl deluser shop"], " --with-settings"),
+            _ => (["flushall", "function flush"], ""),
+        };
+        foreach (string command in accident) scene.Call(command);
+        return scene.Restore + options;
+    }
 
     private static string? StreamOf(RestoreScene scene) => InfoText.Field(scene.Call("-p 6380 info facts"), "facts_stream");
 }

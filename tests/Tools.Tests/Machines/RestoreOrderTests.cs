@@ -51,6 +51,69 @@ public sealed class RestoreOrderTests
     });
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(KeyCount - 2)]
+    public void A_second_attempt_leaves_the_keys_that_the_plan_showed_as_equal(int wrongCount) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines);
+        scene.Call($"mset {string.Join(' ', Enumerable.Range(2, wrongCount).Select(static i => $"key:{i} wrong"))}");
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pattern key:* --yes", stage: null);
+        scene.Call("set key:0 newer");
+        scene.Call("del key:1");
+        scene.Worker.Kill();
+        string output = AssertExit(0, verb);
+        Assert.Equal(("newer", "0", KeyCount - 2), (scene.Call("get key:0"), scene.Call("exists key:1"), scene.CountOf("saved")));
+        Assert.Contains("2 matching keys have changed", output);
+    });
+
+    [Theory]
+    [InlineData("", RestoreStage.Keys, 1)]
+    [InlineData(" --pattern key:* --delete-keys --yes", RestoreStage.Deletions, 0)]
+    public void A_second_attempt_reports_earlier_evictions(string options, RestoreStage stage, int exitCode) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines);
+        scene.Call(stage == RestoreStage.Keys ? "flushall" : "set key:new 1");
+        VirtualTool verb = scene.BeginAndHold(scene.Restore + options, stage);
+        string count = scene.Call("dbsize");
+        scene.Call("config set maxmemory-policy allkeys-random maxmemory 1");
+        OperationFaults.Until(() => scene.Call("dbsize") == "0");
+        scene.Call("config set maxmemory 500000000");
+        scene.Worker.Kill();
+        Assert.Contains($"has evicted {count} keys", AssertExit(exitCode, verb));
+    });
+
+    [Theory]
+    [InlineData(OperationState.Done)]
+    [InlineData(OperationState.Failed)]
+    [InlineData(OperationState.Cancelled)]
+    public void An_order_that_has_ended_does_not_run_again(OperationState end) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: end != OperationState.Cancelled);
+        scene.SetAll("wrong");
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --replace");
+        string id = StoreAgain(machines, static running => running);
+        if (end == OperationState.Done) scene.Release();
+        else if (end == OperationState.Failed) verb.Terminate();
+        else DismissWithoutWorker();
+        Assert.True(verb.WaitForExit(60_000));
+
+        scene.SetAll("newer");
+        string owner = end == OperationState.Cancelled ? "10.1.0.1" : "10.1.0.3";
+        StoreAgain(machines, ended => ended.Submitted(Ambient.UnixMs) with { Owner = owner });
+        Assert.Contains("has ended before", machines.Type(2, $"operations {id}", exitCode: end == OperationState.Done ? 0 : 1));
+        Assert.Equal(KeyCount, scene.CountOf("newer"));
+
+        void DismissWithoutWorker()
+        {
+            machines.Reboot(1);
+            scene.AwaitFailure(2);
+            machines.Type(2, $"operations {id} --dismiss");
+            machines.Type(1, "service start");
+            machines.Type(1, "service wait");
+        }
+    });
+
+    [Theory]
     [InlineData(" --replace", "")]
     [InlineData(" --replace --with-settings", " --replace")]
     [InlineData(" --pattern key:* --yes --delete-keys", " --pattern key:* --yes")]
@@ -103,7 +166,7 @@ public sealed class RestoreOrderTests
     {
         var scene = new RestoreScene(machines, isBucket: false);
         machines.Type(1, "service stop");
-        RunOnFirst(machines, static () => AppendToBackup("SET k a", "LPUSH k b", "APPEND k c"));
+        RunOn(machines, 1, static () => AppendToBackup("SET k a", "LPUSH k b", "APPEND k c"));
         machines.Type(1, "service start");
         machines.Type(1, "status --wait");
         VirtualTool verb = machines.World.StartHexad(machines[1], ["restore", "--replace"], new MemoryStream("yes\n"u8.ToArray()));
@@ -125,7 +188,7 @@ public sealed class RestoreOrderTests
     private static string StoreAgain(SimulatedMachines machines, Func<Operation, Operation> change)
     {
         string id = "";
-        RunOnFirst(machines, () =>
+        RunOn(machines, 1, () =>
         {
             using NodeSession node = NodeSession.ToCluster(new MachineDirectory(Root));
             Operation changed = change(Assert.Single(Operation.AllIn(node.Facts.Read(Operation.EntryPrefix))));
@@ -133,16 +196,5 @@ public sealed class RestoreOrderTests
             id = changed.Id;
         });
         return id;
-    }
-
-    private static void RunOnFirst(SimulatedMachines machines, Action action)
-    {
-        AssertExit(0, new VirtualTool(machines.World, Run) { Machine = machines[1] });
-
-        int Run(Stream _)
-        {
-            action();
-            return 0;
-        }
     }
 }

@@ -41,17 +41,20 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
     /// <inheritdoc cref="RestoreSource.FollowsFlush"/>
     public bool FollowsFlush { get; init; }
 
-    /// <inheritdoc cref="RestoreAttempt.Deletions"/>
-    public required PlannedDeletions Deletions { get; init; }
+    /// <inheritdoc cref="RestoreAttempt.Planned"/>
+    public required PlannedChanges Planned { get; init; }
 
     /// <summary>Whether one of its attempts has been interrupted while it wrote.</summary>
     private bool HasWritten { get; set; }
+
+    private bool MayHaveWritten => HasWritten || _attempt?.Stage is not null;
 
     /// <summary>Opens a backup at a <see cref="RestoreSource.Position"/>, and restores it.</summary>
     public RestoreResult Run(string place, string? position)
     {
         log.Figures = "reading the backup";
-        ClusterLog planLog = NewPlanLog();
+        List<ClusterError> errors = [];
+        ClusterLog planLog = NewPlanLog(errors);
         RestoreResult? result = null;
         new TransferCommands(request, planLog).Read(place, (path, files) =>
         {
@@ -59,38 +62,42 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
             if (source.Open(checkpoint.FindNode())) result = Run(source);
             return 0;
         });
-        planLog.Report.Errors.ForEach(log.Bad);
         // A download can also fail halfway.
-        return result ?? new(HasWritten || _attempt?.Stage is not null ? RestoreOutcome.Partial : RestoreOutcome.Refused, 1);
+        RestoreResult end = result
+            ?? (MayHaveWritten ? new(RestoreOutcome.Partial, 1) : new(RestoreOutcome.Refused, 1) { CouldNotBegin = true });
+        return end with { Errors = [.. end.Errors, .. errors] };
     }
 
     public RestoreResult Run(RestoreSource source)
     {
-        int errorCount = log.Errors, interruptionCount = 0;
+        int interruptionCount = 0;
         for (long interruptedAtMs = 0; ; Ambient.Sleep(RetryMs))
         {
-            ClusterLog planLog = NewPlanLog();
-            using RestoreAttempt attempt = _attempt = new RestoreAttempt(request, source, planLog, log)
+            List<ClusterError> planErrors = [];
+            using RestoreAttempt attempt = _attempt = new RestoreAttempt(request, source, NewPlanLog(planErrors), log)
             {
                 Phases = RestorePhases.Execution,
                 Earlier = checkpoint.BeforeAttempt(),
                 FollowsFlush = FollowsFlush,
-                Deletions = Deletions,
+                Planned = Planned,
                 BeforeWrite = checkpoint.BeforeWrite,
             };
-            if (Execute(attempt)) return attempt.Conclude(areStepsDone: true);
+            if (TryExecute(attempt, out List<ClusterError> printedErrors)) return attempt.Conclude(areStepsDone: true);
 
             bool isNewInterruption = interruptionCount == 0 || attempt.Stage is not null;
             if (isNewInterruption) (interruptedAtMs, interruptionCount) = (Ambient.NowMs, interruptionCount + 1);
             if (!attempt.WasInterrupted || interruptionCount > MaxInterruptions || Ambient.NowMs - interruptedAtMs > PatienceMs)
             {
-                planLog.Report.Errors.ForEach(log.Bad);
-                RestoreResult result = attempt.Conclude(areStepsDone: false);
+                RestoreResult result = attempt.Conclude(areStepsDone: false) with
+                {
+                    Errors = planErrors,
+                    CouldNotBegin = !MayHaveWritten && !attempt.WasInterrupted && !source.HasFailedReplay,
+                };
                 return HasWritten ? result with { Outcome = RestoreOutcome.Partial } : result;
             }
 
             // The report describes the last attempt.
-            log.Report.Errors.RemoveRange(errorCount, log.Errors - errorCount);
+            printedErrors.ForEach(log.Withdraw);
             log.Report.DoneSteps = 0;
             if (isNewInterruption) log.Step(">>> The restore continues when all shards serve...");
             log.Figures = "waiting until all shards serve";
@@ -103,14 +110,28 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
     /// <inheritdoc cref="RestoreAttempt.DisconnectFailed"/>
     public void DisconnectFailed(IEnumerable<NodeView> views) => _attempt?.DisconnectFailed(views);
 
-    // The plan has been shown, so only its errors are printed again.
-    private ClusterLog NewPlanLog() => ClusterLog.Quiet(log.Commands);
-
-    private bool Execute(RestoreAttempt attempt)
+    // The plan has been shown, so only its errors matter.
+    private ClusterLog NewPlanLog(List<ClusterError> errors)
     {
-        // A plan that rests on a missing reply may be wrong.
-        if (!attempt.Plan(checkpoint.FindNode()) || attempt.WasInterrupted || !checkpoint.Admit(attempt)) return false;
-        log.Figures = "copying";
-        return attempt.Execute();
+        var planLog = ClusterLog.Quiet(log.Commands);
+        planLog.Failed += errors.Add;
+        return planLog;
+    }
+
+    private bool TryExecute(RestoreAttempt attempt, out List<ClusterError> printedErrors)
+    {
+        printedErrors = [];
+        log.Failed += printedErrors.Add;
+        try
+        {
+            // A plan that rests on a missing reply may be wrong.
+            if (!attempt.Plan(checkpoint.FindNode()) || attempt.WasInterrupted || !checkpoint.Admit(attempt)) return false;
+            log.Figures = "copying";
+            return attempt.Execute();
+        }
+        finally
+        {
+            log.Failed -= printedErrors.Add;
+        }
     }
 }

@@ -14,7 +14,6 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
 {
     private readonly ClusterMap _map = attempt.Map;
     private KeyGroups _groups = KeyGroups.None;
-    private Evictions? _evictions;
 
     public long WrittenCount => Import.KeyCount - Import.KeptCount;
 
@@ -39,7 +38,6 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
     {
         if (ChooseGroups() is not { } adoption || !PassGuards()) return null;
         if (!attempt.Prepare(source.Dumps) || !Definitions.Preview(attempt.Loader, source.Dumps)) return null;
-        _evictions = new Evictions(_map);
         // Added keys are ordinary writes, which readers and standbys follow.
         PlanStep[] newEra = request.Replace && attempt.HadKeys ? new ChangesCommand(request, log).NewEra(_map) : [];
         bool stopsStandby = newEra.Length > 0 && !Compatibility.RestoreStopsStandby.IsOn && _map.Masters.Any(HasStandby);
@@ -59,7 +57,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
 
     public RestoreResult Conclude(bool areStepsDone)
     {
-        long evicted = _evictions!.Count();
+        long evicted = attempt.CountEvictions();
         var report = new KeyRestoreReport(request, source, attempt, Import, log);
         if (!areStepsDone) return report.OfFailure(evicted);
         Marker.Delete();

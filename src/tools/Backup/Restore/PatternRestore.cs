@@ -27,12 +27,15 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     private readonly Tally _missing = new(), _differing = new();
     private readonly Dictionary<ClusterNode, long> _addedBytes = [];
     private KeyGroups _groups = KeyGroups.None;
-    private long _keptCount, _expiredCount, _deletionCount, _sparedCount;
+    private long _keptCount, _expiredCount, _deletionCount, _sparedCount, _changedSinceCount;
     private int _spareDatabase, _fileCount;
     private IScratchFolder? _folder;
-    private Evictions? _evictions;
 
     public long WrittenCount => Import.KeyCount - Import.KeptCount;
+
+    private KeyList Equal => field ??= new KeyList(NewFile);
+
+    private bool ProposesForLater => attempt.Phases == RestorePhases.Proposal && !request.DryRun;
 
     private KeyImport Import => field ??= new KeyImport(
         request with { Replace = !request.OnlyMissing, Pipeline = Math.Max(request.Pipeline, ComparedAtOnce) }, _map, log, attempt.Run)
@@ -51,11 +54,12 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
 
     public RestoreResult Conclude(bool areStepsDone)
     {
-        (long copiedCount, long deletedCount) = (attempt.Progress.WrittenCount, attempt.Deletions?.Count ?? _deletionCount);
+        (long copiedCount, long deletedCount) = (attempt.Progress.WrittenCount, attempt.Planned?.Deletions.HashCount ?? _deletionCount);
         if (!areStepsDone)
             return new(RestoreOutcome.Partial, log.Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}."));
-        if (_evictions!.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
+        if (attempt.CountEvictions() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
         if (_sparedCount > 0) log.Line($"{_sparedCount} matching keys have been created since the plan was shown, and stay.");
+        if (_changedSinceCount > 0) log.Line($"{_changedSinceCount} matching keys have changed since the plan was shown, and stay so.");
         string deletions = deletedCount > 0 ? $", and deleted {deletedCount}" : "";
         return attempt.Finish($"Restored {copiedCount} keys from {backup.Path}{deletions}", isEmpty: copiedCount + deletedCount == 0);
     }
@@ -83,9 +87,11 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         _groups = cluster.Groups;
         if (!attempt.Prepare(backup.Dumps)) return null;
         List<PlanStep> steps = [];
+        List<KeyList> written = [];
         foreach (BackupDump dump in backup.Dumps)
         {
             if (Compare(dump, unsaved) is not { } changed) return null;
+            written.AddRange(changed);
             long count = changed.Sum(static keys => keys.Count);
             if (count > 0) steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", Guarded(() => Copy(dump, changed))));
         }
@@ -95,22 +101,21 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         if (_deletionCount > 0)
             steps.Add(new PlanStep("delete", $"Delete {later.Count} keys that the backup lacks", Guarded(() => Delete(later))));
         if (!Show(later, attempt.PlanLog)) return null;
-        _evictions = new Evictions(_map);
+        if (ProposesForLater) attempt.Planned = new(WritesOf(written), request.DeleteKeys ? PlannedKeys.Of(later) : PlannedKeys.None);
         return new Plan(steps) { Question = steps.Count > 0 ? "Do you want to proceed? (type 'yes' to accept): " : null };
 
         Func<bool> Guarded(Func<bool> step) => () => WithTemporaryFiles(step);
     }
 
+    // The shorter list is the more likely to fit in a record. A restore that overwrites nothing needs none.
+    private PlannedKeys WritesOf(List<KeyList> written) => request.OnlyMissing ? PlannedKeys.All
+        : Equal.Count < _missing.Count + _differing.Count ? PlannedKeys.AllBut(Equal) : PlannedKeys.Of([.. written]);
+
     private KeyList ChooseDeletions(KeyList unsaved)
     {
-        if (attempt.Deletions is not { } planned)
-        {
-            if (attempt.Phases == RestorePhases.Proposal && !request.DryRun) attempt.Deletions = PlannedDeletions.Of(unsaved.Read());
-            return unsaved;
-        }
-
+        if (attempt.Planned is not { } planned) return unsaved;
         var chosen = new KeyList(NewFile);
-        foreach (SourceKey key in unsaved.Read().Where(planned.Contains)) chosen.Add(key);
+        foreach (SourceKey key in unsaved.Read().Where(planned.Deletions.Contains)) chosen.Add(key);
         _sparedCount = unsaved.Count - chosen.Count;
         return chosen;
     }
@@ -206,12 +211,23 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         int[] differing = [.. unlike.Where((_, i) => !areEqual[i])];
         foreach (int at in differing) Note(_differing, comparable[at]);
         _keptCount += asked.Length - differing.Length;
+        if (ProposesForLater)
+        {
+            foreach (int at in Enumerable.Range(0, asked.Length).Except(differing)) Equal.Add(new SourceKey(database, asked[at]));
+        }
+
         return true;
 
         // The order of the writes is unknown, so a value that shrinks makes no room for another.
         void Note(Tally tally, int i)
         {
             var key = new SourceKey(database, keys[i]);
+            if (attempt.Planned?.Writes.Contains(key) == false)
+            {
+                _changedSinceCount++;
+                return;
+            }
+
             tally.Add(key);
             changed.Add(key);
             _addedBytes[target] = _addedBytes.GetValueOrDefault(target) + Math.Max(0, saved[i] - present[i]);

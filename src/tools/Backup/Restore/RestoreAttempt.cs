@@ -33,11 +33,14 @@ public enum RestorePhases
 /// <param name="log">Gets the rest.</param>
 public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source, ClusterLog planLog, ClusterLog log) : IDisposable
 {
+    private const int ReadEvictionsEveryMs = 1000;
+
     private volatile ClusterMap? _map;
     private DumpLoader? _loader;
     private IRestoreMethod? _method;
     private Plan? _plan;
     private bool _isUnavailable;
+    private (EvictionCount Count, long ReadAtMs) _evictions = (EvictionCount.None, 0);
 
     public required RestorePhases Phases { get; init; }
 
@@ -58,6 +61,7 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
         HasBegun = true,
         HadKeys = HadKeys,
         WrittenCount = Earlier.WrittenCount + Method.WrittenCount,
+        Evictions = _evictions.Count,
     };
 
     /// <summary>Whether a node was lost, or could not serve for the moment, so that another attempt can succeed.</summary>
@@ -72,8 +76,8 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
     /// <summary>Whether the plan needs the operator's consent.</summary>
     public bool HasQuestion => _plan?.Question is not null;
 
-    /// <summary>The keys that the shown plan deletes. An attempt that only proposes sets them, and no later one deletes others.</summary>
-    public PlannedDeletions? Deletions { get; internal set; }
+    /// <summary>What the shown plan of a pattern changes. An attempt that only proposes sets it.</summary>
+    public PlannedChanges? Planned { get; internal set; }
 
     /// <summary>The file that marks an unfinished restore where the cluster has no record of it.</summary>
     public StateFile? Marker { get; internal set; }
@@ -106,6 +110,8 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
             : new KeyRestore(request, source, this, log);
         if (_method.MakePlan() is not { } plan) return false;
         _plan = plan with { Steps = [.. plan.Steps, .. InStage(RestoreStage.Settings, settings)] };
+        // A replica may have been a primary during an earlier attempt, or become one.
+        if (Phases.HasFlag(RestorePhases.Execution)) _evictions = (Earlier.Evictions.Read(Map.Nodes), Ambient.NowMs);
         return true;
     }
 
@@ -158,7 +164,15 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
     internal void Enter(RestoreStage stage)
     {
         Stage = stage;
+        if (Ambient.NowMs - _evictions.ReadAtMs >= ReadEvictionsEveryMs) CountEvictions();
         BeforeWrite?.Invoke(stage, Progress);
+    }
+
+    /// <summary>Asks the primaries, and returns the evictions of all attempts.</summary>
+    internal long CountEvictions()
+    {
+        _evictions = (_evictions.Count.Read(Map.Masters), Ambient.NowMs);
+        return _evictions.Count.Total;
     }
 
     internal IEnumerable<PlanStep> InStage(RestoreStage stage, PlanStep[] steps) => steps.Select(step => step with

@@ -1,3 +1,6 @@
+using System.Collections.Generic;
+using Hexad.ClusterTool;
+
 namespace Hexad.Backup;
 
 /// <summary>What a restore writes, in this order. Records store these names, so they never change.</summary>
@@ -25,6 +28,8 @@ public sealed record RestoreProgress
 
     /// <summary>The number of keys that they are known to have written.</summary>
     public long WrittenCount { get; init; }
+
+    public EvictionCount Evictions { get; init; } = EvictionCount.None;
 }
 
 /// <summary>How an attempt has ended.</summary>
@@ -47,4 +52,10 @@ public readonly record struct RestoreResult(RestoreOutcome Outcome, int ExitCode
 
     /// <summary>Whether the cluster is known to have had no keys before the restore.</summary>
     public bool WasEmpty { get; init; }
+
+    /// <summary>Whether it has failed before any write although the cluster served, as when this process cannot load the files.</summary>
+    public bool CouldNotBegin { get; init; }
+
+    /// <summary>The errors that have not been printed.</summary>
+    public IReadOnlyList<ClusterError> Errors { get; init; } = [];
 }

@@ -15,7 +15,7 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, DutySupervisor duties)
 {
-    private readonly ToolLock _unsealed = new(), _stopIntent = new();
+    private readonly ToolLock _unsealed = new(), _stopIntent = new(), _endedOrders = new();
 
     /// <summary>The one of this process.</summary>
     public SecretStore Secrets { get; init; } = new(machine);
@@ -72,6 +72,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("FAILURES", []) => [.. duties.Failures.Select(static failure => $"{failure}")],
         ("REPORT", []) => Report().Encode(),
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
+        (EndedOrders.Request, _) => AnswerEndedOrders(arguments),
+        (HttpVariables.Request, []) => HttpVariables.Digests(),
         (BackupRequests.Snapshot, [var work]) => Backup.AnswerSnapshot(work),
         (BackupRequests.Check, [var work]) => Backup.AnswerCheck(work),
         (BackupRequests.Backlog, [var digits]) when uint.TryParse(digits, out uint agoMs) => Backup.AnswerBacklog(agoMs),
@@ -108,6 +110,11 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     private string[] AnswerStopIntent()
     {
         using (_stopIntent.Enter()) return StopIntent.Answer(machine);
+    }
+
+    private string[] AnswerEndedOrders(string[] added)
+    {
+        using (_endedOrders.Enter()) return EndedOrders.Answer(machine, added);
     }
 
     private string[] CheckFolder(string path)

@@ -164,13 +164,14 @@ internal static class BackupTarget
         };
     }
 
-    /// <summary>Whether <see cref="ForRestore"/> yields only a key and a login that every machine has.</summary>
+    /// <summary>Whether <see cref="ForRestore"/> yields only a key, a login and an authority that every machine has.</summary>
     public static bool IsStoredAccess(MachineDirectory machine, string? keyFile, bool usesInstanceRole)
     {
-        if (machine.FindSecret(LoginSecret) is not { } stored) return false;
+        if (machine.FindSecret(LoginSecret) is null) return false;
         if (keyFile is not null && Path.GetFullPath(keyFile) != machine.SecretFile(KeySecret)) return false;
-        return LoginInEnvironment(usesInstanceRole).TryGetValue(LoginSecret, out string? given)
-            ? given.Trim() == stored.Trim()
+        Dictionary<string, string> given = LoginInEnvironment(usesInstanceRole);
+        return given.Count > 0
+            ? given.All(secret => secret.Value.Trim() == (machine.FindSecret(secret.Key) ?? "").Trim())
             : Variable("AWS_PROFILE") is null;
     }
 

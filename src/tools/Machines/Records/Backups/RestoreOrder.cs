@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using Hexad.Backup;
 using Hexad.Bucket;
@@ -13,8 +14,11 @@ namespace Hexad.Machines;
 /// <param name="Options">As they were typed. Only <see cref="Position"/> decides the time.</param>
 internal sealed record RestoreOrder(string Place, RestoreOptions Options)
 {
-    /// <summary>A record has room for so many <see cref="Deletions"/>. With more, the restore runs in its terminal.</summary>
-    public const int MaxStoredDeletions = 500;
+    /// <summary>A record has room for this number of <see cref="Planned"/> keys. With more, the restore runs in its terminal.</summary>
+    public const int MaxStoredKeys = 500;
+
+    /// <summary>The argument with which a worker reports <see cref="RestoreResult.CouldNotBegin"/>.</summary>
+    public const string CouldNotBegin = "could-not-begin";
 
     private const string OptionPrefix = "option.", VariablePrefix = "variable.";
 
@@ -33,16 +37,16 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>The consent to overwriting keys although changes have failed in the replay.</summary>
     public bool AcceptsFailedReplay { get; init; }
 
-    /// <inheritdoc cref="RestoreAttempt.Deletions"/>
-    public PlannedDeletions Deletions { get; init; } = PlannedDeletions.None;
+    /// <inheritdoc cref="RestoreAttempt.Planned"/>
+    public PlannedChanges Planned { get; init; } = PlannedChanges.None;
 
-    public bool FitsInRecord => Deletions.Count <= MaxStoredDeletions;
+    public bool FitsInRecord => Planned.HashCount <= MaxStoredKeys;
 
     /// <summary>When the operator has accepted the plan.</summary>
     public long OrderedUnixMs { get; init; }
 
     /// <summary>Those of the <see cref="VariableNames"/> that the terminal has.</summary>
-    public IReadOnlyDictionary<string, string?> Variables { get; init; } = VariableNames.ToDictionary(static it => it, Ambient.Variable);
+    public IReadOnlyDictionary<string, string?> Variables { get; init; } = VariableNames.ToDictionary(static it => it, OwnVariable);
 
     /// <summary>The backup, whichever machine has written its last part.</summary>
     public string Backup => S3Store.IsAddress(Place) ? BucketCopy.Split(Place).Prefix.TrimEnd('/') : Place;
@@ -50,7 +54,7 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>The arguments that the work changes, and that the signature therefore leaves out.</summary>
     public static IEnumerable<string> ProgressNames => ArgumentsOf(new RestoreProgress()).Select(static argument => argument.Name);
 
-    private static string[] VariableNames => ["TMPDIR", RestoreMemory.LimitVariable, RestoreMemory.PartVariable];
+    private static string[] VariableNames => ["TMPDIR", RestoreMemory.LimitVariable, RestoreMemory.PartVariable, Compatibility.Variable];
 
     public static RestoreOrder In(Operation operation) =>
         new(operation["place"] ?? "", RestoreOptions.Read(name => operation[OptionPrefix + name]))
@@ -60,7 +64,7 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
             FollowsFlush = operation["follows-flush"] is not null,
             AcceptsPlan = operation["accepts-plan"] is not null,
             AcceptsFailedReplay = operation["accepts-failed-replay"] is not null,
-            Deletions = PlannedDeletions.Parse(operation["deletions"] ?? ""),
+            Planned = new(PlannedKeys.Parse(operation["writes"] ?? ""), PlannedKeys.Parse(operation["deletions"] ?? "")),
             OrderedUnixMs = InfoFields.NumberIn(operation["ordered"] ?? "") ?? 0,
             Variables = VariableNames.ToDictionary(static name => name, name => operation[VariablePrefix + name]),
         };
@@ -74,10 +78,14 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
         HasBegun = operation["has-begun"] is not null,
         HadKeys = bool.TryParse(operation["had-keys"], out bool hadKeys) ? hadKeys : null,
         WrittenCount = InfoFields.NumberIn(operation["written"] ?? "") ?? 0,
+        Evictions = EvictionCount.Parse(operation["evictions"] ?? ""),
     };
 
     public static (string Name, string? Value)[] ArgumentsOf(RestoreProgress progress) =>
-        [("has-begun", Mark(progress.HasBegun)), ("had-keys", progress.HadKeys?.ToString()), ("written", $"{progress.WrittenCount}")];
+    [
+        ("has-begun", Mark(progress.HasBegun)), ("had-keys", progress.HadKeys?.ToString()), ("written", $"{progress.WrittenCount}"),
+        ("evictions", progress.Evictions.Encode()), (CouldNotBegin, null),
+    ];
 
     /// <summary>Replaces the order that an operation may have.</summary>
     public Operation StoreIn(Operation operation) => operation.With(
@@ -87,7 +95,8 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
         .. Variables.Select(static variable => (VariablePrefix + variable.Key, variable.Value)),
         ("place", Place), ("position", Position), ("chain", Chain), ("follows-flush", Mark(FollowsFlush)),
         ("accepts-plan", Mark(AcceptsPlan)), ("accepts-failed-replay", Mark(AcceptsFailedReplay)),
-        ("deletions", Deletions.Count > 0 && FitsInRecord ? Deletions.Encode() : null), ("ordered", $"{OrderedUnixMs}"),
+        ("writes", FitsInRecord ? Planned.Writes.Encode() : null), ("deletions", FitsInRecord ? Planned.Deletions.Encode() : null),
+        ("ordered", $"{OrderedUnixMs}"),
     ]);
 
     public ClusterRequest RequestOn(MachineDirectory machine) => Options.ToRequest() with
@@ -110,6 +119,10 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>Whether its success leaves nothing of another one to be finished.</summary>
     public bool Supersedes(RestoreOrder other, bool hadKeys) => Options.Includes(other.Options) && !LeavesWorkOf(other, hadKeys)
         && (Includes(other) || !hadKeys || (Backup == other.Backup && Options.Replace));
+
+    // A service has another working directory.
+    private static string? OwnVariable(string name) =>
+        name == "TMPDIR" && Ambient.Variable(name) is [_, ..] folder ? Path.GetFullPath(folder) : Ambient.Variable(name);
 
     private static string? Mark(bool isSet) => isSet ? "yes" : null;
 }

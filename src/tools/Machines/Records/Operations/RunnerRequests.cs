@@ -32,6 +32,26 @@ internal static class RunnerRequests
     public static bool IsAnyTooOld(MachineDirectory machine, IEnumerable<Endpoint> services, OperationKind kind) =>
         AskAll(services, service => AskOne(machine, service, kind)).ContainsValue(RunnerSupport.TooOld);
 
+    /// <summary>Sends a request to several services at once, and joins the replies of those that take it in time.</summary>
+    public static string[] CallAll(MachineDirectory machine, IEnumerable<string> addresses, string request, params string[] arguments)
+    {
+        Task<string[]>[] calls = [.. addresses.Distinct().Select(address => Ambient.Start(() => Call(address)))];
+        Ambient.Wait(Task.WhenAll(calls), AnswerMs);
+        return [.. calls.Where(static call => call.IsCompleted).SelectMany(static call => Ambient.ResultOf(call))];
+
+        string[] Call(string address)
+        {
+            try
+            {
+                return Peers.Call(machine, machine.Settings.ServiceAt(address), request, arguments);
+            }
+            catch (Exception e) when (MachineException.IsExpected(e))
+            {
+                return [];
+            }
+        }
+    }
+
     private static Dictionary<T, RunnerSupport> AskAll<T>(IEnumerable<T> targets, Func<T, RunnerSupport> ask) where T : notnull
     {
         var calls = targets.Distinct().ToDictionary(static it => it, it => Ambient.Start(() => ask(it)));

@@ -13,11 +13,13 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>The work of a restore, in a service or in a terminal.</summary>
-internal sealed class RestoreWork(OperationContext context)
+/// <param name="context">Its operation.</param>
+/// <param name="order">The terminal's own, or null for that of the record.</param>
+internal sealed class RestoreWork(OperationContext context, RestoreOrder? order = null)
 {
-    private const int WatchEveryMs = 1000, OrderLifetimeMs = 24 * 3_600_000;
+    private const int WatchEveryMs = 1000;
 
-    private readonly RestoreOrder _order = RestoreOrder.In(context.Operation);
+    private readonly RestoreOrder _order = order ?? RestoreOrder.In(context.Operation);
     private readonly ClusterLog _log = context.Log;
 
     private RestoreCheckpoint Checkpoint => field ??= new RestoreCheckpoint(context, _order);
@@ -26,8 +28,11 @@ internal sealed class RestoreWork(OperationContext context)
     public static int Run(OperationContext context) => new RestoreWork(context).RunFromOwnBackup();
 
     /// <summary>Restores from files that the verb has opened.</summary>
-    public int Run(ClusterRequest request, RestoreSource source, PlannedDeletions deletions) =>
-        Supervise(request, deletions, restore => restore.Run(source));
+    public int Run(ClusterRequest request, RestoreSource source, PlannedChanges planned) =>
+        Supervise(request, planned, restore => restore.Run(source));
+
+    /// <summary>Opens the backup of the order with the key and login of a request, and restores it.</summary>
+    public int Run(ClusterRequest request) => Supervise(request, _order.Planned, restore => restore.Run(_order.Place, _order.Position));
 
     // The service has fewer rights than the terminal, and may be on another machine.
     private static bool IsWritable(string folder)
@@ -47,8 +52,16 @@ internal sealed class RestoreWork(OperationContext context)
     {
         context.Operation.RequireSignature(context.Machine);
         // A client may have stored a copy of an old record.
-        if (Ambient.UnixMs - _order.OrderedUnixMs > OrderLifetimeMs)
+        if (Ambient.UnixMs - _order.OrderedUnixMs > EndedOrders.LifetimeMs)
             throw new MachineException("The restore was ordered more than a day ago, so it does not go on by itself.");
+        if (EndedOrders.Find(context.Machine, context.Operation) is { } end)
+        {
+            if (end == OrderEnd.Stopped) throw new MachineException("This restore has ended before. To go on, run its command again.");
+            // A worker can also be lost just before it stores its success.
+            _log.Good("[OK] This restore has ended before, and is complete.");
+            return 0;
+        }
+
         foreach ((string name, string? value) in _order.Variables.Where(static variable => variable.Value is not null))
         {
             if (name != "TMPDIR" || IsWritable(value!)) Ambient.SetVariable(name, value);
@@ -60,28 +73,41 @@ internal sealed class RestoreWork(OperationContext context)
         {
             Bucket = (access ?? throw BackupTarget.MissingLogin()) with { Chain = _order.Chain },
         };
-        return Supervise(request, _order.Deletions, restore => restore.Run(_order.Place, _order.Position));
+        return Run(request);
     }
 
-    private int Supervise(ClusterRequest request, PlannedDeletions deletions, Func<ApprovedRestore, RestoreResult> run)
+    private int Supervise(ClusterRequest request, PlannedChanges planned, Func<ApprovedRestore, RestoreResult> run)
     {
         request = request with
         {
             Yes = _order.AcceptsFailedReplay,
             StateFolder = context.IsRecorded ? null : StateFile.FolderOf(ProcessArguments.Variable),
         };
-        var restore = new ApprovedRestore(request, _log, Checkpoint) { FollowsFlush = _order.FollowsFlush, Deletions = deletions };
+        var restore = new ApprovedRestore(request, _log, Checkpoint) { FollowsFlush = _order.FollowsFlush, Planned = planned };
         Operation former = context.Operation;
+        int exitCode = 1;
         try
         {
             Checkpoint.RequirePermission();
-            return ManagerGuard.HoldSlots(Checkpoint.FindNode(), request, _log,
+            exitCode = ManagerGuard.HoldSlots(Checkpoint.FindNode(), request, _log,
                 () => Conclude(Watch(restore, Ambient.Start(() => run(restore))), former));
+            return exitCode;
         }
         catch (OperationCanceledException) when (context.Cancellation.IsCancellationRequested)
         {
             return 1;
         }
+        finally
+        {
+            if (context.IsRecorded) EndOrder(exitCode == 0 ? OrderEnd.Done : OrderEnd.Stopped);
+        }
+    }
+
+    private void EndOrder(OrderEnd end)
+    {
+        // After a takeover, the order belongs to the next worker.
+        if (end == OrderEnd.Stopped && !context.TryStore(context.Operation.Stage)) return;
+        EndedOrders.Add(context.Machine, context.Operation, end);
     }
 
     private RestoreResult Watch(ApprovedRestore restore, Task<RestoreResult> running)
@@ -105,11 +131,13 @@ internal sealed class RestoreWork(OperationContext context)
         // The same command must stop at an existing key again.
         RestoreProgress progress = result.FoundExisting ? new() : RestoreOrder.ProgressIn(reached);
         context.Store(result.Outcome == RestoreOutcome.Whole ? "" : reached.Stage, RestoreOrder.ArgumentsOf(progress));
+        if (result.CouldNotBegin) context.Store(reached.Stage, (RestoreOrder.CouldNotBegin, "yes"));
         if (result.FoundExisting) context.StoreCommand([.. reached.Command, "--only-missing"]);
     }
 
     private int Conclude(RestoreResult result, Operation former)
     {
+        foreach (ClusterError error in result.Errors) error.PrintTo(_log);
         if (result.ExitCode != 0)
         {
             StoreFailure(result, former);
@@ -128,7 +156,10 @@ internal sealed class RestoreWork(OperationContext context)
         {
             using NodeSession node = NodeSession.ToCluster(context.Machine);
             foreach (Operation other in RestoreOrder.Unfinished(node).Where(IsSuperseded))
+            {
                 OperationObservation.Amend(node, other.Id, stored => IsSuperseded(stored) ? stored.Dismissed(Ambient.UnixMs) : stored);
+                EndedOrders.Add(context.Machine, other);
+            }
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {

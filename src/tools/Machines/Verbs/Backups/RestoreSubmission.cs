@@ -19,7 +19,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private readonly ClusterLog _log = line.Log(line.Commands);
     private string[] _flushWarnings = [];
     private StateFile? _marker;
-    private PlannedDeletions _deletions = PlannedDeletions.None;
+    private PlannedChanges _planned = PlannedChanges.None;
 
     /// <summary>What <c>--until</c> meant when the command began; null if it is not a time.</summary>
     public long? UntilUnixMs { get; init; }
@@ -54,12 +54,12 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             _flushWarnings = source.FlushWarnings(node.Node);
             if (wanted is null || request.DryRun) return source.HasFailedReplay ? 1 : planCode;
             if (wanted.Place == OperationPlace.Terminal)
-                return Submit(wanted, context => new RestoreWork(context).Run(request, source, _deletions));
+                return Submit(wanted, context => new RestoreWork(context).Run(request, source, _planned));
             forService = wanted;
             return 0;
         });
         // The temporary files are gone by now, so the service has their space.
-        if (exitCode == 0 && forService is not null) exitCode = Submit(forService, RestoreWork.Run);
+        if (exitCode == 0 && forService is not null) exitCode = SubmitToService(forService, request);
         Array.ForEach(_flushWarnings, _log.Warn);
         return exitCode;
     }
@@ -96,14 +96,15 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         }
 
         _marker = attempt.Marker;
-        _deletions = attempt.Deletions ?? PlannedDeletions.None;
+        _planned = attempt.Planned ?? PlannedChanges.None;
         order = order with
         {
             FollowsFlush = source.FollowsFlush,
             AcceptsPlan = request.Yes || attempt.HasQuestion,
             AcceptsFailedReplay = request.Yes || source.HasFailedReplay,
-            Deletions = _deletions,
-            OrderedUnixMs = Ambient.UnixMs,
+            Planned = _planned,
+            // The end of the former order must not cover this one, whichever clock is ahead.
+            OrderedUnixMs = Math.Max(Ambient.UnixMs, RestoreOrder.In(former ?? fresh).OrderedUnixMs + 1),
         };
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
         Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = ChoosePlace(order) };
@@ -128,7 +129,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         if (line.Has(InTerminal.Name) || own is not { IsOn: true } || own.Target != Typed.Backup) return OperationPlace.Terminal;
         if (!own.IsBucket) return own.Machine == line.Machine.Settings.Address ? OperationPlace.OneMachine : OperationPlace.Terminal;
         return BackupTarget.IsStoredAccess(line.Machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name))
-            ? OperationPlace.AnyMachine : OperationPlace.Terminal;
+            && HttpVariables.AreInService(line.Machine) ? OperationPlace.AnyMachine : OperationPlace.Terminal;
     }
 
     // The command that means the same data at any time, and in any directory.
@@ -147,6 +148,23 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         if (line.Value("--key-file") is { } file) words.AddRange("--key-file", Path.GetFullPath(file));
         words.AddRange(new[] { BucketSetup.InstanceRole.Name, InTerminal.Name }.Where(line.Has));
         return [.. words];
+    }
+
+    // The service has its own user, mounts, environment and limits, and only a try shows whether those suffice.
+    private int SubmitToService(Operation wanted, ClusterRequest request)
+    {
+        int exitCode = Submit(wanted, RunHere);
+        if (exitCode != 1) return exitCode;
+        Operation? tried = Operation.AllIn(node.KnownEntries(wanted.Entry)).Find(stored => stored.Id == wanted.Id);
+        if (tried is not { IsActive: false, Place: not OperationPlace.Terminal } || tried[RestoreOrder.CouldNotBegin] is null) return 1;
+
+        _log.Report.Errors.Clear();
+        _log.Warn("*** The service cannot carry out this restore, so it runs in this terminal.");
+        string id = tried.HasEnded ? new OperationRun(line, node, _log).New(OperationKind.Restore).Id : tried.Id;
+        Operation again = tried with { Id = id, Place = OperationPlace.Terminal, Arguments = wanted.Arguments };
+        return Submit(again.With(RestoreOrder.ArgumentsOf(RestoreOrder.ProgressIn(tried))), RunHere);
+
+        int RunHere(OperationContext context) => new RestoreWork(context, RestoreOrder.In(wanted)).Run(request);
     }
 
     private int Submit(Operation wanted, OperationWork work)

@@ -55,7 +55,9 @@ internal static class OperationsVerb
         var heartbeats = new HeartbeatWatch();
         while (node.Facts.Get(operation.Entry) is { } text && heartbeats.IsInDoubt(Operation.Parse(operation.Id, text)))
             Ambient.Sleep(PollMs);
-        return OperationObservation.Amend(node, operation.Id, Dismissed) ?? operation;
+        operation = OperationObservation.Amend(node, operation.Id, Dismissed) ?? operation;
+        EndedOrders.Add(line.Machine, operation);
+        return operation;
 
         Operation Dismissed(Operation stored) => stored.HasEnded || heartbeats.NeedsOperator(stored)
             ? stored.Dismissed(Ambient.UnixMs)

@@ -35,6 +35,7 @@ internal sealed class ServiceRequestTarget : ServiceTarget
             ["PING"], ["CLUSTER"], ["STATE"], ["MACHINES"], ["FAILURES"], ["REPORT"], ["STOPPING"],
             ["ANNOUNCE", "127.0.0.4"], ["PROBE", "::1"],
             ["REGION", "west", "127.0.1.1:16379 [::1]:16379"], ["CHECK-FOLDER", "/backups/shop"],
+            [EndedOrders.Request, "5f3a9c01 1767225600000 Done"], [HttpVariables.Request],
             ["STORE", "next-password", "new", "former-password", ""], ["STORE", "next-node-password", "new"],
             ["STORE", "next-authority", sample.Machine.Secret(MachineSecrets.Authority)],
         ];
