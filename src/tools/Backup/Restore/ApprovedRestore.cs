@@ -53,19 +53,18 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
     public RestoreResult Run(string place, string? position)
     {
         log.Figures = "reading the backup";
-        List<ClusterError> errors = [];
-        ClusterLog planLog = NewPlanLog(errors);
+        ClusterLog planLog = NewPlanLog();
         RestoreResult? result = null;
-        new TransferCommands(request, planLog).Read(place, (path, files) =>
+        var reading = WorkResult.Of(planLog.Report, () => new TransferCommands(request, planLog).Read(place, (path, files) =>
         {
             using var source = new RestoreSource(request with { Until = position, BeforeFlush = false }, planLog, path, files);
             if (source.Open(checkpoint.FindNode())) result = Run(source);
-            return 0;
-        });
+            return result?.ExitCode ?? 1;
+        }));
         // A download can also fail halfway.
         RestoreResult end = result
             ?? (MayHaveWritten ? new(RestoreOutcome.Partial, 1) : new(RestoreOutcome.Refused, 1) { CouldNotBegin = true });
-        return end with { Errors = [.. end.Errors, .. errors] };
+        return end with { Error = end.Error ?? reading.Error };
     }
 
     public RestoreResult Run(RestoreSource source)
@@ -73,8 +72,7 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
         int interruptionCount = 0;
         for (long interruptedAtMs = 0; ; Ambient.Sleep(RetryMs))
         {
-            List<ClusterError> planErrors = [];
-            using RestoreAttempt attempt = _attempt = new RestoreAttempt(request, source, NewPlanLog(planErrors), log)
+            using RestoreAttempt attempt = _attempt = new RestoreAttempt(request, source, NewPlanLog(), log)
             {
                 Phases = RestorePhases.Execution,
                 Earlier = checkpoint.BeforeAttempt(),
@@ -82,7 +80,9 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
                 Planned = Planned,
                 BeforeWrite = checkpoint.BeforeWrite,
             };
-            if (TryExecute(attempt, out List<ClusterError> printedErrors)) return attempt.Conclude(areStepsDone: true);
+            ClusterError? planError = null;
+            var execution = WorkResult.Of(log.Report, () => Execute(attempt, out planError) ? 0 : 1);
+            if (execution.ExitCode == 0) return attempt.Conclude(areStepsDone: true);
 
             bool isNewInterruption = interruptionCount == 0 || attempt.Stage is not null;
             if (isNewInterruption) (interruptedAtMs, interruptionCount) = (Ambient.NowMs, interruptionCount + 1);
@@ -90,14 +90,14 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
             {
                 RestoreResult result = attempt.Conclude(areStepsDone: false) with
                 {
-                    Errors = planErrors,
+                    Error = planError,
                     CouldNotBegin = !MayHaveWritten && !attempt.WasInterrupted && !source.HasFailedReplay,
                 };
                 return HasWritten ? result with { Outcome = RestoreOutcome.Partial } : result;
             }
 
             // The report describes the last attempt.
-            printedErrors.ForEach(log.Withdraw);
+            execution.WithdrawFrom(log.Report);
             log.Report.DoneSteps = 0;
             if (isNewInterruption) log.Step(">>> The restore continues when all shards serve...");
             log.Figures = "waiting until all shards serve";
@@ -111,27 +111,15 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
     public void DisconnectFailed(IEnumerable<NodeView> views) => _attempt?.DisconnectFailed(views);
 
     // The plan has been shown, so only its errors matter.
-    private ClusterLog NewPlanLog(List<ClusterError> errors)
-    {
-        var planLog = ClusterLog.Quiet(log.Commands);
-        planLog.Failed += errors.Add;
-        return planLog;
-    }
+    private ClusterLog NewPlanLog() => ClusterLog.Quiet(log.Commands);
 
-    private bool TryExecute(RestoreAttempt attempt, out List<ClusterError> printedErrors)
+    private bool Execute(RestoreAttempt attempt, out ClusterError? planError)
     {
-        printedErrors = [];
-        log.Failed += printedErrors.Add;
-        try
-        {
-            // A plan that rests on a missing reply may be wrong.
-            if (!attempt.Plan(checkpoint.FindNode()) || attempt.WasInterrupted || !checkpoint.Admit(attempt)) return false;
-            log.Figures = "copying";
-            return attempt.Execute();
-        }
-        finally
-        {
-            log.Failed -= printedErrors.Add;
-        }
+        // A plan that rests on a missing reply may be wrong.
+        (int exitCode, planError) = WorkResult.Of(attempt.PlanLog.Report,
+            () => attempt.Plan(checkpoint.FindNode()) && !attempt.WasInterrupted && checkpoint.Admit(attempt) ? 0 : 1);
+        if (exitCode != 0) return false;
+        log.Figures = "copying";
+        return attempt.Execute();
     }
 }

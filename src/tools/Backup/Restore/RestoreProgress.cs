@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
@@ -56,6 +55,6 @@ public readonly record struct RestoreResult(RestoreOutcome Outcome, int ExitCode
     /// <summary>Whether it has failed before any write although the cluster served, as when this process cannot load the files.</summary>
     public bool CouldNotBegin { get; init; }
 
-    /// <summary>The errors that have not been printed.</summary>
-    public IReadOnlyList<ClusterError> Errors { get; init; } = [];
+    /// <summary>Why it has failed, unless that has been printed.</summary>
+    public ClusterError? Error { get; init; }
 }

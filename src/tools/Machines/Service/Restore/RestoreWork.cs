@@ -137,7 +137,7 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
 
     private int Conclude(RestoreResult result, Operation former)
     {
-        foreach (ClusterError error in result.Errors) error.PrintTo(_log);
+        result.Error?.PrintTo(_log);
         if (result.ExitCode != 0)
         {
             StoreFailure(result, former);
