@@ -93,7 +93,7 @@ public sealed class RestoreOrderTests
         VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --replace");
         string id = StoreAgain(machines, static running => running);
         if (end == OperationState.Done) scene.Release();
-        else if (end == OperationState.Failed) verb.Terminate();
+        else if (end == OperationState.Failed) machines.Type(2, $"operations {id} --cancel");
         else DismissWithoutWorker();
         Assert.True(verb.WaitForExit(60_000));
 
