@@ -61,6 +61,7 @@ internal static class OperationsVerb
         if (operation.IsActive) line.Print($">>> Waiting until it has stopped. {AdviceToStop(line, operation)}");
         operation = watch.Follow(operation);
         if (operation.State == OperationState.Done) throw new MachineException($"The {operation.Title} has been completed.");
+        if (!operation.IsActive) EndedOrders.Add(line.Machine, operation);
         return operation.IsActive ? watch.Conclude(operation) : Show(line, [operation]);
     }
 
