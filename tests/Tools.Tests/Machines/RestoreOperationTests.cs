@@ -21,7 +21,7 @@ public sealed class RestoreOperationTests
 
     public enum Loss { Terminal, Machine }
 
-    // Key groups are adopted only from the backup of another cluster, which no service restores.
+    // Only a cluster that has never had key groups adopts those of a backup, and machines begin with the known ones.
     public static IEnumerable<TheoryDataRow<Loss, RestoreStage?, bool>> Losses =>
         from loss in Enum.GetValues<Loss>()
         from stage in Enum.GetValues<RestoreStage>().Except([RestoreStage.Groups]).Cast<RestoreStage?>().Prepend(null)
@@ -32,14 +32,13 @@ public sealed class RestoreOperationTests
         };
 
     public static MatrixTheoryData<Loss, RestoreStage, bool> LossesInTerminal =>
-        new(Enum.GetValues<Loss>(), Enum.GetValues<RestoreStage>(), [false, true]);
+        new(Enum.GetValues<Loss>(), Enum.GetValues<RestoreStage>().Except([RestoreStage.Groups]), [false, true]);
 
     [Theory, MemberData(nameof(LossesInTerminal)), Trait("stage", "soak")]
     public void A_restore_in_a_terminal_is_a_finding_after_a_loss(Loss loss, RestoreStage stage, bool isSharded) => Play(machines =>
     {
         var scene = new RestoreScene(machines, isSharded);
-        string command = $"{Damage(scene, stage)} --in-terminal";
-        VirtualTool verb = scene.BeginAndHold(stage == RestoreStage.Groups ? $"restore {scene.CopyDumpWithGroups()}" : command, stage);
+        VirtualTool verb = scene.BeginAndHold($"{Damage(scene, stage)} --in-terminal", stage);
         if (loss == Loss.Terminal) verb.Kill();
         else machines[1].PowerFailure();
 

@@ -58,22 +58,6 @@ internal sealed class RestoreScene
         }
     }
 
-    /// <summary>Gives machines 1 and 2 a dump of the saved keys from another cluster, which has a key group. Returns its path.</summary>
-    public string CopyDumpWithGroups()
-    {
-        const string Dump = "/grouped.rdb";
-        OperationFaults.Form(_machines, "create", first: 4);
-        _machines.Type(4, "key-groups add mail=mail: --yes");
-        _machines.Type(4, $"cli -e mset {string.Join(' ', Keys.Select(static key => $"{key} saved"))}");
-        _machines[4].Disk.MakeFolder("/dump");
-        _machines.Type(4, "cli --cluster backup 10.1.0.4:6380 /dump");
-        byte[] bytes = [];
-        RunOn(_machines, 4, () => bytes = Files.ReadAllBytes(Files.List("/dump").Single(static file => Path.GetExtension(file) == ".rdb")));
-        for (int number = 4; number <= 6; number++) _machines[number].PowerFailure();
-        for (int number = 1; number <= 2; number++) RunOn(_machines, number, () => Files.WriteAllBytes(Dump, bytes));
-        return Dump;
-    }
-
     public string Call(string command) => _machines.Type(2, $"cli -e {command}");
 
     public void SetAll(string value) => Call($"mset {string.Join(' ', Keys.Select(key => $"{key} {value}"))}");
@@ -87,7 +71,6 @@ internal sealed class RestoreScene
         (string words, int skippedCount) = stage switch
         {
             null => ("\nFENCE\r", 0),
-            RestoreStage.Groups => ("mail=mail:", 0),
             RestoreStage.Definitions => ("FUNCTION\r\n$7\r\nRESTORE", 0),
             RestoreStage.Keys => ("RESTORE\r\n$6\r\nkey:", 3),
             RestoreStage.Deletions => ("\nUNLINK\r", 0),
