@@ -25,6 +25,10 @@ public sealed class ServiceErrorTests
         Assert.True(offenders.Length == 0, $"Each of these {offense}: {string.Join(", ", offenders)}");
     }
 
+    [Fact]
+    public void No_part_of_a_restore_reads_the_errors_of_a_log() => Assert.DoesNotContain(
+        Repository.Files("*.cs", "src/tools/Backup/Restore"), static file => Regex.IsMatch(Repository.Read(file), @"\.Error(s|Line)\b"));
+
     private static string[] FilesWith(string pattern)
     {
         string[] files = [.. Repository.Files("*.cs", Folders)];

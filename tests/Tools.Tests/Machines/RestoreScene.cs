@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using System.Linq;
 using System.Text;
 using System.Threading;
@@ -45,6 +46,17 @@ internal sealed class RestoreScene
     public VirtualTool Worker { get; private set; } = null!;
 
     private static string[] Keys => [.. Enumerable.Range(0, KeyCount).Select(static i => $"key:{i}")];
+
+    public static void RunOn(SimulatedMachines machines, int number, Action action)
+    {
+        SimulatedMachines.AssertExit(0, new VirtualTool(machines.World, Run) { Machine = machines[number] });
+
+        int Run(Stream _)
+        {
+            action();
+            return 0;
+        }
+    }
 
     public string Call(string command) => _machines.Type(2, $"cli -e {command}");
 

@@ -61,6 +61,7 @@ internal static class OperationsVerb
         if (operation.IsActive) line.Print($">>> Waiting until it has stopped. {AdviceToStop(line, operation)}");
         operation = watch.Follow(operation);
         if (operation.State == OperationState.Done) throw new MachineException($"The {operation.Title} has been completed.");
+        if (!operation.IsActive) EndedOrders.Add(line.Machine, operation);
         return operation.IsActive ? watch.Conclude(operation) : Show(line, [operation]);
     }
 
@@ -69,7 +70,9 @@ internal static class OperationsVerb
         var heartbeats = new HeartbeatWatch();
         while (node.OperationsIn(node.Facts.Read(operation.Entry)).Exists(heartbeats.IsInDoubt))
             Ambient.Sleep(PollMs);
-        return OperationObservation.Amend(node, operation.Id, Dismissed) ?? operation;
+        operation = OperationObservation.Amend(node, operation.Id, Dismissed) ?? operation;
+        EndedOrders.Add(line.Machine, operation);
+        return operation;
 
         Operation Dismissed(Operation stored) => stored.HasEnded || heartbeats.NeedsOperator(stored)
             ? stored.Dismissed(Ambient.UnixMs)
