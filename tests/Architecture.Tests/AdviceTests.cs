@@ -63,7 +63,6 @@ public sealed partial class AdviceTests
         // A question before an overwrite that the operator has asked for.
         ["tools/Backup/Restore/DumpLoader.cs"] = (1, NoAdvice),
         ["tools/Backup/Restore/KeyRestoreReport.cs"] = (1, "The_missing_keys_of_a_lost_shard_come_back"),
-        ["tools/Backup/Restore/RestoreGuards.cs"] = (1, NoAdvice),
         ["tools/Backup/Restore/RestoreSource.cs"] = (1, NoAdvice),
         ["tools/Backup/Restore/RestoredDefinitions.cs"] = (2, "A_restore_prints_the_commands_that_take_an_alias"),
         // The second is no advice, but the title of a step.

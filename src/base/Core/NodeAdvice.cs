@@ -38,7 +38,7 @@ public sealed class NodeAdvice
     public string Restore => Choose($"{Tool} restore", "hexad restore");
 
     /// <summary>An option of <see cref="Restore"/>.</summary>
-    public string OnlyMissing => Choose("--cluster-only-missing", "--only-missing");
+    public string OnlyMissing => Choose("--cluster-only-missing", "--merge");
 
     /// <summary>Sentences with the way back into the cluster, for a node that has lost its identity.</summary>
     public string Rejoin => Choose(

@@ -83,7 +83,7 @@ public sealed record CommandText(CommandLineForm Form)
     public AdvisedCommand ForMissingKeys(string address, Argument source, string? slots = null)
     {
         Argument[] arguments =
-            [source, .. slots is null ? [] : (Argument[])[RestoreOption("only-slots"), slots], RestoreOption("only-missing")];
+            [source, .. slots is null ? [] : (Argument[])[RestoreOption("only-slots"), slots], IsOnMachine ? "--merge" : Option("only-missing")];
         return IsOnMachine ? ForMachine("restore", arguments) : ForCluster("restore", [address, .. arguments]);
     }
 

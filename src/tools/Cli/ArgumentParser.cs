@@ -370,7 +370,7 @@ public sealed class ArgumentParser
             return ParseOutcome.Wrong("Options -x and -X are mutually exclusive.\n");
         if (_options.ScriptDebugMode is not null && _options.ScriptFile is null)
             return ParseOutcome.Wrong("Options --ldb and --ldb-sync-mode require --eval.\n");
-        if (_options is { Pattern: not (null or [(byte)'*']), Cluster.Command: "restore" })
+        if (_options is { Pattern: not (null or [(byte)'*']), Cluster.Command: "restore" or "conflicts" })
             return ParseOutcome.Wrong("The keys of a restore are chosen with --cluster-pattern.\n");
         _options.Protocol = _resp2
             ? ProtocolChoice.Resp2

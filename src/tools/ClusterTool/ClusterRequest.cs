@@ -190,10 +190,25 @@ public sealed record ClusterRequest
     public bool Simulate { get; init; }
 
     /// <summary>Whether to replace existing keys at the target.</summary>
-    public bool Replace { get; init; }
+    public bool Replace { get => field || (Exact && Command == "restore"); init; }
 
     /// <summary>Whether restore leaves the keys that the cluster has as they are.</summary>
-    public bool OnlyMissing { get; init; }
+    public bool OnlyMissing { get => field || KeepConflicts; init; }
+
+    /// <summary>Whether restore also keeps the backup's version of such a key under another name, if it differs.</summary>
+    public bool KeepConflicts { get; init; }
+
+    /// <summary>The end of a conflicting list that gets its old elements back: <c>head</c>, <c>tail</c>, or null for none.</summary>
+    public string? PutBack { get; init; }
+
+    /// <summary>Whether a list gets them also if it has some of them.</summary>
+    public bool AllowDuplicates { get; init; }
+
+    /// <summary>Whether the command conflicts deletes the backup's versions.</summary>
+    public bool DeleteConflicts { get; init; }
+
+    /// <summary>Whether restore overwrites keys, and deletes those that the backup lacks.</summary>
+    public bool Exact { get; init; }
 
     /// <summary>Whether restore copies search indexes and function libraries, and no keys.</summary>
     public bool OnlyDefinitions { get; init; }

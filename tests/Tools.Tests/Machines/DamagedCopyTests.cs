@@ -81,7 +81,7 @@ public sealed class DamagedCopyTests
         // The operator is slow, so the backup goes on with the empty shard.
         Ambient.Sleep(20_000);
         PrintedCommand restore = AwaitLossAlone(machines).Commands[0];
-        Assert.Matches(@"(?s)stop the clients first.*hexad restore --only-slots \S+ --only-missing --until end-of:\d", printed);
+        Assert.Matches(@"(?s)stop the clients first.*hexad restore --only-slots \S+ --merge --until end-of:\d", printed);
         Assert.Matches("(LAST|ONLY) COPY", machines.Type(1, "status", exitCode: 1));
         Assert.Contains(restore.Text, printed);
         string latest = Regex.Matches(machines.Type(1, "backup --list"), @" to (\d\S+)")[^1].Groups[1].Value;

@@ -60,9 +60,9 @@ public sealed class ManagedImportTests
         source.Call("SET", "b", "2");
         source.Call("SAVE");
         machines[1].Disk.Place("/old.rdb", source.Machines[0].Read("dump.rdb"));
-        Assert.DoesNotContain("--only-missing", machines.Type(1, "restore /old.rdb --dry-run"));
+        Assert.DoesNotContain("--merge", machines.Type(1, "restore /old.rdb --dry-run"));
         machines.Type(1, "cli set a own");
-        Assert.Matches("stops at the first.*--only-missing", machines.Type(1, "restore /old.rdb --dry-run"));
+        Assert.Matches("stops at the first.*--merge", machines.Type(1, "restore /old.rdb --dry-run"));
         string advised = machines.Type(1, $"import {source.Url}", exitCode: 1).Split("its dump: hexad ")[1].Split('\n')[0];
         machines.Type(1, advised.Replace("FILE", "/old"));
         Assert.Equal("own\n2", machines.Type(1, "cli mget a b"));

@@ -54,7 +54,7 @@ public sealed class MeantRestoreTests
         Send(machines, "-n 1 flushdb", "del job");
         Ambient.Sleep(7000);
 
-        Assert.Contains("add --database 1 --only-missing", machines.Type(1, restore, exitCode: 1));
+        Assert.Contains("add --database 1 --merge", machines.Type(1, restore, exitCode: 1));
         Assert.Contains("add --database 1", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", $"{restore} --only-missing")));
         Assert.Equal(["0", "OK"], Send(machines, "exists job", "flushall"));
         Ambient.Sleep(7000);
@@ -92,7 +92,7 @@ public sealed class MeantRestoreTests
         LoadLibrary(machines, "dropped", "1");
         Send(machines, "-n 1 set price 10", "-n 2 set cached 1", "set job 1", "-n 1 flushdb", "del job", "function flush", "set new 1");
 
-        Assert.Contains("add --database 1 --only-missing", machines.Type(1, "restore --before-flush", exitCode: 1));
+        Assert.Contains("add --database 1 --merge", machines.Type(1, "restore --before-flush", exitCode: 1));
         const string All = "restore --before-flush --only-missing";
         Assert.Contains("add --database 1", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", All)));
         Assert.Contains("takes numbers", machines.Type(1, $"{All} --database one", exitCode: 1));

@@ -78,6 +78,12 @@ internal sealed class RestoreScene
             RestoreStage.Settings => ("SETTINGS\r\n$6\r\nIMPORT", 0),
             _ => throw new ArgumentOutOfRangeException(nameof(stage)),
         };
+        return BeginAndHold(command, words, skippedCount);
+    }
+
+    /// <summary>The same for a request with these words, after a number of such requests.</summary>
+    public VirtualTool BeginAndHold(string command, string words, int skippedCount)
+    {
         _machines.World.HexadStarted += Watch;
         VirtualTool verb = _machines.Begin(1, command);
         Ambient.Host!.Wait(() => _isHeld || verb.HasEnded, PatienceMs);

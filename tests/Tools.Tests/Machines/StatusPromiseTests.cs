@@ -94,7 +94,7 @@ public sealed class StatusPromiseTests
     [Theory]
     [InlineData("4 gone", FindingCode.NodeAbsent, "hexad drain m2 --lost")]
     [InlineData("1 used_memory:99", FindingCode.MemoryFull, "hexad token")]
-    [InlineData("1 durability_kept_path:/k.rdb", FindingCode.KeptData, "hexad restore /k.rdb --only-missing")]
+    [InlineData("1 durability_kept_path:/k.rdb", FindingCode.KeptData, "hexad restore /k.rdb --merge")]
     [InlineData("123456 facts_manager_phase:absent", FindingCode.ManagerAbsent, "hexad service start")]
     public void The_advice_has_the_verbs_of_machines(string change, FindingCode code, string command)
     {

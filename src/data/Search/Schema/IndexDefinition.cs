@@ -174,6 +174,8 @@ public sealed record IndexDefinition
 
     public bool Covers(ReadOnlySpan<byte> key)
     {
+        // A restore keeps the older version of a document under such a name, and a query must not find both.
+        if (key.StartsWith("hexad-conflict:"u8)) return false;
         foreach (byte[] prefix in _prefixes)
         {
             if (key.StartsWith(prefix)) return true;

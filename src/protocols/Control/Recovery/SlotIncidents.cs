@@ -24,7 +24,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     {
         string restore = Restore(commands, cluster.Any, "BACKUP", slots);
         if (BackupPosition() is not { } position) return restore;
-        string continuous = commands.IsOnMachine ? commands.ForMachine("restore", "--only-slots", slots, "--only-missing").Text
+        string continuous = commands.IsOnMachine ? commands.ForMachine("restore", "--only-slots", slots, "--merge").Text
             : Restore(commands, cluster.Any, "FOLDER", slots);
         return $"{restore}\nFrom the continuous backup:\n{continuous} {commands.RestoreOption("until")} {KeyLoss.EndOf}{position}";
     }

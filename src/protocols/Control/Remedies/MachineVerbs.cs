@@ -48,7 +48,7 @@ public static class MachineVerbs
             ("backup-check", [.., "--list"]) => ["backup", .. arguments],
             ("backup-check", _) => ["backup", .. arguments, "--check"],
             ("backup-prune", [.., "--until", _]) => ["backup", PruneUntil, rest[^1]],
-            ("restore", _) or ("import", ["--cancel"]) => [command, .. rest],
+            ("restore" or "conflicts", _) or ("import", ["--cancel"]) => [command, .. rest],
             _ => null,
         };
 

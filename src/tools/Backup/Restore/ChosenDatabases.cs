@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
@@ -22,6 +23,20 @@ internal static class ChosenDatabases
     public static long CountChosenKeys(this ClusterRequest request, ClusterNode server) => server.Ask(out Reply info, "INFO", "keyspace")
         ? InfoText.Databases(info.Text).Where(request.Chooses).Sum(database => InfoText.KeyCount(info.Text, database, "keys"))
         : -1;
+
+    /// <summary>Passes over a cluster's matching keys in them; false after an error, which is printed.</summary>
+    public static bool ScanChosenKeys(this ClusterRequest request, ClusterMap map, string pattern, Action<SourceKey> take)
+    {
+        return map.Masters.Where(static master => master.Slots.Count > 0).All(master => master.Ask(out Reply info, "INFO", "keyspace")
+            && InfoText.Databases(info.Text).Where(request.Chooses)
+                .All(database => master.InDatabase(database, () => KeyScan.Run(master, keys => Take(database, keys), "MATCH", pattern))));
+
+        bool Take(int database, byte[][] keys)
+        {
+            foreach (byte[] key in keys) take(new SourceKey(database, key));
+            return true;
+        }
+    }
 
     private static IEnumerable<int?> NumbersIn(ClusterRequest request) => request.Databases!.Split(',')
         .Select(static word => int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : (int?)null);

@@ -23,7 +23,7 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
         if (databases is not null) words.AddRange(log.Option("database"), databases);
         if (request.Pattern is { } pattern) words.AddRange(log.Option("pattern"), Invocation.Word(pattern));
         else if (slots is not null) words.AddRange(log.Option("only-slots"), slots);
-        return string.Join(' ', words.Append(log.Option("only-missing")));
+        return string.Join(' ', words.Append(log.Option(RestoreAdvice.MergeOption(log))));
     }
 
     /// <summary>After a restore of the latest data: warnings of the last flushes. The function makes a command of options.</summary>

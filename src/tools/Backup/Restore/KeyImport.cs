@@ -75,6 +75,9 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>The first of them.</summary>
     public IReadOnlyList<byte[]> Differing => _differing;
 
+    /// <summary>Takes each of them.</summary>
+    internal Action<byte[]>? OnDifference { get; set; }
+
     /// <summary>If it is set, the transfer stops when a node that gets keys evicts. The caller prints that error.</summary>
     internal Evictions? StopsAt { get; init; }
 
@@ -84,13 +87,20 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// </summary>
     public bool Run(ClusterNode source, List<int> databases, StateFile state)
     {
-        if (GroupState.Of(map.Nodes[0]) is not { } cluster) return false;
-        _groups = cluster.Groups;
-        if (IsOfDump) _clock = new ClusterClock(map.Nodes[0]);
+        if (!Prepare()) return false;
         state.Write([]);
         if (databases.TrueForAll(database => source.InDatabase(database, () => RunSelected(source, database)))) return true;
         if (FoundExisting) state.Delete();
         return false;
+    }
+
+    /// <summary>Reads the cluster's key groups and clock, which a transfer needs; false after an error, which is printed.</summary>
+    internal bool Prepare()
+    {
+        if (GroupState.Of(map.Nodes[0]) is not { } cluster) return false;
+        _groups = cluster.Groups;
+        if (IsOfDump) _clock = new ClusterClock(map.Nodes[0]);
+        return true;
     }
 
     private bool RunSelected(ClusterNode source, int database)
@@ -261,12 +271,19 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         // A value that is too large for DUMP differs from one that was not.
         if (target.CallAll(dumps, static error => error.StartsWith("ERR "u8)) is not { } present) return false;
         for (int i = 0; i < refused.Count; i++)
-            if (!present[i].IsNull && !ValueOf(present[i].Bytes).SequenceEqual(ValueOf(refused[i].Payload))) NoteDifference(refused[i].Key);
+        {
+            // If a client has deleted the key meanwhile, the backup's version has still not arrived.
+            bool differs = present[i].IsNull ? request.KeepConflicts
+                : !ValueOf(present[i].Bytes).SequenceEqual(ValueOf(refused[i].Payload));
+            if (differs) NoteDifference(refused[i].Key);
+        }
+
         return true;
     }
 
     private void NoteDifference(byte[] key)
     {
+        OnDifference?.Invoke(key);
         if (DifferingCount++ < ExampleCount) _differing.Add(key);
     }
 

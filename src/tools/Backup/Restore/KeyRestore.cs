@@ -34,24 +34,30 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
 
     private RestoredLosses Losses => field ??= new RestoredLosses(request, log, _groups);
 
+    private ConflictKeeper? Conflicts => field ??= request.KeepConflicts ? new ConflictKeeper(request, attempt, _groups, log) : null;
+
     public Plan? MakePlan()
     {
         if (ChooseGroups() is not { } adoption || !PassGuards()) return null;
         if (!attempt.Prepare(source.Dumps) || !Definitions.Preview(attempt.Loader, source.Dumps)) return null;
+        if (Conflicts?.Prepare() == false || new LaterKeys(request, source, attempt, _groups, log).Plan() is not { } deletion) return null;
         // Added keys are ordinary writes, which readers and standbys follow.
         PlanStep[] newEra = request.Replace && attempt.HadKeys ? new ChangesCommand(request, log).NewEra(_map) : [];
         bool stopsStandby = newEra.Length > 0 && !Compatibility.RestoreStopsStandby.IsOn && _map.Masters.Any(HasStandby);
         List<PlanStep> steps =
         [
             .. attempt.InStage(RestoreStage.Groups, adoption),
+            .. attempt.InStage(RestoreStage.Deletions, deletion),
             .. source.Dumps.Select(StepFor),
+            .. Conflicts is null ? [] : (PlanStep[])[Conflicts.LastStep],
             .. attempt.InStage(RestoreStage.Changes, newEra),
         ];
         return new Plan(steps)
         {
             // The number of keys after a replay, or without a manifest, is known only when a file is loaded.
             Unit = source.Replay is null && request.Databases is null && !source.IsOfOneNode ? "keys" : null,
-            Question = stopsStandby ? "The standby will stop, and need a new copy. Go on? (type 'yes' to accept): " : null,
+            Question = stopsStandby ? "The standby will stop, and need a new copy. Go on? (type 'yes' to accept): "
+                : request.Exact ? "All later writes will be lost. Go on? (type 'yes' to accept): " : null,
         };
     }
 
@@ -71,7 +77,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
 
         if (source.IsComplete && evicted == 0)
             Losses.Settle(_map.Nodes[0].Address, source.ChosenSlots, source.Replay?.Stamp, attempt.Progress.WrittenCount > 0);
-        return report.OfAllSteps(evicted, Definitions.LacksLibrary);
+        return report.OfAllSteps(evicted, Definitions.LacksLibrary, Conflicts);
     }
 
     private static bool HasStandby(ClusterNode primary) =>
@@ -160,7 +166,8 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         else if (part.Index == 0) Import.Advance = new Progress(log, "keys of this file", part.DumpKeyCount).Advance;
         attempt.Enter(RestoreStage.Keys);
         bool isDefined = dump.HasDefinitions ? Definitions.TakeFrom(part.Server) : SearchDefinitions.DropFrom(part.Server);
-        return isDefined && Import.Run(part.Server, part.Databases, Marker);
+        return isDefined && (Conflicts is null ? Import.Run(part.Server, part.Databases, Marker)
+            : part.Databases.TrueForAll(database => Conflicts.Copy(Import, part.Server, database, Marker)));
     }
 
     private Func<ReadOnlySpan<byte>, bool> Selection(KeyGroups saved)

@@ -12,13 +12,18 @@ internal sealed class KeyRestoreReport(
     // Those that an earlier attempt has written count as restored.
     private long KeptCount => Math.Max(0, import.KeptCount - attempt.Earlier.WrittenCount);
 
-    public RestoreResult OfAllSteps(long evicted, bool lacksLibrary)
+    private string Merging => log.Option(RestoreAdvice.MergeOption(log));
+
+    private string ContinuingOption => request.Exact ? "exact" : request.Replace ? "replace"
+        : request.KeepConflicts ? RestoreAdvice.ConflictsOption(log) : RestoreAdvice.MergeOption(log);
+
+    public RestoreResult OfAllSteps(long evicted, bool lacksLibrary, ConflictKeeper? conflicts)
     {
         bool expectsExisting = request.OnlyMissing || request.OnlyRegrouped;
         (string path, long count) = (source.Path, import.KeyCount - import.ParkedCount - (expectsExisting ? KeptCount : 0));
         if (!expectsExisting) TransferCommands.WarnOfKeptKeys(KeptCount, log);
         else log.Line($"{KeptCount} keys were in the cluster already, and keep their values.");
-        if (import.DifferingCount > 0) WarnOfDifferences();
+        if (conflicts is null && import.DifferingCount > 0) WarnOfDifferences();
         if (request is { OnlyRegrouped: true, OnlyMissing: false } && KeptCount > 0)
             log.Warn("*** If these are keys of an earlier change of the groups, those of them that were deleted since have come back.");
         if (import.ExpiredCount > 0) log.Line($"{import.ExpiredCount} keys have expired since the backup, and are left out.");
@@ -31,17 +36,18 @@ internal sealed class KeyRestoreReport(
         if (request.Databases is not null && import.KeyCount + import.ExpiredCount == 0)
             log.Warn($"*** At that time, the backup has no such key in database {request.Databases}.");
         log.Report.Results.Add([("keys", count), ("expired", import.ExpiredCount)]);
+        conflicts?.Report();
         if (evicted > 0)
         {
             log.Bad($"[ERR] Copied {count} keys from {path}, but the cluster has evicted {evicted} keys meanwhile. Raise maxmemory or add "
-                + $"shards, and run this command again with {log.Option("only-missing")}.");
+                + $"shards, and run this command again{(request.KeepConflicts || request.Exact ? "" : $" with {Merging}")}.");
         }
 
         if (!source.IsComplete) log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
         if (lacksLibrary) log.Bad($"[ERR] Restored {count} keys from {path}, but not all of its function libraries.");
         if (evicted > 0) return new(RestoreOutcome.Partial, 1);
         if (!source.IsComplete || lacksLibrary) return new(RestoreOutcome.Whole, 1);
-        return attempt.Finish($"Restored {count} keys from {path}", isEmpty: count == 0);
+        return attempt.Finish($"Restored {count} keys from {path}{conflicts?.Summary}", isEmpty: count == 0);
     }
 
     public RestoreResult OfFailure(long evicted)
@@ -51,11 +57,11 @@ internal sealed class KeyRestoreReport(
         else attempt.AdviseAfterLoss();
         // After any other error, it is unknown what has become of the last batch.
         bool isRefused = (import.FoundExisting || import.IsOutOfMemory) && !attempt.WasInterrupted && import.KeyCount == import.KeptCount;
-        return new(isRefused ? RestoreOutcome.Refused : RestoreOutcome.Partial, 1) { FoundExisting = import.FoundExisting };
+        return new(isRefused && !request.Exact ? RestoreOutcome.Refused : RestoreOutcome.Partial, 1) { FoundExisting = import.FoundExisting };
     }
 
     private void ReportExistingKey() =>
-        log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {log.Option("only-missing")}. "
+        log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {Merging}. "
             + $"After the loss of a shard, also name its slots with {log.Option("only-slots")}, so that other shards do not get deleted "
             + $"keys back. {log.Option("replace")} overwrites such keys, and so undoes all writes to them since the backup.");
 
@@ -66,14 +72,15 @@ internal sealed class KeyRestoreReport(
         log.Bad($"[ERR] The restore is partial: {count} keys have arrived"
             + (evicted > 0 ? $", and the cluster has evicted {evicted} keys meanwhile. " : ". ")
             + (import.IsOutOfMemory ? $"{import.MemoryAdvice}." : "Mend the error above.")
-            + $" Then this copies the rest:\n{attempt.Advice.SameKeysWith(request.Replace ? "replace" : "only-missing")}"
+            + $" Then this copies the rest:\n{attempt.Advice.SameKeysWith(ContinuingOption)}{attempt.Advice.PutBack}"
             + (request.WithSettings ? $" {log.Option("with-settings")}" : ""));
     }
 
     // The file may be the newer one: that of a member which returns after a backup has been restored.
     private void WarnOfDifferences() =>
         log.Warn($"*** {import.DifferingCount} of them may have other values in {source.Path}, such as "
-            + $"{string.Join(", ", import.Differing.Select(static key => QuotedText.Quote(key)))}. If those are the newer ones, this takes "
+            + $"{string.Join(", ", import.Differing.Select(static key => QuotedText.Quote(key)))}. These values are not restored; "
+            + $"{log.Option(RestoreAdvice.ConflictsOption(log))} keeps both. If those are the newer ones, this takes "
             + "them. It overwrites every key and function that it copies, also those that the cluster has changed since:\n"
             + attempt.Advice.SameKeysWith("replace"));
 }

@@ -17,7 +17,7 @@ namespace Hexad.Backup;
 internal sealed class PatternRestore(ClusterRequest request, RestoreSource backup, RestoreAttempt attempt, ClusterLog log)
     : IRestoreMethod, IDisposable
 {
-    private const int ExampleCount = 5, ComparedAtOnce = 100, DeletedAtOnce = 10_000;
+    private const int ExampleCount = 5, ComparedAtOnce = 100;
     private const int NoSuchKey = -2;
     private const double Megabyte = 1 << 20;
 
@@ -28,12 +28,16 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     private readonly Dictionary<ClusterNode, long> _addedBytes = [];
     private KeyGroups _groups = KeyGroups.None;
     private long _keptCount, _expiredCount, _deletionCount, _sparedCount, _changedSinceCount;
-    private int _spareDatabase, _fileCount;
+    private int _fileCount;
     private IScratchFolder? _folder;
 
     public long WrittenCount => Import.KeyCount - Import.KeptCount;
 
     private KeyList Equal => field ??= new KeyList(NewFile);
+
+    private ConflictKeeper? Conflicts => field ??= request.KeepConflicts ? new ConflictKeeper(request, attempt, _groups, log) : null;
+
+    private bool SkipsExisting => request is { OnlyMissing: true, KeepConflicts: false };
 
     private bool ProposesForLater => attempt.Phases == RestorePhases.Proposal && !request.DryRun;
 
@@ -61,7 +65,9 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         if (_sparedCount > 0) log.Line($"{_sparedCount} matching keys have been created since the plan was shown, and stay.");
         if (_changedSinceCount > 0) log.Line($"{_changedSinceCount} matching keys have changed since the plan was shown, and stay so.");
         string deletions = deletedCount > 0 ? $", and deleted {deletedCount}" : "";
-        return attempt.Finish($"Restored {copiedCount} keys from {backup.Path}{deletions}", isEmpty: copiedCount + deletedCount == 0);
+        Conflicts?.Report();
+        return attempt.Finish(
+            $"Restored {copiedCount} keys from {backup.Path}{deletions}{Conflicts?.Summary}", isEmpty: copiedCount + deletedCount == 0);
     }
 
     public void Dispose() => _folder?.Dispose();
@@ -83,9 +89,10 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     {
         // The matching keys of the cluster that no dump has.
         var unsaved = new KeyDifference(_map.Masters.Sum(static master => master.CountKeys()), NewFile);
-        if (GroupState.Of(_map.Nodes[0]) is not { } cluster || !_map.Masters.All(master => ListKeys(master, unsaved))) return null;
+        if (GroupState.Of(_map.Nodes[0]) is not { } cluster) return null;
+        if (!request.ScanChosenKeys(_map, request.Pattern!, unsaved.Include)) return null;
         _groups = cluster.Groups;
-        if (!attempt.Prepare(backup.Dumps)) return null;
+        if (!attempt.Prepare(backup.Dumps) || Conflicts?.Prepare() == false) return null;
         List<PlanStep> steps = [];
         List<KeyList> written = [];
         foreach (BackupDump dump in backup.Dumps)
@@ -96,6 +103,7 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
             if (count > 0) steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", Guarded(() => Copy(dump, changed))));
         }
 
+        if (Conflicts is not null && steps.Count > 0) steps.Add(Conflicts.LastStep);
         KeyList later = request.DeleteKeys ? ChooseDeletions(unsaved.ToList()) : unsaved.ToList();
         _deletionCount = request.DeleteKeys ? later.Count : 0;
         if (_deletionCount > 0)
@@ -132,14 +140,6 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
 
     private string NewFile() => Path.Combine((_folder ??= ScratchFolder.Create()).Root, $"{_fileCount++}");
 
-    private bool ListKeys(ClusterNode master, KeyDifference unsaved) =>
-        master.Slots.Count == 0 || (master.Ask(out Reply info, "INFO", "keyspace")
-        && InfoText.Databases(info.Text).Where(request.Chooses).All(database => master.InDatabase(database, () => Scan(master, keys =>
-        {
-            foreach (byte[] key in keys) unsaved.Include(new SourceKey(database, key));
-            return true;
-        }))));
-
     // The keys to copy from each part; null after an error, which is printed.
     private List<KeyList>? Compare(BackupDump dump, KeyDifference unsaved)
     {
@@ -150,9 +150,6 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         {
             (ClusterNode source, List<int> databases) = (part.Server, part.Databases);
             changed.Add(new KeyList(NewFile));
-            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
-            List<int> used = InfoText.Databases(info.Text);
-            _spareDatabase = Enumerable.Range(0, used.Count + 1).Except(used).First();
             return OpenKeyMove.HasUsualNames(source, log) && SearchDefinitions.DropFrom(source) && databases.TrueForAll(
                 database => source.InDatabase(database, () => Scan(source, keys => ComparePage(source, database, keys))));
         }
@@ -174,21 +171,6 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         return byHasExpired[false];
     }
 
-    // Equal values can have different payloads, as by the order of a hash table. So the temporary server gets those of the cluster, too.
-    private bool[]? AreEqual(ClusterNode source, int database, List<(byte[] Key, Reply Payload, long DeadlineMs)> present)
-    {
-        if (present.Count == 0) return [];
-        byte[][] keys = [.. present.Select(static it => it.Key)];
-        List<byte[][]> restores = present.ConvertAll(static it => (byte[][])
-            [.. Command("RESTORE", it.Key), .. Command($"{Math.Max(0, it.DeadlineMs)}", it.Payload.Bytes), "ABSTTL"u8.ToArray()]);
-        // A payload that it refuses leaves no key, and so differs.
-        if (ValueDigests.Of(source, keys) is not { } saved || !source.Do("SELECT", $"{_spareDatabase}")
-            || source.CallAll(restores, static _ => true) is null || ValueDigests.Of(source, keys) is not { } now
-            || !source.Do("FLUSHDB") || !source.Do("SELECT", $"{database}")) return null;
-        // The digests of other types leave out parameters.
-        return [.. saved.Zip(now, static (a, b) => a == b && a.Type is "string" or "list" or "set" or "zset" or "hash" or "stream")];
-    }
-
     private bool Compare(ClusterNode source, ClusterNode target, int database, byte[][] keys, KeyList changed)
     {
         if (SlotLoads.SizesOf(source, keys) is not { } saved || SlotLoads.SizesOf(target, keys) is not { } present) return false;
@@ -197,7 +179,7 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         for (int i = 0; i < keys.Length; i++)
         {
             if (deadlines[i].Integer == NoSuchKey) Note(_missing, i);
-            else if (request.OnlyMissing) _keptCount++;
+            else if (SkipsExisting) _keptCount++;
             else if (Math.Max(saved[i], present[i]) > ValueParts.WholeBytes) Note(_differing, i);
             else comparable.Add(i);
         }
@@ -206,8 +188,8 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         if (ValuesOn(source, asked) is not { } old || ValuesOn(target, asked) is not { } now) return false;
         List<int> unlike = [.. Enumerable.Range(0, asked.Length).Where(at =>
             old[2 * at + 1].Integer != now[2 * at + 1].Integer || !old[2 * at].Bytes.AsSpan().SequenceEqual(now[2 * at].Bytes))];
-        if (AreEqual(source, database, unlike.ConvertAll(at => (asked[at], now[2 * at], now[2 * at + 1].Integer))) is not { } areEqual)
-            return false;
+        List<(byte[], Reply, long)> values = unlike.ConvertAll(at => (asked[at], now[2 * at], now[2 * at + 1].Integer));
+        if (ValueComparison.AreEqual(source, database, values, log) is not { } areEqual) return false;
         int[] differing = [.. unlike.Where((_, i) => !areEqual[i])];
         foreach (int at in differing) Note(_differing, comparable[at]);
         _keptCount += asked.Length - differing.Length;
@@ -230,7 +212,8 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
 
             tally.Add(key);
             changed.Add(key);
-            _addedBytes[target] = _addedBytes.GetValueOrDefault(target) + Math.Max(0, saved[i] - present[i]);
+            long freedBytes = request.KeepConflicts ? 0 : present[i];
+            _addedBytes[target] = _addedBytes.GetValueOrDefault(target) + Math.Max(0, saved[i] - freedBytes);
         }
     }
 
@@ -239,8 +222,9 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     {
         log.Line($"Of the keys that match {QuotedText.Quote(LosslessUtf8.GetBytes(request.Pattern!))}:");
         Line(_missing.Count, _missing.Examples, "are missing in the cluster, and come back");
-        Line(_differing.Count, _differing.Examples, "differ or are too large to compare, and get the value of the backup");
-        log.Line($"  {_keptCount} {(request.OnlyMissing ? "exist" : "are equal")}, and stay");
+        Line(_differing.Count, _differing.Examples, "differ or are too large to compare, and "
+            + (request.KeepConflicts ? "are kept in both versions" : "get the value of the backup"));
+        log.Line($"  {_keptCount} {(SkipsExisting ? "exist" : "are equal")}, and stay");
         Line(later.Count, later.Read().Take(ExampleCount), $"are not in the backup, and {(request.DeleteKeys ? "are deleted" : "stay")}");
         if (_expiredCount > 0) log.Line($"  {_expiredCount} have expired since the backup, and stay as they are in the cluster");
         log.Line($"That needs about {_addedBytes.Values.Sum() / Megabyte:F1} MB more memory"
@@ -272,19 +256,12 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
             return SearchDefinitions.DropFrom(part.Server) && part.Databases.TrueForAll(database =>
             {
                 Import.IsWanted = name => wanted.Contains(new SourceKey(database, name.ToArray()));
-                return Import.Run(part.Server, [database], state);
+                return Conflicts?.Copy(Import, part.Server, database, state) ?? Import.Run(part.Server, [database], state);
             });
         });
     }
 
-    private bool Delete(KeyList later) => later.Read().Chunk(DeletedAtOnce)
-        .SelectMany(page => page.GroupBy(key => (Owner: OwnerOf(key.Name), key.Database)))
-        .All(keys =>
-        {
-            attempt.Enter(RestoreStage.Deletions);
-            (ClusterNode owner, int database) = keys.Key;
-            return owner.InDatabase(database, () => owner.CallAll([.. keys.Select(static key => Command("UNLINK", key.Name))]) is not null);
-        });
+    private bool Delete(KeyList later) => LaterKeys.Delete(later, attempt, _groups);
 
     /// <summary>A number of keys, and the first of them.</summary>
     private sealed class Tally

@@ -14,6 +14,15 @@ internal sealed class RestoreAdvice(ClusterRequest request, ClusterLog log, Rest
 
     public string SameData => SameBackup + Time;
 
+    /// <summary>The option for the same end of lists, after a space.</summary>
+    public string PutBack => request.PutBack is { } end ? $" {log.Option("put-back")} {end}" : "";
+
+    /// <summary>The option to advise for a cluster with keys. Only the verb can keep applications out.</summary>
+    public static string MergeOption(ClusterLog log) => log.Commands.UsesVerbs ? "merge" : "only-missing";
+
+    /// <summary>The option to advise for keeping both versions of a key.</summary>
+    public static string ConflictsOption(ClusterLog log) => log.Commands.UsesVerbs ? "merge" : "keep-conflicts";
+
     /// <summary>The command for the same keys, with another option.</summary>
     public string SameKeysWith(string option) => log.Commands.Restore(address, $"{SameKeys()} {log.Option(option)}");
 
@@ -23,11 +32,12 @@ internal sealed class RestoreAdvice(ClusterRequest request, ClusterLog log, Rest
         (string Name, bool IsSet)[] switches =
         [
             ("replace", request.Replace), ("only-missing", request.OnlyMissing), ("only-definitions", request.OnlyDefinitions),
+            (ConflictsOption(log), request.KeepConflicts), ("exact", request.Exact),
             ("delete-keys", request.DeleteKeys), ("allow-eviction", request.AllowEviction), ("dry-run", request.DryRun),
         ];
         string pattern = request.Pattern is null ? "" : $" {log.Option("pattern")} {Invocation.Word(request.Pattern)}";
         string options = string.Concat(switches.Where(static it => it.IsSet).Select(it => $" {log.Option(it.Name)}"));
-        string command = log.Commands.Tool($"restore {address} {SameKeys()}{pattern}{options}");
+        string command = log.Commands.Tool($"restore {address} {SameKeys()}{pattern}{options}{PutBack}");
         // Only a machine of the cluster knows which users must stay.
         return !request.WithSettings ? command : $"{command}\nThen run this here:\n"
             + log.Commands.Restore(address, $"{SameData} {log.Option("only-definitions")} {log.Option("with-settings")}");

@@ -13,7 +13,7 @@ internal sealed class RestoreGuards(ClusterRequest request, RestoreSource source
         if (map.Masters.All(master => request.CountChosenKeys(master) == 0)) return true;
         string database = FlushedDatabases() is [_, ..] flushed ? $"{log.Option("database")} {string.Join(',', flushed)} " : "";
         log.Bad("[ERR] A restore to a time needs a cluster without keys. Nothing was changed. To bring the missing keys back into this "
-            + $"one, add {database}{log.Option("only-missing")}. "
+            + $"one, add {database}{log.Option(RestoreAdvice.MergeOption(log))}. "
             + $"To choose keys and see what would change, add {log.Option("pattern")} GLOB. "
             + $"To finish an interrupted restore, add neither: give {log.Option("until")} the position that it has printed."
             + (request.BeforeFlush ? $" After another flush, this data is that of{time}." : ""));
@@ -37,7 +37,7 @@ internal sealed class RestoreGuards(ClusterRequest request, RestoreSource source
     {
         if (!map.Masters.Any(master => request.CountChosenKeys(master) > 0)) return;
         log.Warn("*** The cluster has keys. The restore stops at the first that it would overwrite, and keeps what it has copied. "
-            + $"To skip such keys, add {log.Option("only-missing")}.");
+            + $"To keep such keys, add {log.Option(RestoreAdvice.MergeOption(log))}.");
     }
 
     public void WarnOfWhatIsUndone()
@@ -45,9 +45,15 @@ internal sealed class RestoreGuards(ClusterRequest request, RestoreSource source
         string where = request.OnlySlots is null ? "in all slots" : "in the chosen slots";
         if (request.Databases is not null) where += $" of database {request.Databases}";
         string functions = request is { OnlySlots: null, Databases: null } ? ", and to its functions" : "";
+        string overwriting = request.Exact ? log.Option("exact") : log.Option("replace");
         if (request.Replace)
-            log.Warn($"*** {log.Option("replace")} undoes every write since the backup to its keys {where}{functions}.");
+            log.Warn($"*** {overwriting} undoes every write since the backup to its keys {where}{functions}.");
         else if (request.OnlyMissing)
             log.Warn($"*** Keys that have been deleted since the backup are missing, too, and come back {where}.");
+        if (request is { OnlyMissing: true, KeepConflicts: false } && map.Masters.Any(master => request.CountChosenKeys(master) > 0))
+        {
+            log.Warn("*** A key that has been written again since, such as a queue, gets none of its old data back. "
+                + $"{log.Option(RestoreAdvice.ConflictsOption(log))} keeps both versions.");
+        }
     }
 }

@@ -22,9 +22,18 @@ public sealed record RestoreOptions
 
     public string? Pattern { get; init; }
 
-    public bool Replace { get; init; }
+    public bool Replace { get => field || Exact; init; }
 
-    public bool OnlyMissing { get; init; }
+    public bool OnlyMissing { get => field || KeepConflicts; init; }
+
+    /// <summary>The safe form for a cluster in use: it keeps conflicts, and keeps applications out.</summary>
+    public bool Merge { get; init; }
+
+    public bool KeepConflicts { get => field || Merge; init; }
+
+    public string? PutBack { get; init; }
+
+    public bool Exact { get; init; }
 
     public bool OnlyDefinitions { get; init; }
 
@@ -45,12 +54,13 @@ public sealed record RestoreOptions
             (string Name, string? Value)[] valued =
             [
                 ("until", Until), ("only-slots", OnlySlots), ("database", Databases),
-                ("regrouped-by", RegroupedBy), ("pattern", Pattern),
+                ("regrouped-by", RegroupedBy), ("pattern", Pattern), ("put-back", PutBack),
             ];
             (string Name, bool IsSet)[] switches =
             [
                 ("before-flush", BeforeFlush), ("only-regrouped", OnlyRegrouped && RegroupedBy is null),
-                ("replace", Replace), ("only-missing", OnlyMissing), ("only-definitions", OnlyDefinitions),
+                ("merge", Merge), ("keep-conflicts", KeepConflicts && !Merge), ("exact", Exact),
+                ("replace", Replace && !Exact), ("only-missing", OnlyMissing && !KeepConflicts), ("only-definitions", OnlyDefinitions),
                 ("delete-keys", DeleteKeys), ("with-settings", WithSettings),
             ];
             return valued.Where(static it => it.Value is not null)
@@ -70,6 +80,10 @@ public sealed record RestoreOptions
         Pattern = option("pattern"),
         Replace = option("replace") is not null,
         OnlyMissing = option("only-missing") is not null,
+        Merge = option("merge") is not null,
+        KeepConflicts = option("keep-conflicts") is not null,
+        PutBack = option("put-back"),
+        Exact = option("exact") is not null,
         OnlyDefinitions = option("only-definitions") is not null,
         DeleteKeys = option("delete-keys") is not null,
         WithSettings = option("with-settings") is not null,
@@ -87,6 +101,9 @@ public sealed record RestoreOptions
         Pattern = Pattern,
         Replace = Replace,
         OnlyMissing = OnlyMissing,
+        KeepConflicts = KeepConflicts,
+        PutBack = PutBack,
+        Exact = Exact,
         OnlyDefinitions = OnlyDefinitions,
         DeleteKeys = DeleteKeys,
         WithSettings = WithSettings,

@@ -2,7 +2,7 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
-/// <summary>What a restore writes, in this order. Records store these names, so they never change.</summary>
+/// <summary>What a restore writes, usually in this order. Records store these names, so they never change.</summary>
 public enum RestoreStage
 {
     Groups,

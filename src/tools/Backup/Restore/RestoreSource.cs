@@ -109,6 +109,23 @@ public sealed class RestoreSource(ClusterRequest request, ClusterLog log, string
         return true;
     }
 
+    private string? FaultOfConflictOptions()
+    {
+        (string merge, string exact) = (log.Option(RestoreAdvice.ConflictsOption(log)), log.Option("exact"));
+        return request switch
+        {
+            { KeepConflicts: true } and ({ Replace: true } or { DeleteKeys: true } or { OnlyDefinitions: true }) =>
+                $"{merge} keeps both versions of each key, so it takes no option that overwrites, deletes or skips keys.",
+            { PutBack: not null, KeepConflicts: false } => $"{log.Option("put-back")} needs {merge}.",
+            { Exact: true, Pattern: not null } => $"With a pattern, use {log.Option("delete-keys")} in place of {exact}.",
+            { Exact: true } and ({ OnlyMissing: true } or { OnlyDefinitions: true } or { OnlyRegrouped: true }) =>
+                $"{exact} restores all keys. Only {log.Option("database")} and {log.Option("only-slots")} can limit it.",
+            { Exact: true } when IsOfOneNode =>
+                $"{exact} needs the directory of a backup, because the files of one node do not say which slots it had.",
+            _ => ListPutBack.FaultOf(request, log),
+        };
+    }
+
     private SlotSet? CheckOptions()
     {
         SlotSet? slots = SlotSet.Parse(request.OnlySlots ?? $"0-{Layout.SlotCount - 1}", ',');
@@ -118,6 +135,8 @@ public sealed class RestoreSource(ClusterRequest request, ClusterLog log, string
             log.Refuse($"[ERR] {log.Option("database")} takes numbers of databases, such as 1 or 0,2.");
         else if (request is { OnlyDefinitions: true, Databases: not null })
             log.Refuse($"[ERR] {log.Option("only-definitions")} copies no keys, so it takes no {log.Option("database")}.");
+        else if (FaultOfConflictOptions() is { } fault)
+            log.Refuse($"[ERR] {fault}");
         else if (request is { Replace: true, OnlyMissing: true })
             log.Refuse($"[ERR] {log.Option("replace")} overwrites existing keys, and {log.Option("only-missing")} keeps them. Choose one.");
         else if (request is { OnlyDefinitions: true, OnlySlots: not null })

@@ -23,7 +23,7 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
     /// <summary>The way into a cluster that has keys.</summary>
     public string DirectCopy => log.Commands.UsesVerbs
         ? "To add the keys that only the source has, stop its writers, and restore its dump: "
-            + log.Commands.ForMachine("restore", "FILE.rdb", "--only-missing").Text
+            + log.Commands.ForMachine("restore", "FILE.rdb", "--merge").Text
         : $"To move without following, stop the writers and run: {WithSource("copy")}";
 
     private string? Verb(string flags) => request.Import.ChoosesWay ? log.Commands.MachineFrame.Around($"import{flags}") : null;

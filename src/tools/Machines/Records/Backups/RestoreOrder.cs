@@ -114,7 +114,9 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>Whether it keeps settings or existing keys that another one was to overwrite or delete.</summary>
     public bool LeavesWorkOf(RestoreOrder other, bool hadKeys) => (other.Options.WithSettings && !Options.WithSettings)
         || (hadKeys && other.Options.OverwritesKeys && !Options.OverwritesKeys)
-        || (hadKeys && other.Options.DeleteKeys && !Options.DeleteKeys);
+        || (hadKeys && other.Options.Exact && !Options.Exact)
+        || (hadKeys && other.Options.KeepConflicts && !Options.KeepConflicts && !Options.OverwritesKeys)
+        || (hadKeys && other.Options.DeleteKeys && !Options.DeleteKeys && !Options.Exact);
 
     /// <summary>Whether its success leaves nothing of another one to be finished.</summary>
     public bool Supersedes(RestoreOrder other, bool hadKeys) => Options.Includes(other.Options) && !LeavesWorkOf(other, hadKeys)

@@ -90,7 +90,7 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
         if (damage.Kind == TroubleKind.DamagedIdentity)
         {
             return " If 'recover' has given their shard up, they may be the ONLY COPY of its keys: restore them first, with "
-                + "'hexad restore DIRECTORY --only-missing', and the --only-slots that 'recover' has printed.";
+                + "'hexad restore DIRECTORY --merge', and the --only-slots that 'recover' has printed.";
         }
 
         return Ordered is null ? " If 'hexad mend' or 'recover' was used for their shard, they may have writes that it now lacks."

@@ -132,7 +132,7 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
         RestoreProgress progress = result.FoundExisting ? new() : RestoreOrder.ProgressIn(reached);
         context.Store(result.Outcome == RestoreOutcome.Whole ? "" : reached.Stage, RestoreOrder.ArgumentsOf(progress));
         if (result.CouldNotBegin) context.Store(reached.Stage, (RestoreOrder.CouldNotBegin, "yes"));
-        if (result.FoundExisting) context.StoreCommand([.. reached.Command, "--only-missing"]);
+        if (result.FoundExisting) context.StoreCommand([.. reached.Command, "--merge"]);
     }
 
     private int Conclude(RestoreResult result, Operation former)

@@ -83,5 +83,5 @@ internal static class NodeTroubleFindings
         Restore(commands, "--only-slots", Placeholder.Slots, "--until", Placeholder.Position) + ", with the values that recover prints.";
 
     private static AdvisedCommand Restore(CommandText commands, params Argument[] arguments) =>
-        commands.ForMachine("restore", [.. arguments, "--only-missing"]).If(Precondition.Chosen);
+        commands.ForMachine("restore", [.. arguments, "--merge"]).If(Precondition.Chosen);
 }

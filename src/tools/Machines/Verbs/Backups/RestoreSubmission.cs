@@ -113,7 +113,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         return wanted.Place == OperationPlace.Terminal ? wanted : wanted.SignedBy(line.Machine);
     }
 
-    // A restore that has stopped can go on with other options, such as the --only-missing that it has advised.
+    // A restore that has stopped can go on with other options, such as the --merge that it has advised.
     private static bool Continues(RestoreOrder order, Operation stored)
     {
         RestoreOrder former = RestoreOrder.In(stored);

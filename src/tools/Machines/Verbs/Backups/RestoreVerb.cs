@@ -18,6 +18,10 @@ internal static class RestoreVerb
     [
         new("--until", "TIME", "The data just before this time, such as 14:03 or 15m (default: latest)"),
         new("--before-flush", "", "The data just before the last flush"),
+        new("--merge", "", "Brings keys back into a cluster in use: --keep-conflicts, with applications kept out"),
+        new("--keep-conflicts", "", "Copies the missing keys, and keeps both versions of those that differ"),
+        ConflictsVerb.PutBack,
+        new("--exact", "", "Undoes all later writes and deletes later keys, with applications kept out"),
         new("--database", "N", "Copies only the keys of these databases, such as 1 or 0,2"),
         new("--pattern", "GLOB", "Puts only these keys back, and first shows what would change"),
         new("--delete-keys", "", "With a pattern, also deletes the matching keys that the backup lacks"),
@@ -39,7 +43,7 @@ internal static class RestoreVerb
             RestoreSubmission.InTerminal, VerbRun.Json,
         ],
         RunRestore)
-    { Example = "--before-flush --only-missing\ns3://backups/shop --key-file backup.key" };
+    { Example = "--before-flush --merge\ns3://backups/shop --key-file backup.key" };
 
     /// <summary>The cluster's backup, if this machine can read it.</summary>
     public static BackupAssignment OwnBackup(CommandLine line, NodeSession node)

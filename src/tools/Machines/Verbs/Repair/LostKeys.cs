@@ -18,8 +18,8 @@ internal static class LostKeys
         {
             string slots = loss.Slots.Describe(',');
             AdvisedCommand restore = loss.BackupPosition is { } position
-                ? commands.ForMachine("restore", "--only-slots", slots, "--only-missing", "--until", KeyLoss.EndOf + position)
-                : commands.ForMachine("restore", Placeholder.Backup, "--only-slots", slots, "--only-missing");
+                ? commands.ForMachine("restore", "--only-slots", slots, "--merge", "--until", KeyLoss.EndOf + position)
+                : commands.ForMachine("restore", Placeholder.Backup, "--only-slots", slots, "--merge");
             Finding found = Finding.Risk(FindingCode.KeysLost, slots, $"Slots {slots} lack their former keys.",
                 $"'recover' has given them up at {TimeText.Of(loss.UnixMs)}, and no restore has brought them back.",
                 "To get them from a backup: " + restore.If(Precondition.Chosen) + "\n    To go on without them, which changes no data: "

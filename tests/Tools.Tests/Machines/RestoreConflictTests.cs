@@ -1,0 +1,133 @@
+using System;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Hexad.Client;
+using Xunit;
+using static Hexad.Tools.Tests.RestoreScene;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+[Trait("length", "long")]
+public sealed class RestoreConflictTests
+{
+    private const string Merge = "restore --before-flush --merge", Deadline = "4000000000000";
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = ["stage", "soak"])]
+    public void Both_versions_stay_and_a_list_gets_its_elements_back_once(bool isSharded) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isSharded, isBucket: false);
+        CallAll(scene, $"rpush queue 3 2 1|-n 1 rpush a}}b old|set session old pxat {Deadline}|sadd same a b|hset doc t word"
+            + "|ft.create all schema t text|flushall"
+            + "|lpush queue 4|-n 1 rpush a}b new|set session new|sadd same b a|expire same 9999|hset doc t word u new");
+        string printed = machines.Type(1, Merge);
+        Assert.Matches($"Restored {KeyCount} keys.*with 4 conflicts", printed);
+        string session = CopyOf(machines, "session");
+        Assert.Equal($"new old {Deadline}", CallAll(scene, $"get session|get {session}|pexpiretime {session}"));
+        Assert.Equal("1 doc", CallAll(scene, "ft.search all word nocontent"));
+
+        machines.Type(1, "conflicts --database 1 --put-back head");
+        Assert.Equal("old new 4", CallAll(scene, "-n 1 lrange a}b 0 -1|lrange queue 0 -1"));
+        machines.Type(1, Regex.Match(printed, "hexad (conflicts --put-back tail)").Groups[1].Value);
+        Assert.Equal("1 2 3 4", CallAll(scene, "rpop queue 9"));
+        machines.Type(1, $"{Merge} --put-back tail");
+        Assert.Equal("old new 0", CallAll(scene, "-n 1 lrange a}b 0 -1|llen queue"));
+
+        machines.Type(1, "conflicts --delete", exitCode: 1);
+        Assert.Equal(2, VerbDocument.Of(machines, 1, "conflicts").All("conflict").Length);
+        machines.Type(1, "conflicts --delete --yes");
+        Assert.Equal($"{KeyCount + 3} 1 new", CallAll(scene, "dbsize|-n 1 dbsize|get session"));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = ["stage", "soak"])]
+    public void An_exact_restore_deletes_the_later_keys_of_its_databases(bool isSharded) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isSharded, isBucket: false);
+        CallAll(scene, "set key:1 wrong|del key:2|set later 1|-n 1 set later 1");
+        string exact = $"{scene.Restore} --exact";
+        Assert.Contains("2 keys are not in the backup", machines.Type(1, exact, exitCode: 1));
+        foreach (string other in (string[])["--merge", "--only-missing", "--pattern *", "--put-back tail"])
+            machines.Type(1, $"{exact} --yes {other}", exitCode: 1);
+        machines.Type(1, $"{exact} --yes --database 1");
+        Assert.Equal("wrong 1 0", CallAll(scene, "get key:1|get later|-n 1 dbsize"));
+        machines.Type(1, $"{exact} --yes --only-slots {scene.Call("-p 6380 cluster keyslot key:1")}");
+        Assert.Equal("saved 1", CallAll(scene, "get key:1|get later"));
+        machines.Type(1, $"{exact} --yes");
+        Assert.Equal((KeyCount, $"{KeyCount}"), (scene.CountOf("saved"), scene.Call("dbsize")));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void BullMQ_gives_no_new_job_the_id_of_a_restored_one() => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isSharded: true, isBucket: false);
+        string[] queues = ["bull:mail:", "{own}:mail:"];
+        AddJobs("a", "b", "c");
+        CallAll(scene, "set user:id 9|flushall|set user:id 1");
+        AddJobs("d");
+        machines.Type(1, $"{Merge} --put-back tail");
+        AddJobs("e");
+        foreach (string queue in queues)
+        {
+            Assert.Equal(["b", "c", "d", "e"], scene.Call($"rpop {queue}wait 9").Split('\n').Select(id => DataOf(queue + id)));
+            Assert.Equal("a", DataOf(CopyOf(machines, $"{queue}1")));
+        }
+
+        Assert.Equal("1", scene.Call("get user:id"));
+
+        string DataOf(string job) => scene.Call($"hget {job} data");
+
+        void AddJobs(params string[] jobs)
+        {
+            foreach ((string queue, string data) in queues.SelectMany(queue => jobs.Select(data => (queue, data))))
+            {
+                string id = scene.Call($"incr {queue}id");
+                CallAll(scene, $"hset {queue}meta opts.maxLenEvents 10000|hset {queue}{id} data {data}|lpush {queue}wait {id}");
+            }
+        }
+    });
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Elements_are_put_back_once_through_a_takeover_or_a_failover(bool losesMachine) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines);
+        string elements = string.Join(' ', Enumerable.Range(0, 2500));
+        CallAll(scene, $"rpush queue {elements}|sadd members {elements}|flushall|rpush queue new");
+        int primary = Enumerable.Range(1, 3).First(number => machines.Type(number, "cli -p 6380 role").StartsWith('m'));
+        scene.BeginAndHold($"{Merge} --put-back tail", "\nLLEN\r", skippedCount: 1);
+        if (losesMachine) machines.Reboot(primary);
+        else scene.Worker.SetPaused(true);
+        scene.Release();
+        Assert.True(Polling.Until(() => machines.Type(2, "cli llen queue") == "2501", 120_000, 3000));
+        scene.AwaitEnd();
+        if (!losesMachine) scene.Worker.SetPaused(false);
+        Assert.True(scene.Worker.WaitForExit(60_000));
+        Assert.Equal($"new {elements}", CallAll(scene, "lrange queue 0 -1"));
+        Assert.Empty(VerbDocument.Of(machines, 2, "conflicts").All("conflict"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_pattern_keeps_large_values_and_lists_that_cannot_simply_be_put_back() => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        CallAll(scene, "config set rdbcompression no|setrange p:large 1500000 old|setrange p:equal 1500000 old|rpush p:used 3 2 1"
+            + "|rpush p:typed 1|flushall|setrange p:large 1500000 new|setrange p:equal 1500000 old|rpush p:used 4 3|set p:typed text");
+        Assert.Contains("--merge keeps both", machines.Type(1, "restore --before-flush --only-missing --dry-run"));
+        Assert.Matches("Restored 0 keys.*with 3 conflicts", machines.Type(1, $"{Merge} --pattern p:* --yes"));
+        Assert.Equal("new old", CallAll(scene, $"getrange p:large -3 -1|getrange {CopyOf(machines, "p:large")} -3 -1"));
+        Assert.Contains("2 lists stay conflicts", machines.Type(1, "conflicts --put-back tail", exitCode: 1));
+        machines.Type(1, "conflicts --put-back tail --pattern p:used --allow-duplicates");
+        Assert.Equal("4 3 3 2 1 text", CallAll(scene, "lrange p:used 0 -1|get p:typed"));
+    });
+
+    private static string CallAll(RestoreScene scene, string commands) =>
+        string.Join(' ', Array.ConvertAll(commands.Split('|'), scene.Call)).Replace('\n', ' ');
+
+    private static string CopyOf(SimulatedMachines machines, string key) =>
+        $"{VerbDocument.Of(machines, 1, $"conflicts --pattern {key}").One("conflict")["copy"]}";
+}
