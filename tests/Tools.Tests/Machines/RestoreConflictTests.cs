@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Xunit;
 using static Hexad.Tools.Tests.RestoreScene;
 using static Hexad.Tools.Tests.SimulatedMachines;
