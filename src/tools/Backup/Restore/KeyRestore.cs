@@ -47,7 +47,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         List<PlanStep> steps =
         [
             .. attempt.InStage(RestoreStage.Groups, adoption),
-            .. attempt.InStage(RestoreStage.Deletions, deletion),
+            .. deletion,
             .. source.Dumps.Select(StepFor),
             .. Conflicts is null ? [] : (PlanStep[])[Conflicts.LastStep],
             .. attempt.InStage(RestoreStage.Changes, newEra),

@@ -17,7 +17,7 @@ internal sealed class RestoreAdvice(ClusterRequest request, ClusterLog log, Rest
     /// <summary>The option for the same end of lists, after a space.</summary>
     public string PutBack => request.PutBack is { } end ? $" {log.Option("put-back")} {end}" : "";
 
-    /// <summary>The option to advise for a cluster with keys. Only the verb can keep applications out.</summary>
+    /// <summary>The option to advise for a cluster with keys. Only the verb can pause applications.</summary>
     public static string MergeOption(ClusterLog log) => log.Commands.UsesVerbs ? "merge" : "only-missing";
 
     /// <summary>The option to advise for keeping both versions of a key.</summary>

@@ -12,6 +12,9 @@ public sealed record RestoreOptions
 
     public bool BeforeFlush { get; init; }
 
+    /// <summary>Whether applications wait until it is complete.</summary>
+    public bool PauseClients { get => field || Merge || Exact; init; }
+
     public string? OnlySlots { get; init; }
 
     public string? Databases { get; init; }
@@ -26,7 +29,7 @@ public sealed record RestoreOptions
 
     public bool OnlyMissing { get => field || KeepConflicts; init; }
 
-    /// <summary>The safe form for a cluster in use: it keeps conflicts, and keeps applications out.</summary>
+    /// <summary>The safe form for a cluster in use: it keeps conflicts, and pauses applications.</summary>
     public bool Merge { get; init; }
 
     public bool KeepConflicts { get => field || Merge; init; }
@@ -60,6 +63,7 @@ public sealed record RestoreOptions
             [
                 ("before-flush", BeforeFlush), ("only-regrouped", OnlyRegrouped && RegroupedBy is null),
                 ("merge", Merge), ("keep-conflicts", KeepConflicts && !Merge), ("exact", Exact),
+                ("pause-clients", PauseClients && !Merge && !Exact),
                 ("replace", Replace && !Exact), ("only-missing", OnlyMissing && !KeepConflicts), ("only-definitions", OnlyDefinitions),
                 ("delete-keys", DeleteKeys), ("with-settings", WithSettings),
             ];
@@ -73,6 +77,7 @@ public sealed record RestoreOptions
     {
         Until = option("until"),
         BeforeFlush = option("before-flush") is not null,
+        PauseClients = option("pause-clients") is not null,
         OnlySlots = option("only-slots"),
         Databases = option("database"),
         RegroupedBy = option("regrouped-by"),
@@ -108,6 +113,10 @@ public sealed record RestoreOptions
         DeleteKeys = DeleteKeys,
         WithSettings = WithSettings,
     };
+
+    /// <summary>Whether it has the same options, or differs only in a pause, which may have been chosen at a question.</summary>
+    public bool Fulfills(RestoreOptions typed) =>
+        Given.SequenceEqual(typed.Given) || Given.SequenceEqual((typed with { PauseClients = true }).Given);
 
     /// <summary>Whether it selects at least the keys that another restore selects.</summary>
     public bool Includes(RestoreOptions other) => (OnlySlots is null || OnlySlots == other.OnlySlots)

@@ -40,6 +40,8 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <inheritdoc cref="RestoreAttempt.Planned"/>
     public PlannedChanges Planned { get; init; } = PlannedChanges.None;
 
+    public bool PausesClients => Options.PauseClients;
+
     public bool FitsInRecord => Planned.HashCount <= MaxStoredKeys;
 
     /// <summary>When the operator has accepted the plan.</summary>
