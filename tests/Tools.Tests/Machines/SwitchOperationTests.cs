@@ -1,6 +1,8 @@
 using System.Linq;
+using System.Text;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Life;
 using Hexad.Machines;
 
@@ -15,7 +17,8 @@ namespace Hexad.Tools.Tests;
 public sealed class SwitchOperationTests
 {
     private const string SingleShard = "--single-shard", Sharded = "--nodes 1", ToWest = "switch west --yes";
-    private const string AllStages = $"{RoleFence.Entry} SEAL PROMOTE AFTER";
+    private const string AllStages = $"{SwitchFence.Entry} FOLLOW SEAL PROMOTE AFTER";
+    private const string OpenEast = "cli --cluster promote 10.1.0.1:6379 --cluster-yes";
     private const int East = 1, West = 4;
 
     public enum Loss
@@ -47,7 +50,7 @@ public sealed class SwitchOperationTests
             else machines[number].PowerFailure();
             paused.AwaitEnd(machines, number + 1, () => Assert.False(IsOpen(machines, standby) && IsOpen(machines, source)));
 
-            if (loss == Loss.Terminal || stage != "SEAL") (source, standby) = (standby, source);
+            if (loss == Loss.Terminal || stage is not ("FOLLOW" or "SEAL")) (source, standby) = (standby, source);
             Assert.Equal($"{++count}", machines.Type(source + 1, "cli incr count"));
             Assert.Contains("following", machines.Type(standby + 1, "cli cluster standby status"));
             if (loss != Loss.Terminal) Start(machines, number);
@@ -73,6 +76,60 @@ public sealed class SwitchOperationTests
         }
     });
 
+    [Theory]
+    [InlineData(SingleShard)]
+    [InlineData(Sharded, Traits = ["stage", "soak"])]
+    public void Reopening_by_the_cluster_tool_stops_a_delayed_promotion(string shape) => Play(machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, shape);
+        var paused = PausedWorker.Begin(machines, West, ToWest, "PROMOTE");
+        machines.Type(East, OpenEast);
+        paused.Resume();
+        Assert.False(IsOpen(machines, West));
+        Assert.Contains("A later command", AssertExit(1, paused.Terminal));
+        AssertEastWrites(machines);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void Reopening_by_the_cluster_tool_is_refused_if_the_switch_is_faster() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, SingleShard);
+        var paused = PausedWorker.Begin(machines, West, ToWest, "PROMOTE");
+        VirtualTool tool = machines.Begin(East, OpenEast);
+        RunUntil(tool, "AMEND", "UNSEAL");
+        RunUntil(paused.Worker, "AFTER");
+        tool.SetPaused(false);
+        Assert.Contains("meanwhile", AssertExit(1, tool));
+        Assert.Contains("has promoted", machines.Type(East, $"{OpenEast} --cluster-dry-run"));
+        paused.Resume();
+        Assert.Equal((false, true), (IsOpen(machines, East), IsOpen(machines, West)));
+        machines.Type(East, ToWest);
+        machines.Type(East, "status --wait 60");
+    });
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData(SingleShard)]
+    [InlineData(Sharded)]
+    public void Reopening_by_an_older_release_finds_no_promotion_that_waits_for_changes(string shape) => Play(machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, shape);
+        var paused = PausedWorker.Begin(machines, West, ToWest, "SEAL");
+        machines.Type(West, "cli -e cluster standby stop");
+        machines.Type(East, "cli -e set last 1");
+        paused.Worker.SetPaused(false);
+        Assert.False(paused.Worker.WaitForExit(3000));
+        Assert.Contains("sealed", machines.Type(East, "cli cluster standby status"));
+        paused.Worker.SetPaused(true);
+
+        // This is the only order of such a promotion.
+        machines.Type(East, "cli -e cluster standby unseal");
+        machines.Type(West, $"cli -e cluster standby follow {machines[East].Address} 6379");
+        OperationFaults.Until(() => machines.Type(West, "cli get last") == "1");
+        paused.Resume();
+        Assert.False(IsOpen(machines, West));
+        AssertEastWrites(machines);
+    });
+
     [Fact, Trait("stage", "soak")]
     public void A_former_worker_seals_nothing_after_a_switch_and_its_way_back() => Play(static machines =>
     {
@@ -89,7 +146,7 @@ public sealed class SwitchOperationTests
     public void A_record_in_a_lost_region_does_not_act_when_that_returns_after_a_promotion() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, SingleShard);
-        var paused = PausedWorker.Begin(machines, West, ToWest, RoleFence.Entry);
+        var paused = PausedWorker.Begin(machines, West, ToWest, SwitchFence.Entry);
         foreach (int number in Enumerable.Range(West, 3)) machines[number].PowerFailure();
         machines.Type(East, "promote --yes");
         Start(machines, West, West + 1, West + 2);
@@ -116,7 +173,7 @@ public sealed class SwitchOperationTests
     public void A_record_with_an_edited_address_is_not_run() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, SingleShard);
-        var paused = PausedWorker.Begin(machines, East, ToWest, RoleFence.ClientName);
+        var paused = PausedWorker.Begin(machines, East, ToWest, SwitchFence.ClientName);
         var editor = new VirtualTool(machines.World, static _ =>
         {
             using NodeSession node = NodeSession.ToCluster(new MachineDirectory(Root));
@@ -140,6 +197,20 @@ public sealed class SwitchOperationTests
         machines.Type(West, $"standby west --of {address} --yes");
         Assert.Contains(address, machines.Type(West, "cli cluster standby status"));
     });
+
+    // Pauses it before its next request with one of these arguments.
+    private static void RunUntil(VirtualTool tool, params string[] arguments)
+    {
+        tool.BeforeSend = (_, request) =>
+        {
+            if (!Encoding.Latin1.GetString(request).Split("\r\n").Intersect(arguments).Any()) return;
+            tool.BeforeSend = null;
+            tool.SetPaused(true);
+            tool.Wait(() => !tool.IsPaused, -1);
+        };
+        tool.SetPaused(false);
+        Assert.True(Ambient.Host!.Wait(() => tool.IsPaused, 60_000), tool.Output);
+    }
 
     private static void Start(SimulatedMachines machines, params int[] numbers)
     {

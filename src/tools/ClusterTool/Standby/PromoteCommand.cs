@@ -8,7 +8,7 @@ namespace Hexad.ClusterTool;
 /// <summary>promote host:port — opens a standby, or a source amid a switch, for writes after the other side is lost.</summary>
 public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
 {
-    /// <summary>Runs when the operator has accepted the plan, before the order that opens the side.</summary>
+    /// <summary>Ends running switches just before the side opens. Null leaves that to a <see cref="ReopeningGuard"/>.</summary>
     public Action? BeforeOpening { get; init; }
 
     /// <summary>Runs the command; returns the exit code.</summary>
@@ -34,8 +34,10 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         if (request.Fence && opening is Step { Action: "unseal" }) log.Warn("[WARNING] Only a promoted standby can seal the other side.");
         else if (request.Fence) steps.Add(StandbySteps.Fence($"{side}", status, request.Via ?? $"{side}"));
         foreach (Step step in steps) log.Line(step.Text);
+        ReopeningGuard? guard = BeforeOpening is null && opening is Step { Action: "unseal" }
+            ? ReopeningGuard.Begin(side, status, request, log) : null;
         var plan = new Plan(steps) { Question = "Do that? (type 'yes' to accept): ", IsShown = true };
-        int exitCode = new PlanRun(request, log) { Perform = order => Perform(side, order) }.Run(plan);
+        int exitCode = new PlanRun(request, log) { Perform = order => Perform(side, order, guard) }.Run(plan);
         if (exitCode != 0 || request.DryRun) return exitCode;
         return side.Status() is { } now ? Conclude(side, now) : 1;
     }
@@ -49,8 +51,9 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         if (warns) OpenKeyMove.Warn(map, log);
     }
 
-    private bool Perform(Side side, Order order)
+    private bool Perform(Side side, Order order, ReopeningGuard? guard)
     {
+        if (guard?.EndSwitches() == false) return false;
         if (order.Arguments is not ["FENCE", ..]) BeforeOpening?.Invoke();
         CloseMovingKeys(side, warns: false);
         return side.Perform(order);

@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 //   region:ID             the services of another region, which that keeps current
 //   region-self           this region's profile
 //   region-profile:ID     a copy of another's
-//   region-roles          see RoleFence
+//   region-roles          see SwitchFence
 //   region-forgotten:ID   the name of one that is gone for good. It stays, so that no third region brings that one back.
 
 /// <summary>Another region, as this one remembers it.</summary>

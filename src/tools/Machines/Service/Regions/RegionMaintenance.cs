@@ -154,7 +154,7 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
     private static void DismissSupersededSwitches(Round round, RegionView view)
     {
         bool IsSuperseded(Operation operation) => operation.State == OperationState.Failed
-            && SwitchRequest.IsSuperseded(operation, view.Region.Id, view.Entries.GetValueOrDefault(RoleFence.Entry));
+            && SwitchRequest.IsSuperseded(operation, view.Region.Id, view.Entries.GetValueOrDefault(SwitchFence.Entry));
 
         if (!Operation.AllIn(round.Node.Facts.ReadCopy(Operation.EntryPrefix)).Exists(IsSuperseded)) return;
         foreach (Operation ended in RegionOperations.Dismiss(round.Node, IsSuperseded))

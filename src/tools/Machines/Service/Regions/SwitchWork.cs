@@ -19,7 +19,10 @@ internal sealed class SwitchWork : IDisposable
 {
     private const string Sealing = "seal", Promoting = "promote", Following = "follow";
     private const string Superseded = "A later command has decided the roles of the regions, so this switch has ended.";
-    private const int ProbeMs = 3000;
+    private const int ProbeMs = 3000, PollMs = 10, RecheckMs = 2000;
+
+    // The default of cluster-call-timeout, for which a node waits for the last changes.
+    private const int LeastPatienceSeconds = 30;
 
     private readonly OperationContext _context;
     private readonly SwitchRequest _request;
@@ -86,25 +89,46 @@ internal sealed class SwitchWork : IDisposable
             _ => (Sealing, $"sealing {_request.Source.Label}"),
         };
         _context.ReportProgress(progress);
-        bool isRepetition = _context.Operation.Stage == stage;
         // This also proves that no other worker has taken over.
         _context.Store(stage);
-        if (!HoldsToken(_standby, _request.Standby) || !HoldsToken(_source, _request.Source)) return null;
+        if (stage == Promoting) return AwaitLastChanges(CNumber.Integer(order[^1])) ? order : null;
+        if (!HoldsTokens()) return null;
         if (stage == Following) return [.. StandbySteps.Follow($"{_source}", $"{ChooseVia()}", order[^2..]).Arguments];
-
-        // The cluster tool and older releases change roles without a token.
         if (_source.Status() is not { } source) return null;
-        if (stage == Promoting && (!source.IsSealed || source.Stamp > InfoFields.NumberIn(order[^1])))
-            throw new SupersededException(Superseded);
         if (IsOpen(source) && (Ambient.UnixMs > _request.SealByUnixMs || _context.Cancellation.IsCancellationRequested)) throw NotBegun();
-        if (stage == Promoting && isRepetition && !ReconnectStandby()) return null;
         if (order is not ["FOLLOW", ..]) return order;
 
         // The standby gets another address of its source when a machine of that is lost.
         return _standby.Status() is { } standby ? [.. StandbySteps.Follow($"{_standby}", standby.Source).Arguments] : null;
     }
 
-    // A promotion waits in a node for the last changes. The cluster tool may open the source meanwhile, and closes no connection.
+    // A node would wait for them too, but would then open although the source has been opened meanwhile. False after an error.
+    private bool AwaitLastChanges(long lastStamp)
+    {
+        long deadlineMs = Ambient.NowMs + 1000L * Math.Max(_request.PatienceSeconds, LeastPatienceSeconds);
+        while (true)
+        {
+            StandbyStatus? standby = null;
+            bool isReady = Polling.Until(() => !LacksChanges(standby = _standby.Status()), RecheckMs, PollMs);
+            if (standby is null || !HoldsTokens() || _source.Status() is not { } source) return false;
+            // Older releases open the source without a token.
+            if (!source.IsSealed || source.Stamp > lastStamp) throw new SupersededException(Superseded);
+            if (isReady) return true;
+            if (Ambient.NowMs >= deadlineMs)
+            {
+                _log.Bad($"[ERR] {_standby}: The standby has the stamp {standby.Stamp}, and waits for {lastStamp}");
+                return false;
+            }
+
+            if (!ReconnectStandby()) return false;
+        }
+
+        // In any other state the node opens or refuses without a word from the source.
+        bool LacksChanges(StandbyStatus? status) =>
+            status is { IsWritable: false, Stamp: > 0, Cause: not "diverged" } && status.Stamp < lastStamp;
+    }
+
+    // A promotion can still wait for a failover. An older release may open the source meanwhile, and closes no connection.
     private void WithdrawStalePromotion()
     {
         if (_context.Operation.Stage == Promoting && IsSourceOpen()) RoleFence.CloseConnections(Machine, _request.Standby.Nodes);
@@ -117,16 +141,18 @@ internal sealed class SwitchWork : IDisposable
 
     private bool StoreToken(Side side, SwitchRegion region)
     {
-        string[] condition = region.Token is { } former ? ["IF", RoleFence.Entry, former] : ["IFNOT", RoleFence.Entry];
-        return side.Ask(out _, ["CLUSTER", "FACTS", "AMEND", "SET", RoleFence.Entry, _request.Token, .. condition])
+        string[] condition = region.Token is { } former ? ["IF", SwitchFence.Entry, former] : ["IFNOT", SwitchFence.Entry];
+        return side.Ask(out _, ["CLUSTER", "FACTS", "AMEND", "SET", SwitchFence.Entry, _request.Token, .. condition])
             && HoldsToken(side, region);
     }
+
+    private bool HoldsTokens() => HoldsToken(_standby, _request.Standby) && HoldsToken(_source, _request.Source);
 
     // False after an error, which is in the log.
     private bool HoldsToken(Side side, SwitchRegion region)
     {
-        if (!side.Ask(out Reply entries, "CLUSTER", "FACTS", "GET", RoleFence.Entry)) return false;
-        if (SwitchRequest.IsSuperseded(_context.Operation, region.Id, entries.Find(RoleFence.Entry)?.Text))
+        if (!side.Ask(out Reply entries, "CLUSTER", "FACTS", "GET", SwitchFence.Entry)) return false;
+        if (SwitchRequest.IsSuperseded(_context.Operation, region.Id, entries.Find(SwitchFence.Entry)?.Text))
             throw new SupersededException(Superseded);
         return true;
     }
@@ -165,7 +191,7 @@ internal sealed class SwitchWork : IDisposable
     private Side SideOf(SwitchRegion region, HashSet<string> liveHosts) => new(region.Entrance, _options, _log)
     {
         Entrances = [.. region.Entrances.OrderBy(at => (!liveHosts.Contains(at.Host), at.Host == Machine.Settings.Address))],
-        ClientName = RoleFence.ClientName,
+        ClientName = SwitchFence.ClientName,
     };
 
     private (string Name, bool IsOwn)? RegionAt(string address) =>

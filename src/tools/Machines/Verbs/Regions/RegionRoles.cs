@@ -4,6 +4,7 @@ using System.Linq;
 using System.Net;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -109,7 +110,7 @@ internal sealed class RegionRoles
     public Endpoint[] NodesOf(KnownRegion region) => ViewOf(region)?.KnownNodes ?? [];
 
     public SwitchRegion ForSwitch(KnownRegion region) => new(
-        region.Id, LabelOf(region), ClientPortOf(region), NodesOf(region), ViewOf(region)?.Entries.GetValueOrDefault(RoleFence.Entry));
+        region.Id, LabelOf(region), ClientPortOf(region), NodesOf(region), ViewOf(region)?.Entries.GetValueOrDefault(SwitchFence.Entry));
 
     /// <summary>The port for clients on the same machine.</summary>
     public Endpoint ClientPortOf(KnownRegion region)

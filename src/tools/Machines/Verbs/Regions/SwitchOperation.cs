@@ -26,7 +26,7 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
 
         int Submit(ApprovedSwitch approved)
         {
-            var request = new SwitchRequest(source, standby, approved.Stream, RoleFence.NewToken())
+            var request = new SwitchRequest(source, standby, approved.Stream, SwitchFence.NewToken())
             {
                 Via = tool.Request.Via is null && approved.Via == standby.Entrance ? null : approved.Via,
                 IsViaDefault = tool.Request.Via is null,
@@ -78,7 +78,9 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
         bool WasChecked(KnownRegion region) =>
             roles.StatusOf(region) is { IsWritable: true } && (roles.TakesWrites(region) || roles.CanSeal(roles.Subject, region));
         bool HasOpened(KnownRegion region) => present.StatusOf(region) is { IsWritable: true } && !WasChecked(region);
-        if (Array.Find(present.Others, HasOpened) is not { } rival) return;
+        bool IsOpening(KnownRegion region) =>
+            roles.StatusOf(region) is { State: StandbyState.Following } && SwitchFence.MayBeOpen(present.StatusOf(region));
+        if (Array.Find(present.Others, region => HasOpened(region) || IsOpening(region)) is not { } rival) return;
         throw new MachineException($"The region {present.Describe(rival)} has begun to take writes meanwhile. "
             + $"To finish the change of roles: {line.Typed($"switch {present.LabelOf(rival)}")}");
     }

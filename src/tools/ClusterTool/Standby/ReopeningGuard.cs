@@ -1,0 +1,81 @@
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// Applies the <see cref="SwitchFence"/> before the cluster tool opens a sealed source. The tool knows no regions, so it finds the
+/// standby at the address that the seal names.
+/// </summary>
+internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterRequest request, ClusterLog log)
+{
+    // A node waits for up to 8 s for a silent peer before it lists the nodes.
+    private static readonly CallTimeouts Timeouts = new(SwitchFence.TimeoutMs, ReplyMs: 10_000);
+
+    private readonly Endpoint? _standby = Endpoint.TryParse(seal.Successor, out Endpoint address) ? address : null;
+    private StandbyStatus? _shown;
+
+    /// <summary>Warns if the standby is open already. Returns null if no service can be running a switch from this source.</summary>
+    public static ReopeningGuard? Begin(Side source, StandbyStatus seal, ClusterRequest request, ClusterLog log)
+    {
+        var guard = new ReopeningGuard(source, seal, request, log);
+        if (seal.IsSuperseded || !guard.MayHaveToken()) return null;
+        guard._shown = guard.StandbyNow();
+        if (guard._shown is { IsWritable: true })
+            log.Warn($"[WARNING] The switch has promoted {seal.Successor}, so both sides will accept writes. {guard.WayOn}");
+        else if (SwitchFence.MayBeOpen(guard._shown))
+            log.Warn($"[WARNING] {seal.Successor} has stopped following, and may be about to accept writes. {guard.WayOn}");
+        return guard;
+    }
+
+    private string WayOn =>
+        $"To finish the switch instead: {log.Commands.Tool($"switch {source} {log.Commands.Word(seal.Successor)}")}";
+
+    /// <summary>Returns false, after printing an error, if the standby has come further than the operator has accepted.</summary>
+    public bool EndSwitches()
+    {
+        bool isRaised = Call(source.Endpoint, SwitchFence.RaiseCommand()).IsOk;
+        bool isSourceClosed = CloseConnections(source.Endpoint);
+        bool isStandbyClosed = _standby is not null && CloseConnections(_standby);
+        StandbyStatus? present = StandbyNow();
+        if (SwitchFence.MayBeOpen(present) && present?.State != _shown?.State)
+        {
+            log.Bad($"[ERR] The promotion of {seal.Successor} has begun meanwhile, so {source} stays sealed. {WayOn}");
+            return false;
+        }
+
+        if (!isRaised || !isSourceClosed || !isStandbyClosed || present is null)
+            log.Warn("[WARNING] Not all nodes have confirmed the end of the switch. Keep all clients away from the other side.");
+        return true;
+    }
+
+    // A worker stores its token before its first order. A release without the shared document rejects the command.
+    private bool MayHaveToken() => Call(source.Endpoint, "CLUSTER", "FACTS", "GET", SwitchFence.Entry) is var entries
+        && (entries.IsOk ? entries.Value.Find(SwitchFence.Entry) is not null : entries.Error.Code != FailureCode.Rejected);
+
+    // Null if it is silent. The address is meant for the source's nodes, and may lead this machine to another cluster.
+    private StandbyStatus? StandbyNow() =>
+        _standby is not null && Call(_standby, "CLUSTER", "STANDBY", "STATUS").Value is { } reply
+        && StandbyStatus.Of(name => reply.Find(name)?.Text) is { } status && status.Id == seal.SuccessorId ? status : null;
+
+    // Whether all nodes of that side have confirmed it.
+    private bool CloseConnections(Endpoint entrance)
+    {
+        if (Call(entrance, "CLUSTER", "STANDBY", "NODES").Value is not { } listed) return false;
+        List<bool> confirmations = Side.NodesIn(listed).Select(node => Ambient.Start(() => Close(node))).ToList()
+            .ConvertAll(Ambient.ResultOf);
+        return !confirmations.Contains(false);
+
+        bool Close(InfoFields node) => Endpoint.TryParse(node["address"] ?? "", out Endpoint at)
+            && Call(at, SwitchFence.CloseCommand()).IsOk;
+    }
+
+    private CallResult<Reply> Call(Endpoint node, params string[] command)
+    {
+        using var client = new NodeClient([node], request.Credentials, Timeouts);
+        return client.Call(command);
+    }
+}
