@@ -41,7 +41,11 @@ public sealed class RotationOperationTests
 
     [Theory, Trait("stage", "soak")]
     [InlineData(SingleShard, false, Password, 2)]
+    [InlineData(SingleShard, true, Password, 2)]
+    [InlineData(Sharded, false, Password, 2)]
     [InlineData(Sharded, true, Password, 2)]
+    [InlineData(SingleShard, false, MachineSecrets.Authority, 1)]
+    [InlineData(Sharded, true, MachineSecrets.Authority, 1)]
     [InlineData(Sharded, false, MachineSecrets.Authority, 1)]
     [InlineData(SingleShard, true, MachineSecrets.Authority, 1)]
     public void The_old_value_stays_until_the_finish(string shape, bool losesMachine, string name, int rounds) => Play(machines =>
@@ -120,6 +124,24 @@ public sealed class RotationOperationTests
         OperationFaults.Form(machines, SingleShard);
         BeginUntil(machines, "rotate password", 1).Terminal.Kill();
         Assert.Contains("has changed while this command waited", machines.Type(2, "rotate password --finish"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_finish_in_any_region_asks_until_the_new_password_is_printed() => Play(static machines =>
+    {
+        const string Finish = "rotate password --finish", Warning = "no new password";
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        Lose(machines, BeginUntil(machines, "rotate password", 1), losesMachine: false);
+        foreach (int number in (int[])[2, 5])
+            Assert.Contains(Warning, AssertExit(1, LeavingTests.AtTerminal(machines, number, "no", Finish)));
+        Assert.Equal(2, Accepted(machines, 2, Password).Length);
+        Assert.Contains(Accepted(machines, 2, Password)[0], machines.Type(5, "rotate password"));
+        Assert.DoesNotContain(Warning, machines.Type(2, Finish));
+
+        Lose(machines, BeginUntil(machines, "rotate password", 1), losesMachine: false);
+        Assert.Contains(Warning, machines.Type(2, Finish));
+        Assert.Single(Accepted(machines, 2, Password));
+        Assert.DoesNotContain(Warning, machines.Type(2, Finish));
     });
 
     // The one in use comes first.

@@ -45,21 +45,24 @@ internal static class RotateCommand
         AuditLog.Write(machine, $"began 'rotate {string.Join(' ', arguments)}'");
         string[] names = name == "secrets" ? Rotation.Internal : [name];
         RotationRounds rounds = ChooseRounds(line, node, names);
-        string? ending = rounds == RotationRounds.Finish ? CheckFinish(line, node, name) : null;
+        string? ending = rounds == RotationRounds.Finish ? CheckFinish(line, node, name, change.Ledger) : null;
 
         var request = new RotationRequest(names, rounds, change.Ledger.Claim, Ledger.Hash(change.Ledger.Generation), AuditLog.Operator);
+        bool printsPassword = rounds is RotationRounds.Switch or RotationRounds.SwitchAnew;
         var run = new OperationRun(line, node, line.Log(line.Commands))
         {
             // Only this command prints the new password, so it stays until the work has stopped or ended.
-            OnInterrupt = rounds is RotationRounds.Switch or RotationRounds.SwitchAnew ? OnInterrupt.Cancel : OnInterrupt.Detach,
+            OnInterrupt = printsPassword ? OnInterrupt.Cancel : OnInterrupt.Detach,
         };
         Operation operation = request.StoredIn(run.New(OperationKind.Rotation, arguments)).SignedBy(machine);
         EarlierOperations.Replace(line, node, it => it.Kind == OperationKind.Rotation && RotationRequest.NamesIn(it).SequenceEqual(names));
+        if (printsPassword) UnprintedPassword.Mark(machine, node, request);
         // Without the ledger's versions, no other worker could tell which rounds are done.
         if (run.Run(change.IsUnsealed ? operation with { Place = OperationPlace.Terminal } : operation) is not 0 and var exitCode)
             return exitCode;
 
         line.Print(ending ?? Conclusion(line, name, rounds));
+        if (printsPassword) UnprintedPassword.Clear(machine, node);
         if (rounds == RotationRounds.Finish && name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
         return 0;
     }
@@ -114,7 +117,7 @@ internal static class RotateCommand
     }
 
     // Returns what is printed after the last round.
-    private static string CheckFinish(CommandLine line, NodeSession node, string name)
+    private static string CheckFinish(CommandLine line, NodeSession node, string name, Ledger ledger)
     {
         MachineDirectory machine = line.Machine;
         string begin = line.Typed($"rotate {name}");
@@ -129,6 +132,10 @@ internal static class RotateCommand
             if (UserPasswords.HasOnlyFormer(machine, node))
                 throw new MachineException($"The new password has been revoked, so clients would have no password. First run '{begin}'.");
             result = $"The new password has been revoked, so only those that were set by hand remain. To replace them, run '{begin}'.";
+        }
+        else if (name == MachineSecrets.Password && UnprintedPassword.IsMarked(machine, node, ledger))
+        {
+            ConfirmUnprintedPassword(line);
         }
 
         return result;
