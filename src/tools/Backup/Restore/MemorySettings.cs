@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Durability;
 
 namespace Hexad.Backup;
@@ -13,6 +14,11 @@ namespace Hexad.Backup;
 public static class MemorySettings
 {
     internal const string Limit = "option:maxmemory", Backlog = "option:repl-backlog-size";
+
+    /// <summary>Both in a reply to CONFIG GET; null if one is missing, or is no size.</summary>
+    public static (long LimitBytes, long BacklogBytes)? In(Reply options) =>
+        InfoFields.NumberIn(options.Find("maxmemory")?.Text) is long limitBytes and >= 0
+        && InfoFields.NumberIn(options.Find("repl-backlog-size")?.Text) is long backlogBytes and >= 0 ? (limitBytes, backlogBytes) : null;
 
     /// <summary>Sets both in a payload of CLUSTER SETTINGS. An unreadable one stays as it is, and the node reports it.</summary>
     public static byte[] With(byte[] settings, long limitBytes, long backlogBytes)
@@ -34,9 +40,10 @@ public static class MemorySettings
             log.Warn($"*** The cluster keeps its own maxmemory, since a shard uses more than the backup's {savedBytes} bytes.");
         }
 
-        return map.Nodes[0].Ask(out Reply own, "CONFIG", "GET", "maxmemory", "repl-backlog-size")
-            ? With(saved, CNumber.Integer(own.Find("maxmemory")!.Text), CNumber.Integer(own.Find("repl-backlog-size")!.Text))
-            : null;
+        if (!map.Nodes[0].Ask(out Reply own, "CONFIG", "GET", "maxmemory", "repl-backlog-size")) return null;
+        if (In(own) is var (limitBytes, backlogBytes)) return With(saved, limitBytes, backlogBytes);
+        log.Bad($"[ERR] {map.Nodes[0].Address} has not reported its memory limits.");
+        return null;
     }
 
     private static long? UsedBytesOf(ClusterNode primary) =>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json;
 
@@ -25,8 +26,20 @@ internal static class OperationResult
     public static void Replay(string result, ClusterReport report, CommandText commands)
     {
         if (result == "") return;
-        using var document = JsonDocument.Parse(result);
-        JsonElement root = document.RootElement;
+        try
+        {
+            using var document = JsonDocument.Parse(result);
+            Replay(document.RootElement, report, commands);
+        }
+        catch (Exception e)
+            when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException)
+        {
+            throw new MachineException($"The operation has ended, but its result cannot be read: {e.Message}");
+        }
+    }
+
+    private static void Replay(JsonElement root, ClusterReport report, CommandText commands)
+    {
         report.Steps.AddRange(root.GetProperty("plan").EnumerateArray().Select(StepOf));
         report.DoneSteps += root.GetProperty("done_steps").GetInt32();
         report.Results.AddRange(root.GetProperty("result").EnumerateArray().Select(FactsOf));

@@ -148,8 +148,8 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     {
         MachineSettings own = machine.Settings;
         Reply sizes = _nodes.Call(source, "CONFIG", "GET", "maxmemory", "repl-backlog-size");
-        long sourceBytes = CNumber.Integer(sizes.Find("maxmemory")!.Text);
-        long backlogBytes = CNumber.Integer(sizes.Find("repl-backlog-size")!.Text);
+        (long sourceBytes, long backlogBytes) = MemorySettings.In(sizes)
+            ?? throw new MachineException($"{source} has not reported its memory limits.");
         // A standby must hold all that its source holds, so its backlog is never the larger one.
         if (own.IsSingleShard || backlogBytes == MachineSettings.BacklogBytesFor(sourceBytes))
             backlogBytes = Math.Min(backlogBytes, own.BacklogBytes);
