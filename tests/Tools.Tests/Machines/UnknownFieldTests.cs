@@ -29,11 +29,11 @@ public sealed class UnknownFieldTests
         ["cut-over"] = ($"closing - 0 source:1 member:2 {Field}",
             static text => $"{CutOverRecord.Parse(text)! with { Phase = CutOverPhase.Reopening }}"),
         ["ledger"] = ($"{Line}\n", static text => Ledger.Parse(text).Claimed().Encode()),
-        ["received ledger"] = ($"{Line}\n", static text => Ledger.Empty.Merge(Ledger.Parse(text)).Encode()),
+        ["merged ledger"] = ($"{Line}\n", static text => Ledger.Empty.Merge(Ledger.Parse(text)).Encode()),
         ["pin"] = ($"pin {new string('a', 128)} c id 10.1.0.1:16379 1 pinned 0 a b {Field}\n",
             static text => Ledger.Parse(text).Revoke(static _ => true).Encode()),
         ["changed secret"] = ($"secret password  1.1.1 old   {Field}\n",
-            static text => Ledger.Parse(text).Claimed().With(new SecretEntry("password", "", "new")).Encode()),
+            static text => Ledger.Parse(text).Claimed().With(new SecretEntry("password", "", "old", Next: "new")).Encode()),
         ["adopted secret"] = ($"secret password  1.1.1 old   {Field}\n",
             static text => Ledger.Parse(text).WithValues(static it => new SecretEntry(it.Name, "", "new")).Encode()),
         ["region"] = ($"id east reader follow {Field}", static text => (RegionProfile.Parse(text, "") with { Name = "west" }).Encode()),
@@ -57,6 +57,18 @@ public sealed class UnknownFieldTests
         // A second change must not repeat the field.
         Assert.Single(change(changed)!.Split(Field).Skip(1));
     }
+
+    [Fact]
+    public void Unknown_lines_of_a_ledger_do_not_pass_between_machines()
+    {
+        Ledger own = Ledger.Parse($"{Line}\n");
+        Assert.DoesNotContain(Field, own.EncodeFor("c"));
+        Assert.Equal(own.Encode(), own.Merge(Ledger.ParseReceived("shade color=red\n")).For("c").Encode());
+    }
+
+    [Fact]
+    public void A_new_secret_does_not_inherit_the_unknown_words_of_the_old_one() => Assert.DoesNotContain(Field,
+        Ledger.Parse($"secret password  1.1.1 old   {Field}\n").Claimed().With(new SecretEntry("password", "", "new")).Encode());
 
     private static string? VoidStep(string status)
     {

@@ -42,7 +42,7 @@ internal sealed record Ledger
 
     private string[] ReplacedGenerations { get; init; } = [];
 
-    // Those of later releases. A merge keeps the lines of both sides, since only those releases can tell which is newer.
+    // Those of later releases. They stay in this machine's file, since only those releases know who may get one, and which is newer.
     private string[] UnknownLines { get; init; } = [];
 
     private long HighestClaim => Secrets.Select(static secret => secret.Version.Claim).Append(Claim.Claim).Max();
@@ -74,7 +74,7 @@ internal sealed record Ledger
     /// <summary>Also refuses counters above the clock's milliseconds. That limit keeps rising, so no sender can use them up.</summary>
     public static Ledger ParseReceived(string text)
     {
-        Ledger ledger = Parse(text);
+        Ledger ledger = Parse(text) with { UnknownLines = [] };
         return ledger.AllPins.Select(static pin => pin.Revision).Append(ledger.HighestClaim).Max() <= Ambient.UnixMs
             ? ledger : throw new MachineException("A version of the secrets is impossibly high.");
     }
@@ -83,6 +83,9 @@ internal sealed record Ledger
         + string.Concat(AllPins.Select(static pin => $"pin {pin.Encode()}\n"))
         + string.Concat(Secrets.Select(static secret => $"secret {secret.Encode()}\n"))
         + string.Concat(UnknownLines.Select(static line => $"{line}\n"));
+
+    /// <summary>What is sent to a machine of this cluster.</summary>
+    public string EncodeFor(string cluster) => (For(cluster) with { UnknownLines = [] }).Encode();
 
     /// <summary>Without the secrets of other regions.</summary>
     public Ledger For(string cluster) => this with { Secrets = [.. Secrets.Where(secret => secret.IsFor(cluster))] };
@@ -104,7 +107,7 @@ internal sealed record Ledger
     /// <summary>With a claim that is after all versions so far.</summary>
     public Ledger Claimed(int rotation = 0) => this with { Claim = SecretVersion.First(HighestClaim + 1, rotation) };
 
-    /// <summary>With these secrets, as the next step of the present claim.</summary>
+    /// <summary>With these secrets, as the next step of the present claim. Unknown words end with the value in use.</summary>
     public Ledger With(params IEnumerable<SecretEntry> secrets)
     {
         SecretVersion version = Claim with { Step = Claim.Step + 1 };
@@ -112,7 +115,7 @@ internal sealed record Ledger
         {
             Version = version,
             Used = secret.Used.TrimEnd('\n'),
-            UnknownWords = Find(secret.Name, secret.Region)?.UnknownWords ?? "",
+            UnknownWords = Find(secret.Name, secret.Region) is { } old && old.Used == secret.Used.TrimEnd('\n') ? old.UnknownWords : "",
         });
         return this with { Claim = version, Secrets = Latest(changed.Concat(Secrets)) };
     }

@@ -113,7 +113,7 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
     private static MachineException Strange(Endpoint service) => new($"{service.Host} has sent an unknown reply.");
 
     private bool NeedsAnotherPass(Contact contact) => contact is { Ledger: { } theirs, Pin: { } pin }
-        ? theirs.Encode() != Ledger.For(pin.Cluster).For(machine.Settings.Cluster).Encode()
+        ? theirs.Encode() != Ledger.For(pin.Cluster).EncodeFor(machine.Settings.Cluster)
         : contact.State is ContactState.Stranger or ContactState.Refused;
 
     private Contact Take(Contact contact, Ledger sent)
@@ -170,7 +170,7 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
             return new Contact(service, pin is null ? ContactState.Stranger : ContactState.Refused, e.Message);
         }
 
-        return CallSealed(Ask, service, theirKey, [SealedProtocol.Merge, ledger.For(pin.Cluster).Encode()]) is [var theirs, ..]
+        return CallSealed(Ask, service, theirKey, [SealedProtocol.Merge, ledger.EncodeFor(pin.Cluster)]) is [var theirs, ..]
             ? new Contact(service, ContactState.Reached) { Pin = pin, Ledger = Ledger.ParseReceived(theirs) } : throw Strange(service);
     }
 

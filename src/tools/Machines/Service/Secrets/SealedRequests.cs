@@ -79,7 +79,7 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
                 RequirePin(ledger, caller.Key);
                 return ledger.Merge(received);
             });
-            return [merged.For(RequirePin(merged, caller.Key).Cluster).Encode()];
+            return [merged.EncodeFor(RequirePin(merged, caller.Key).Cluster)];
         }
         finally
         {
