@@ -83,7 +83,7 @@ public sealed class SwitchOperationTests
     {
         SimulatedRegionTests.FormPair(machines, shape);
         var paused = PausedWorker.Begin(machines, West, ToWest, "PROMOTE");
-        machines.Type(East, OpenEast);
+        Assert.DoesNotContain("Not all nodes", machines.Type(East, OpenEast));
         paused.Resume();
         Assert.False(IsOpen(machines, West));
         Assert.Contains("A later command", AssertExit(1, paused.Terminal));

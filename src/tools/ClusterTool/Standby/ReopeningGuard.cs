@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
@@ -12,10 +11,10 @@ namespace Hexad.ClusterTool;
 /// </summary>
 internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterRequest request, ClusterLog log)
 {
-    // A node waits for up to 8 s for a silent peer before it lists the nodes.
-    private static readonly CallTimeouts Timeouts = new(SwitchFence.TimeoutMs, ReplyMs: 10_000);
+    // The login of a machine goes only to an address that a command line could name too.
+    private readonly Endpoint? _standby = Endpoint.TryParse(seal.Successor, out Endpoint address)
+        && request.Credentials.Machine?.Covers([source.Endpoint, address]) != false ? address : null;
 
-    private readonly Endpoint? _standby = Endpoint.TryParse(seal.Successor, out Endpoint address) ? address : null;
     private StandbyStatus? _shown;
 
     /// <summary>Warns if the standby is open already. Returns null if no service can be running a switch from this source.</summary>
@@ -64,18 +63,15 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
     // Whether all nodes of that side have confirmed it.
     private bool CloseConnections(Endpoint entrance)
     {
-        if (Call(entrance, "CLUSTER", "STANDBY", "NODES").Value is not { } listed) return false;
-        List<bool> confirmations = Side.NodesIn(listed).Select(node => Ambient.Start(() => Close(node))).ToList()
-            .ConvertAll(Ambient.ResultOf);
-        return !confirmations.Contains(false);
-
-        bool Close(InfoFields node) => Endpoint.TryParse(node["address"] ?? "", out Endpoint at)
-            && Call(at, SwitchFence.CloseCommand()).IsOk;
+        using ClusterNode? first = NodeLoader.LoadAny(entrance, request.Credentials, out _);
+        if (first is null) return false;
+        var calls = first.AllEndpoints().Select(node => Ambient.Start(() => Call(node, SwitchFence.CloseCommand()))).ToList();
+        return calls.ConvertAll(Ambient.ResultOf).TrueForAll(static result => result.IsOk);
     }
 
     private CallResult<Reply> Call(Endpoint node, params string[] command)
     {
-        using var client = new NodeClient([node], request.Credentials, Timeouts);
+        using var client = new NodeClient([node], request.Credentials, new CallTimeouts(SwitchFence.TimeoutMs));
         return client.Call(command);
     }
 }
