@@ -227,6 +227,8 @@ public sealed class SwitchOperationTests
     private static void AssertEastWrites(SimulatedMachines machines)
     {
         foreach (int number in (int[])[East, West]) machines.Type(number, "status --wait 60");
-        Assert.Equal((true, false), (IsOpen(machines, East), IsOpen(machines, West)));
+        // For a second after the notice of a seal, a node may still disconnect writers.
+        Assert.True(Polling.Until(() => IsOpen(machines, East), 2000, 250));
+        Assert.False(IsOpen(machines, West));
     }
 }
