@@ -37,9 +37,9 @@ def check_jobs(writers: dict[str, Writer], workers: list[Worker]) -> bool:
     for worker in workers:
         runs = Counter(number for number, _ in worker.successes)
         lost = lost_by(worker, writers[worker.name])
-        by_client = set(worker.restored[:failed_acknowledgements(worker)])
+        by_client = sorted({number for number in worker.restored if runs[number] > 1})[:failed_acknowledgements(worker)]
         repeated = [number for number, count in (runs - Counter(by_client)).items() if count > 1]
-        print(f"{worker.title:20}{len(runs):6} jobs, lost: {lost}, repeated: {repeated}, put back by the client: {worker.restored}")
+        print(f"{worker.title:20}{len(runs):6} jobs, lost: {lost}, repeated: {repeated}, repeated by the client: {by_client}")
         faults += lost + repeated
     return not faults
 
