@@ -3,6 +3,7 @@ using System.Linq;
 using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Core;
 using Xunit;
 using static Hexad.Tools.Tests.RestoreScene;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -55,7 +56,7 @@ public sealed class RestoreConflictTests
             machines.Type(1, $"{exact} --yes {other}", exitCode: 1);
         machines.Type(1, $"{exact} --yes --database 1");
         Assert.Equal("wrong 1 0", CallAll(scene, "get key:1|get later|-n 1 dbsize"));
-        machines.Type(1, $"{exact} --yes --only-slots {scene.Call("-p 6380 cluster keyslot key:1")}");
+        machines.Type(1, $"{exact} --yes --only-slots {SlotIndex.Of("key:1"u8)}");
         Assert.Equal("saved 1", CallAll(scene, "get key:1|get later"));
         machines.Type(1, $"{exact} --yes");
         Assert.Equal((KeyCount, $"{KeyCount}"), (scene.CountOf("saved"), scene.Call("dbsize")));
