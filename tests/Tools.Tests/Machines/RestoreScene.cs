@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using System.Linq;
 using System.Text;
 using System.Threading;
@@ -46,6 +47,17 @@ internal sealed class RestoreScene
 
     private static string[] Keys => [.. Enumerable.Range(0, KeyCount).Select(static i => $"key:{i}")];
 
+    public static void RunOn(SimulatedMachines machines, int number, Action action)
+    {
+        SimulatedMachines.AssertExit(0, new VirtualTool(machines.World, Run) { Machine = machines[number] });
+
+        int Run(Stream _)
+        {
+            action();
+            return 0;
+        }
+    }
+
     public string Call(string command) => _machines.Type(2, $"cli -e {command}");
 
     public void SetAll(string value) => Call($"mset {string.Join(' ', Keys.Select(key => $"{key} {value}"))}");
@@ -66,6 +78,12 @@ internal sealed class RestoreScene
             RestoreStage.Settings => ("SETTINGS\r\n$6\r\nIMPORT", 0),
             _ => throw new ArgumentOutOfRangeException(nameof(stage)),
         };
+        return BeginAndHold(command, words, skippedCount);
+    }
+
+    /// <summary>The same for a request with these words, after a number of such requests.</summary>
+    public VirtualTool BeginAndHold(string command, string words, int skippedCount)
+    {
         _machines.World.HexadStarted += Watch;
         VirtualTool verb = _machines.Begin(1, command);
         Ambient.Host!.Wait(() => _isHeld || verb.HasEnded, PatienceMs);

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Text.Json;
 
 using Hexad.ClusterTool;
@@ -24,8 +25,20 @@ internal static class OperationResult
     public static void Replay(string result, ClusterReport report, CommandText commands)
     {
         if (result == "") return;
-        using var document = JsonDocument.Parse(result);
-        JsonElement root = document.RootElement;
+        try
+        {
+            using var document = JsonDocument.Parse(result);
+            Replay(document.RootElement, report, commands);
+        }
+        catch (Exception e)
+            when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException)
+        {
+            throw new MachineException($"The operation has ended, but its result cannot be read: {e.Message}");
+        }
+    }
+
+    private static void Replay(JsonElement root, ClusterReport report, CommandText commands)
+    {
         ReportDocument.Read(root, report, commands);
         if (!root.TryGetProperty("error", out JsonElement error)) return;
         ErrorCode code = Codes.Parse<ErrorCode>(error.GetProperty("code").GetString()) ?? ErrorCode.Failed;

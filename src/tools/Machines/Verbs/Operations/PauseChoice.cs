@@ -35,7 +35,11 @@ internal sealed class PauseChoice(CommandLine line, NodeSession node, ClusterLog
     public bool AddTo(RestoreAttempt attempt)
     {
         if (new PausedNodes(line.Machine, node).WhyUnable() is { } reason)
-            throw new MachineException($"{reason} Upgrade it first, or stop the applications and restore without a pause.");
+        {
+            throw new MachineException($"{reason} Upgrade it first, or stop the applications and restore without a pause: "
+                + "with --keep-conflicts in place of --merge, or --pattern '*' --delete-keys in place of --exact.");
+        }
+
         if (DurationOf(attempt) is not { } duration) return false;
         attempt.Announce("pause-clients", $"Pause applications until the restore is complete, for {duration}");
         return true;
