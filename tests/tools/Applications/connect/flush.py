@@ -116,7 +116,9 @@ def play(options: argparse.Namespace, machines: list[Machine]) -> None:
     start = time.monotonic()
     print(restore_through_crash(machines, command) if options.crash else machine.hexad(*command))
     print(f"The command has taken {time.monotonic() - start:.1f} s.")
-    machine.hexad("status", "--wait", "120")
+    # The manager stays idle for up to three minutes after a killed restore.
+    if not options.crash:
+        machine.hexad("status", "--wait", "120")
     await_progress(writers, [*writers.values(), *workers], "go on after the restore")
 
     stop_writers(writers)
