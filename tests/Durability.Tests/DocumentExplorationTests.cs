@@ -63,6 +63,22 @@ public sealed class DocumentExplorationTests
     }
 
     [Fact]
+    public void After_a_takeover_the_last_machine_confirms_alone_until_the_others_return()
+    {
+        Holder[] all = [.. Enumerable.Range(0, 3).Select(static n => new Holder(Exploration.Ids.Node(n), $"{n}"))];
+        NodeId[] ids = Array.ConvertAll(all, static holder => holder.Node);
+        HashSet<NodeId> last = [ids[0]], lost = [ids[1], ids[2]];
+        var holders = new Holders([.. all], []);
+        Assert.Null(holders.AfterTakeover(all, ids[2..].ToHashSet()));
+        holders = holders.AfterTakeover(all, lost)!;
+        Assert.Null(holders.Next(all, last, lost));
+        Assert.True(holders.Confirm(last, ids));
+        Assert.False(holders.Admit(lost, ids));
+        while (holders.Next(all, ids.ToHashSet(), new HashSet<NodeId>()) is { } next) holders = next;
+        Assert.False(holders.Confirm(last, ids));
+    }
+
+    [Fact]
     public void Before_the_first_list_of_holders_a_node_admits_clients_when_it_has_compared_with_all_members()
     {
         NodeId[] ids = [.. Enumerable.Range(1, 4).Select(static number => new NodeId(HexId.FromRandom((ulong)number, 0, 0)))];

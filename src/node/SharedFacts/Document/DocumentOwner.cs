@@ -51,13 +51,15 @@ internal sealed class DocumentOwner(
     private bool HasSlot => stream.Generation > 0 && cluster.Machine.Slots.IsMine(new SlotIndex(0)) && !node.IsLoading
         && serving.Commit.Gate is { IsOn: true, MayServe: true };
 
+    private Holder[] Members => [.. calls.Members().Select(static member => new Holder(member.Id, member.Machine))];
+
+    private HashSet<NodeId> Silent => [.. calls.Members().Where(static member => member.IsMissing).Select(static member => member.Id)];
+
     public void Upkeep()
     {
         Gather();
         if (!MayWrite || !SettingEntries.AreShared(Latest)) return;
-        Holder[] members = [.. calls.Members().Select(static member => new Holder(member.Id, member.Machine))];
-        HashSet<NodeId> silent = [.. calls.Members().Where(static member => member.IsMissing).Select(static member => member.Id)];
-        if (Holders.Of(Latest).Next(members, _withHolders, silent) is { } next) Write(new() { [Holders.Entry] = next.Encode() });
+        if (Holders.Of(Latest).Next(Members, _withHolders, Silent) is { } next) Write(new() { [Holders.Entry] = next.Encode() });
     }
 
     /// <summary>Takes the report of a node. It has a higher version if this node knew of no document at a recovery.</summary>
@@ -120,9 +122,20 @@ internal sealed class DocumentOwner(
         _stage = HasSlot && (isWhole || (haveAllAnswered && MayAppend)) ? Stage.Deciding : Stage.Idle;
         if (_stage == Stage.Idle) return;
         // This supersedes what the lost shard has given only to nodes that are down.
-        if (!isWhole && Latest.Version != default) stream.Append(Latest.Next(stream.Floor));
+        if (!isWhole && Latest.Version != default) stream.Append(Successor());
         CountHoldersAnew();
         if (Latest != copy.Document) TakeWhenCommitted(Latest);
+    }
+
+    // Without their own majority, the survivors could neither revoke a user nor lower a limit that keeps them from serving.
+    private SharedDocument Successor()
+    {
+        (DocumentVersion floor, DocumentVersion last) = (stream.Floor, Latest.Version);
+        // A move raises the generation by one, and ADDSLOTS TAKEOVER by more.
+        bool followsTakeover = floor.TakeoverTime > last.TakeoverTime || floor.Generation > last.Generation + 1;
+        SharedDocument next = Latest.Next(floor);
+        return followsTakeover && Holders.Of(next).AfterTakeover(Members, Silent) is { } survivors
+            ? next.With(new Dictionary<string, string?> { [Holders.Entry] = survivors.Encode() }) : next;
     }
 
     private void CountHoldersAnew()

@@ -8,6 +8,7 @@
 //   {old} ─▶ {new, old}: both count ─ a majority of each has stored that ─▶ {new}
 //
 // A silent machine gives up its vote in that way while three others have one. So four machines survive two losses, one after the other.
+// Only an operator's takeover skips the joint step, since it declares that the silent machines do not run.
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
@@ -66,13 +67,25 @@ public sealed record Holders(ImmutableArray<Holder> Current, ImmutableArray<Hold
         if (!Former.IsEmpty) return new Holders(Current, []);
         if (Current.IsEmpty && !remaining.All(stored.Contains)) return null;
         ImmutableArray<Holder> wanted = WithoutSilentVotes(
-            [.. members.Where(it => listed.Contains(it.Node) || stored.Contains(it.Node)).OrderBy(static it => it.Node)], silent);
+            [.. members.Where(it => listed.Contains(it.Node) || stored.Contains(it.Node)).OrderBy(static it => it.Node)], silent,
+            Current.IsEmpty ? FewestVotes : Math.Min(FewestVotes, MachinesOf(Current).Count()));
         return wanted.IsEmpty || wanted.SequenceEqual(Current) ? null : new Holders(wanted, Current);
     }
 
+    /// <summary>The list in which only the survivors of a takeover vote; null if they are a majority already.</summary>
+    public Holders? AfterTakeover(IReadOnlyCollection<Holder> members, IReadOnlySet<NodeId> silent)
+    {
+        HashSet<NodeId> remaining = [.. members.Select(static it => it.Node)];
+        if (HaveMajorities(remaining.Except(silent).ToHashSet(), remaining.Contains)) return null;
+        Holder[] listed = [.. members.Where(member => Current.Any(it => it.Node == member.Node)).OrderBy(static it => it.Node)];
+        return listed.All(it => silent.Contains(it.Node)) ? null : new Holders(WithoutSilentVotes(listed, silent, fewestVotes: 1), []);
+    }
+
+    private static IEnumerable<IGrouping<string, Holder>> MachinesOf(ImmutableArray<Holder> list) =>
+        list.Where(static holder => holder.Machine != NoVote).GroupBy(static holder => holder.Machine);
+
     private static long VotesOf(ImmutableArray<Holder> list, Func<NodeId, bool> counts) =>
-        list.Where(static holder => holder.Machine != NoVote).GroupBy(static holder => holder.Machine)
-            .Sum(machine => Vote / machine.Count() * machine.Count(it => counts(it.Node)));
+        MachinesOf(list).Sum(machine => Vote / machine.Count() * machine.Count(it => counts(it.Node)));
 
     private static ImmutableArray<Holder> Read(ref FieldReader fields)
     {
@@ -89,11 +102,11 @@ public sealed record Holders(ImmutableArray<Holder> Current, ImmutableArray<Hold
     private static FieldWriter Write(FieldWriter fields, ImmutableArray<Holder> list) =>
         list.Aggregate(fields.Number(list.Length), static (written, holder) => written.Text($"{holder.Node}").Utf8Text(holder.Machine));
 
-    private ImmutableArray<Holder> WithoutSilentVotes(Holder[] holders, IReadOnlySet<NodeId> silent)
+    private ImmutableArray<Holder> WithoutSilentVotes(Holder[] holders, IReadOnlySet<NodeId> silent, int fewestVotes)
     {
         HashSet<string> voting = [.. holders.Where(it => !silent.Contains(it.Node)).Select(static it => it.Machine)];
         foreach (Holder holder in holders.Intersect(Current).Concat(holders))
-            if (voting.Count < FewestVotes) voting.Add(holder.Machine);
+            if (voting.Count < fewestVotes) voting.Add(holder.Machine);
         return [.. holders.Select(it => voting.Contains(it.Machine) ? it : it with { Machine = NoVote })];
     }
 

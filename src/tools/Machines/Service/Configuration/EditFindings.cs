@@ -13,6 +13,13 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
 {
     private const string SetUpOnly = "It only counts when a cluster is set up.";
 
+    // What nodes, the service and the recoveries send. They connect as clients, so they know only the original names.
+    private static readonly string[] NeededCommands =
+    [
+        "ACL", "AUTH", "CLIENT", "CLUSTER", "CONFIG", "DUMP", "FUNCTION", "INFO", "PING", "PSYNC", "REPLCONF", "RESTORE", "SCAN", "SELECT",
+        "UNLINK",
+    ];
+
     private readonly RunningOptions _running = new(check.Machine);
 
     private MachineDirectory Machine => check.Machine;
@@ -85,7 +92,8 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
 
     private Finding? OfLine(NodeConfiguration node, ConfigLine line)
     {
-        if (ConfigText.Words(line.Text) is not [var name and not ("include" or NodeConfiguration.Renames), ..]) return null;
+        if (ConfigText.Words(line.Text) is [NodeConfiguration.Renames, var command, ..]) return OfRename(line, command.ToUpperInvariant());
+        if (ConfigText.Words(line.Text) is not [var name and not "include", ..]) return null;
         (string place, OptionRow? row) = (NodeConfiguration.PlaceOf(line), NodeOptions.Find(name));
         // CONFIG REWRITE copies the users, the secrets and the arguments of the service. Those lines are no edits.
         bool mayBeCopy = line.Path == node.File
@@ -110,6 +118,11 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
         return Ignored(place, name, $"The cluster stores this option, with the value '{stored}'.",
             "Delete the line. To change all nodes: " + ConfigSet(row.Name, value));
     }
+
+    private Finding? OfRename(ConfigLine line, string command) => !NeededCommands.Contains(command) ? null
+        : Finding.Note(FindingCode.WeakSetting, NodeConfiguration.Renames,
+            $"On {Accepted.Address}, {NodeConfiguration.PlaceOf(line)} renames {command}.", "A recovery can fail without that command.",
+            "Delete the line, and restart the service. Deny the command to the applications' users instead.");
 
     private Finding? OfChange(NodeConfiguration node, string name)
     {

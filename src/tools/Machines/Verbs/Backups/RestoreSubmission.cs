@@ -42,7 +42,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             Bucket = RestoreVerb.AccessTo(place, line),
         };
         if (!request.DryRun && RestoreOrder.Unfinished(node).FindLast(IsRunningAsTyped) is { } running)
-            return Submit(running, RestoreWork.Run);
+            return Conclude(Submit(running, RestoreWork.Run));
 
         Operation? forService = null;
         int exitCode = Read(request, (path, files) =>
@@ -60,6 +60,12 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         });
         // The temporary files are gone by now, so the service has their space.
         if (exitCode == 0 && forService is not null) exitCode = Submit(forService, RestoreWork.Run);
+        return Conclude(exitCode);
+    }
+
+    private int Conclude(int exitCode)
+    {
+        if (exitCode == 0) RecoveryCheck.Run(line);
         Array.ForEach(_flushWarnings, _log.Warn);
         return exitCode;
     }

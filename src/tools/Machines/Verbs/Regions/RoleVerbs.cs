@@ -82,6 +82,7 @@ internal static class RoleVerbs
         }
 
         tool.Log.Step($">>> The writes are to move from {roles.Describe(former)} to {roles.Describe(next)}.");
+        BackupCoverage.WarnBeforeSwitch(line, roles, former, tool.Log);
         line.ShowProgress("Switching");
         tool = tool with { Request = tool.Request with { Via = line.Value(Via.Name) } };
         string[] flags = tool.Request.Via is { } given ? [Via.Name, given] : [];
@@ -99,6 +100,7 @@ internal static class RoleVerbs
     {
         KnownRegion region = roles.Subject;
         if (exitCode != 0 && roles.StatusOf(region) is null) line.Print(LackOfShard(roles, region));
+        if (exitCode == 0) RecoveryCheck.Run(line, roles.NodeOf(region));
         if (exitCode != 0 || line.Has(NoFence.Name)) return exitCode;
         foreach (KnownRegion other in roles.Others.Where(it => roles.StatusOf(it) is { IsStandby: true } && roles.SourceOf(it) != region))
             line.Warn($"The standby {other.Name} does not follow {region.Name}. {NewCopy(line, roles, other, region)}");

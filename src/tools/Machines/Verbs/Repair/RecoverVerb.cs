@@ -27,6 +27,7 @@ internal static class RecoverVerb
         // A node that was isolated opens its port for clients a moment after it has reached a shard that serves.
         using var nodes = new LocalNodes(line.Machine);
         if (!Polling.Until(() => !nodes.AreIsolated, ReopenMs)) line.Warn("This machine's port for clients is still closed.");
+        RecoveryCheck.Run(line);
         line.Print($"Shards may still lack copies. Next, see which machines to start or replace: {line.Typed("status")}");
         return 0;
     }

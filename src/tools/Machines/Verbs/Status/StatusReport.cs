@@ -278,7 +278,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         }
     }
 
-    private IEnumerable<Finding> BackupProblems()
+    public IEnumerable<Finding> BackupProblems()
     {
         if (Backup is not { IsOn: true } backup)
         {

@@ -1,0 +1,70 @@
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+internal enum CoverageState
+{
+    None,
+
+    /// <summary>Its machine is down, it fails, or the cluster is a standby.</summary>
+    Stopped,
+
+    /// <summary>It has no recent restore point in the cluster's present history.</summary>
+    Behind,
+    Running,
+}
+
+/// <summary>Whether a write would reach a backup, with the sentences that say so.</summary>
+internal sealed record BackupCoverage(CoverageState State, string Text)
+{
+    private const string NotCovered = "new writes are NOT backed up";
+
+    public static BackupCoverage Of(CommandLine line, ManagedState state, BackupAssignment? backup)
+    {
+        InfoFields info = state.Cluster.Nodes[0].Info;
+        RegisteredReader[] current = [.. RegisteredReader.AllOf(info).Where(reader => reader.Stream == info["facts_stream"])];
+        if (backup is not { IsOn: true })
+        {
+            return current.Any(IsSeparateBackup) ? new(CoverageState.Running, "a separate service reads the new writes.")
+                : new(CoverageState.None, $"none, so {NotCovered}. To begin one: {line.Typed("backup s3://BUCKET/PREFIX")}");
+        }
+
+        ServiceHealth writer = ServiceHealth.Of(line.Machine, backup.Machine, line.Commands);
+        var report = new StatusReport(state, [], new Dictionary<string, ServiceHealth> { [backup.Machine] = writer }, backup, line.Commands);
+        if (report.IsStandby) return new(CoverageState.Stopped, "paused while this cluster is a standby.");
+        Finding? problem = report.BackupProblems().FirstOrDefault(static found => found.Severity > Severity.Note);
+        if (problem?.Code == FindingCode.BackupStopped)
+            return new(CoverageState.Stopped, $"{NotCovered}. {problem.Problem} {problem.Remedy}");
+        if (writer.IsFailing(DutyKind.Backup))
+            return new(CoverageState.Stopped, $"{NotCovered}, since it fails on {backup.Machine}. For the cause: {line.Typed("status")}");
+        return problem is null && backup.RestorableUntilMs(current) is { } untilMs
+            ? new(CoverageState.Running, $"new writes go to {backup.Place}. Its latest restore point is {TimeText.Of(untilMs)}.")
+            : new(CoverageState.Behind, $"{NotCovered} until {backup.Place} has caught up. To wait: {line.Typed("status --wait")}");
+    }
+
+    /// <summary>Precedes the question of a switch. Each region has its own backup, which runs only while it takes the writes.</summary>
+    public static void WarnBeforeSwitch(CommandLine line, RegionRoles roles, KnownRegion former, ClusterLog log)
+    {
+        KnownRegion next = roles.Subject;
+        if (AssignmentOf(next) is { IsOn: true }) return;
+        BackupAssignment? ending = AssignmentOf(former);
+        string target = ending is { IsOn: true } ? Invocation.Word(ending.Target) : "s3://BUCKET/PREFIX";
+        log.Warn($"[WARNING] The region {next.Name} has no backup of its own"
+            + (ending is { IsOn: true } ? $", and that of {former.Name} gets no writes after the switch." : ".")
+            + $" To begin one, run this on {roles.NodeOf(next).Host}: hexad backup {target}");
+
+        BackupAssignment? AssignmentOf(KnownRegion region)
+        {
+            using var node = NodeSession.ForVerb(line.Machine, [roles.NodeOf(region), .. roles.NodesOf(region)]);
+            return BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
+        }
+    }
+
+    private static bool IsSeparateBackup(RegisteredReader reader) =>
+        reader is { IsBackup: true, IdleMs: <= BackupAssignment.SilenceMs } && !BackupAssignment.IsOwn(reader);
+}
