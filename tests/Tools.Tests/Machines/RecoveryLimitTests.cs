@@ -27,7 +27,7 @@ public sealed class RecoveryLimitTests
         var recovery = VerbDocument.Of(machines, 3, "recover --yes");
         Assert.False((bool)recovery.One("readiness")["accepts_writes"]!);
         Assert.Equal("none", (string?)recovery.One("readiness")["backup"]);
-        PrintedFinding refusal = Assert.Single(PrintedFinding.AllIn(recovery.Root.ToJsonString()));
+        PrintedFinding refusal = Assert.Single(PrintedFinding.AllIn($"{recovery.Text}\n{recovery.Root.ToJsonString()}"));
         Assert.Equal("OK", machines.Type(3, string.Join(' ', refusal.Commands[0].Fill(static _ => null)!)));
         Assert.Equal("1", machines.Type(3, "cli -e incr count"));
         machines.Type(3, "cli -e acl setuser shop off");
@@ -101,6 +101,8 @@ public sealed class RecoveryLimitTests
         Assert.Contains($"hexad backup {bucket}", machines.Type(4, "switch --dry-run"));
         Exhaust(machines, 1);
         Exhaust(machines, 4);
+        // The standby has yet to hear that its source has no more room either.
+        Ambient.Sleep(5000);
         string output = machines.Type(4, "switch --yes");
         Assert.All(["has no backup", Refused, "maxmemory", "Backup: none"], text => Assert.Contains(text, output));
         Assert.DoesNotContain("has no backup", machines.Type(1, "switch --dry-run"));
@@ -129,14 +131,14 @@ public sealed class RecoveryLimitTests
         Form(machines, first, create);
         foreach (int number in Enumerable.Range(first, 3))
         {
-            Configure(machines, number, "rename-command FLUSHALL WIPE");
+            Configure(machines, number, "rename-command FLUSHALL WIPE\nhide-secrets-from-config-get yes");
             foreach (string name in (string[])["FLUSHDB", "KEYS", "DEBUG"]) Configure(machines, number, $"rename-command {name} \"\"");
             machines.Type(number, "service restart");
         }
 
         machines.Type(first, "cli -e acl setuser shop on >secret ~* +@all -@admin");
         machines.Type(first, $"cli -e config set min-replicas-to-write 1 min-replicas-max-lag 2 maxclients {MaxClients} "
-            + "maxmemory-policy noeviction maxmemory-clients 2mb hide-secrets-from-config-get yes");
+            + "maxmemory-policy noeviction maxmemory-clients 2mb");
     }
 
     private static void Configure(SimulatedMachines machines, int number, string line) =>

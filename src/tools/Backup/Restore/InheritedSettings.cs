@@ -14,13 +14,15 @@ public sealed class InheritedSettings(byte[] saved, byte[] present)
     // They belong to the machines.
     private static readonly string[] OwnEntries = [User + MachineDirectory.User, MemorySettings.Limit, MemorySettings.Backlog];
 
+    private static readonly string[] Obstacles = ["option:maxmemory-policy", "option:min-replicas-to-write"];
+
     private readonly SharedDocument _saved = Decode(saved), _present = Decode(present);
 
-    /// <summary>The options decide how values are stored. No saved user logs in yet, and no key is evicted.</summary>
+    /// <summary>The options decide how values are stored. No saved user logs in yet, and no key is evicted or refused.</summary>
     public byte[] WhileRestoring()
     {
         IEnumerable<string> users = _saved.Under(User).Select(static user => User + user.Name);
-        return _saved.With(Present([.. OwnEntries, .. users, DefaultUser, "option:maxmemory-policy"])).Encode();
+        return _saved.With(Present([.. OwnEntries, .. users, DefaultUser, .. Obstacles])).Encode();
     }
 
     /// <param name="hasNewPassword">Whether the default user also keeps its present password. It then always needs one.</param>

@@ -35,7 +35,8 @@ internal sealed record BackupCoverage(CoverageState State, string Text)
         }
 
         ServiceHealth writer = ServiceHealth.Of(line.Machine, backup.Machine, line.Commands);
-        var report = new StatusReport(state, [], new Dictionary<string, ServiceHealth> { [backup.Machine] = writer }, backup, line.Commands);
+        Dictionary<string, ServiceHealth> services = new() { [backup.Machine] = writer };
+        var report = new StatusReport(state, [], services, backup, line.Commands);
         if (report.IsStandby) return new(CoverageState.Stopped, "paused while this cluster is a standby.");
         Finding? problem = report.BackupProblems().FirstOrDefault(static found => found.Severity > Severity.Note);
         if (problem?.Code == FindingCode.BackupStopped)

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
