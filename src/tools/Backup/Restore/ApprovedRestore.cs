@@ -41,11 +41,13 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
     /// <inheritdoc cref="RestoreSource.FollowsFlush"/>
     public bool FollowsFlush { get; init; }
 
-    /// <inheritdoc cref="RestoreAttempt.Deletions"/>
-    public required PlannedDeletions Deletions { get; init; }
+    /// <inheritdoc cref="RestoreAttempt.Planned"/>
+    public required PlannedChanges Planned { get; init; }
 
     /// <summary>Whether one of its attempts has been interrupted while it wrote.</summary>
     private bool HasWritten { get; set; }
+
+    private bool MayHaveWritten => HasWritten || _attempt?.Stage is not null;
 
     /// <summary>Opens a backup at a <see cref="RestoreSource.Position"/>, and restores it.</summary>
     public RestoreResult Run(string place, string? position)
@@ -53,44 +55,49 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
         log.Figures = "reading the backup";
         ClusterLog planLog = NewPlanLog();
         RestoreResult? result = null;
-        new TransferCommands(request, planLog).Read(place, (path, files) =>
+        var reading = WorkResult.Of(planLog.Report, () => new TransferCommands(request, planLog).Read(place, (path, files) =>
         {
             using var source = new RestoreSource(request with { Until = position, BeforeFlush = false }, planLog, path, files);
             if (source.Open(checkpoint.FindNode())) result = Run(source);
-            return 0;
-        });
-        planLog.Report.Errors.ForEach(log.Bad);
+            return result?.ExitCode ?? 1;
+        }));
         // A download can also fail halfway.
-        return result ?? new(HasWritten || _attempt?.Stage is not null ? RestoreOutcome.Partial : RestoreOutcome.Refused, 1);
+        RestoreResult end = result
+            ?? (MayHaveWritten ? new(RestoreOutcome.Partial, 1) : new(RestoreOutcome.Refused, 1) { CouldNotBegin = true });
+        return end with { Error = end.Error ?? reading.Error };
     }
 
     public RestoreResult Run(RestoreSource source)
     {
-        int errorCount = log.Errors, interruptionCount = 0;
+        int interruptionCount = 0;
         for (long interruptedAtMs = 0; ; Ambient.Sleep(RetryMs))
         {
-            ClusterLog planLog = NewPlanLog();
-            using RestoreAttempt attempt = _attempt = new RestoreAttempt(request, source, planLog, log)
+            using RestoreAttempt attempt = _attempt = new RestoreAttempt(request, source, NewPlanLog(), log)
             {
                 Phases = RestorePhases.Execution,
                 Earlier = checkpoint.BeforeAttempt(),
                 FollowsFlush = FollowsFlush,
-                Deletions = Deletions,
+                Planned = Planned,
                 BeforeWrite = checkpoint.BeforeWrite,
             };
-            if (Execute(attempt)) return attempt.Conclude(areStepsDone: true);
+            ClusterError? planError = null;
+            var execution = WorkResult.Of(log.Report, () => Execute(attempt, out planError) ? 0 : 1);
+            if (execution.ExitCode == 0) return attempt.Conclude(areStepsDone: true);
 
             bool isNewInterruption = interruptionCount == 0 || attempt.Stage is not null;
             if (isNewInterruption) (interruptedAtMs, interruptionCount) = (Ambient.NowMs, interruptionCount + 1);
             if (!attempt.WasInterrupted || interruptionCount > MaxInterruptions || Ambient.NowMs - interruptedAtMs > PatienceMs)
             {
-                planLog.Report.Errors.ForEach(log.Bad);
-                RestoreResult result = attempt.Conclude(areStepsDone: false);
+                RestoreResult result = attempt.Conclude(areStepsDone: false) with
+                {
+                    Error = planError,
+                    CouldNotBegin = !MayHaveWritten && !attempt.WasInterrupted && !source.HasFailedReplay,
+                };
                 return HasWritten ? result with { Outcome = RestoreOutcome.Partial } : result;
             }
 
             // The report describes the last attempt.
-            log.Report.Errors.RemoveRange(errorCount, log.Errors - errorCount);
+            execution.WithdrawFrom(log.Report);
             log.Report.DoneSteps = 0;
             if (isNewInterruption) log.Step(">>> The restore continues when all shards serve...");
             log.Figures = "waiting until all shards serve";
@@ -103,13 +110,15 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
     /// <inheritdoc cref="RestoreAttempt.DisconnectFailed"/>
     public void DisconnectFailed(IEnumerable<NodeView> views) => _attempt?.DisconnectFailed(views);
 
-    // The plan has been shown, so only its errors are printed again.
+    // The plan has been shown, so only its errors matter.
     private ClusterLog NewPlanLog() => ClusterLog.Quiet(log.Commands);
 
-    private bool Execute(RestoreAttempt attempt)
+    private bool Execute(RestoreAttempt attempt, out ClusterError? planError)
     {
         // A plan that rests on a missing reply may be wrong.
-        if (!attempt.Plan(checkpoint.FindNode()) || attempt.WasInterrupted || !checkpoint.Admit(attempt)) return false;
+        (int exitCode, planError) = WorkResult.Of(attempt.PlanLog.Report,
+            () => attempt.Plan(checkpoint.FindNode()) && !attempt.WasInterrupted && checkpoint.Admit(attempt) ? 0 : 1);
+        if (exitCode != 0) return false;
         log.Figures = "copying";
         return attempt.Execute();
     }

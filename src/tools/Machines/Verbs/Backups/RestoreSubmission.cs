@@ -19,7 +19,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private readonly ClusterLog _log = line.Log(line.Commands);
     private string[] _flushWarnings = [];
     private StateFile? _marker;
-    private PlannedDeletions _deletions = PlannedDeletions.None;
+    private PlannedChanges _planned = PlannedChanges.None;
 
     /// <summary>What <c>--until</c> meant when the command began; null if it is not a time.</summary>
     public long? UntilUnixMs { get; init; }
@@ -54,12 +54,12 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             _flushWarnings = source.FlushWarnings(node.Node);
             if (wanted is null || request.DryRun) return source.HasFailedReplay ? 1 : planCode;
             if (wanted.Place == OperationPlace.Terminal)
-                return Submit(wanted, context => new RestoreWork(context).Run(request, source, _deletions));
+                return Submit(wanted, context => new RestoreWork(context).Run(request, source, _planned));
             forService = wanted;
             return 0;
         });
         // The temporary files are gone by now, so the service has their space.
-        if (exitCode == 0 && forService is not null) exitCode = Submit(forService, RestoreWork.Run);
+        if (exitCode == 0 && forService is not null) exitCode = SubmitToService(forService, request);
         return Conclude(exitCode);
     }
 
@@ -74,7 +74,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private bool IsRunningAsTyped(Operation operation) =>
         operation is { State: OperationState.Running, Place: not OperationPlace.Terminal }
         && !operation.NeedsOperator(Ambient.UnixMs) && !options.BeforeFlush
-        && RestoreOrder.In(operation) is var order && order.Place == Typed.Place && order.Options.Given.SequenceEqual(options.Given);
+        && RestoreOrder.In(operation) is var order && order.Place == Typed.Place && order.Options.Fulfills(options);
 
     private int Read(ClusterRequest request, Func<string, BackupFiles, int> command) =>
         new SpoolFolder(line.Machine, place) is { Destination: var (bucket, _) } spool
@@ -95,36 +95,48 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             Phases = RestorePhases.Proposal,
             Earlier = new RestoreProgress { HasBegun = continued.Exists(static stored => RestoreOrder.ProgressIn(stored).HasBegun) },
         };
-        if (!attempt.Plan(node.Node) || !attempt.Propose())
+        if (!attempt.Plan(node.Node) || AgreeOn(attempt) is not { } agreed)
         {
             attempt.Conclude(areStepsDone: false);
             return null;
         }
 
         _marker = attempt.Marker;
-        _deletions = attempt.Deletions ?? PlannedDeletions.None;
+        _planned = attempt.Planned ?? PlannedChanges.None;
         order = order with
         {
+            Options = agreed,
             FollowsFlush = source.FollowsFlush,
             AcceptsPlan = request.Yes || attempt.HasQuestion,
             AcceptsFailedReplay = request.Yes || source.HasFailedReplay,
-            Deletions = _deletions,
-            OrderedUnixMs = Ambient.UnixMs,
+            Planned = _planned,
+            // The end of the former order must not cover this one, whichever clock is ahead.
+            OrderedUnixMs = Math.Max(Ambient.UnixMs, RestoreOrder.In(former ?? fresh).OrderedUnixMs + 1),
         };
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
-        Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = ChoosePlace(order) };
+        string[] command = [line.Verb, .. ArgumentsFor(order)];
+        Operation wanted = (former ?? fresh) with { Command = command, Owner = fresh.Owner, Place = ChoosePlace(order) };
         wanted = order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
         // A signature would let a client pass the terminal's source on to a service.
         return wanted.Place == OperationPlace.Terminal ? wanted : wanted.SignedBy(line.Machine);
     }
 
-    // A restore that has stopped can go on with other options, such as the --only-missing that it has advised.
+    // Shows the plan, and returns the options as the answers leave them; null after an error or a refusal.
+    private RestoreOptions? AgreeOn(RestoreAttempt attempt)
+    {
+        var pause = new PauseChoice(line, node, _log);
+        if ((options.PauseClients && !pause.AddTo(attempt)) || !attempt.Propose()) return null;
+        if (options.PauseClients || options.OnlyDefinitions || !attempt.HasSteps) return options;
+        return pause.Offer(attempt) is { } isWanted ? options with { PauseClients = isWanted } : null;
+    }
+
+    // A restore that has stopped can go on with other options, such as the --merge that it has advised.
     private static bool Continues(RestoreOrder order, Operation stored)
     {
         RestoreOrder former = RestoreOrder.In(stored);
         RestoreOptions sameTime = former.Options with { Until = order.Options.Until, BeforeFlush = order.Options.BeforeFlush };
         return order.Includes(former) && former.Includes(order)
-            && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.Given.SequenceEqual(order.Options.Given));
+            && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.Fulfills(order.Options));
     }
 
     private OperationPlace ChoosePlace(RestoreOrder order)
@@ -134,7 +146,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         if (line.Has(InTerminal.Name) || own is not { IsOn: true } || own.Target != Typed.Backup) return OperationPlace.Terminal;
         if (!own.IsBucket) return own.Machine == line.Machine.Settings.Address ? OperationPlace.OneMachine : OperationPlace.Terminal;
         return BackupTarget.IsStoredAccess(line.Machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name))
-            ? OperationPlace.AnyMachine : OperationPlace.Terminal;
+            && HttpVariables.AreInService(line.Machine) ? OperationPlace.AnyMachine : OperationPlace.Terminal;
     }
 
     // The command that means the same data at any time, and in any directory.
@@ -142,7 +154,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     {
         // That form also names the loss which the restore undoes.
         bool namesLoss = options.Until?.StartsWith(KeyLoss.EndOf, StringComparison.Ordinal) == true;
-        RestoreOptions resolved = namesLoss ? options : options with { Until = order.Position, BeforeFlush = false };
+        RestoreOptions resolved = namesLoss ? order.Options : order.Options with { Until = order.Position, BeforeFlush = false };
         List<string> words = line.Argument is null ? [] : [order.Place];
         foreach ((string name, string? value) in resolved.Given)
         {
@@ -155,9 +167,35 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         return [.. words];
     }
 
+    // The service has its own user, mounts, environment and limits, and only a try shows whether those suffice.
+    private int SubmitToService(Operation wanted, ClusterRequest request)
+    {
+        int exitCode = Submit(wanted, RunHere);
+        if (exitCode != 1) return exitCode;
+        Operation? tried = Operation.AllIn(node.KnownEntries(wanted.Entry)).Find(stored => stored.Id == wanted.Id);
+        if (tried is not { IsActive: false, Place: not OperationPlace.Terminal } || tried[RestoreOrder.CouldNotBegin] is null) return 1;
+
+        _log.Report.Errors.Clear();
+        _log.Warn("*** The service cannot carry out this restore, so it runs in this terminal.");
+        string id = tried.HasEnded ? new OperationRun(line, node, _log).New(OperationKind.Restore).Id : tried.Id;
+        Operation again = tried with { Id = id, Place = OperationPlace.Terminal, Arguments = wanted.Arguments };
+        return Submit(again.With(RestoreOrder.ArgumentsOf(RestoreOrder.ProgressIn(tried))), RunHere);
+
+        int RunHere(OperationContext context) => new RestoreWork(context, RestoreOrder.In(wanted)).Run(request);
+    }
+
     private int Submit(Operation wanted, OperationWork work)
     {
-        int exitCode = new OperationRun(line, node, _log) { OnInterrupt = OnInterrupt.Cancel, WorkHere = RunHere }.Run(wanted);
+        int exitCode;
+        try
+        {
+            exitCode = new OperationRun(line, node, _log) { OnInterrupt = OnInterrupt.Cancel, WorkHere = RunHere }.Run(wanted);
+        }
+        finally
+        {
+            PauseChoice.WarnIfStillPaused(line, node);
+        }
+
         // A run without a record may have left it.
         if (exitCode == 0) _marker?.Delete();
         // A later attempt has fewer steps than the plan that was shown.

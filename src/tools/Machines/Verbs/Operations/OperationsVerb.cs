@@ -11,7 +11,7 @@ internal static class OperationsVerb
 {
     private const int PollMs = 500;
 
-    private static readonly Flag Cancel = new("--cancel", "", "Asks a running operation to stop, and waits for its end");
+    private static readonly Flag Cancel = new("--cancel", "", "Asks an operation to stop, resumes paused applications, and waits for its end");
     private static readonly Flag Force = new("--force", "", "With --cancel: ends the work where it is, and undoes nothing");
     private static readonly Flag Dismiss = new("--dismiss", "", "Forgets a failed or abandoned operation, and undoes nothing");
 
@@ -56,11 +56,16 @@ internal static class OperationsVerb
 
         var watch = new OperationWatch(line, node, line.Log(line.Commands));
         if (!line.Has(Cancel.Name)) return watch.Conclude(watch.Follow(operation));
-        Operation Stopped(Operation stored) => line.Has(Force.Name) ? stored.Aborted() : stored.AskedToCancel();
+        bool wasPausing = operation.Pause != PauseStage.None;
+        // A worker that is only suspended must not wake up among running applications.
+        bool fences = line.Has(Force.Name) || (wasPausing && operation.IsAbandoned(Ambient.UnixMs));
+        Operation Stopped(Operation stored) => fences ? stored.Aborted() : stored.AskedToCancel();
         operation = OperationObservation.Amend(node, operation.Id, Stopped) ?? operation;
+        if (wasPausing) line.Print($"The {operation.Title} no longer pauses applications.");
         if (operation.IsActive) line.Print($">>> Waiting until it has stopped. {AdviceToStop(line, operation)}");
         operation = watch.Follow(operation);
         if (operation.State == OperationState.Done) throw new MachineException($"The {operation.Title} has been completed.");
+        if (!operation.IsActive) EndedOrders.Add(line.Machine, operation);
         return operation.IsActive ? watch.Conclude(operation) : Show(line, [operation]);
     }
 
@@ -69,7 +74,9 @@ internal static class OperationsVerb
         var heartbeats = new HeartbeatWatch();
         while (node.OperationsIn(node.Facts.Read(operation.Entry)).Exists(heartbeats.IsInDoubt))
             Ambient.Sleep(PollMs);
-        return OperationObservation.Amend(node, operation.Id, Dismissed) ?? operation;
+        operation = OperationObservation.Amend(node, operation.Id, Dismissed) ?? operation;
+        EndedOrders.Add(line.Machine, operation);
+        return operation;
 
         Operation Dismissed(Operation stored) => stored.HasEnded || heartbeats.NeedsOperator(stored)
             ? stored.Dismissed(Ambient.UnixMs)
