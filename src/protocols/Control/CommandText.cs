@@ -82,8 +82,8 @@ public sealed record CommandText(CommandLineForm Form)
     /// <summary>The restore that overwrites no key: of some slots, or of all.</summary>
     public AdvisedCommand ForMissingKeys(string address, Argument source, string? slots = null)
     {
-        Argument[] arguments =
-            [source, .. slots is null ? [] : (Argument[])[RestoreOption("only-slots"), slots], IsOnMachine ? "--merge" : Option("only-missing")];
+        Argument keeping = IsOnMachine ? "--merge" : Option("only-missing");
+        Argument[] arguments = [source, .. slots is null ? [] : (Argument[])[RestoreOption("only-slots"), slots], keeping];
         return IsOnMachine ? ForMachine("restore", arguments) : ForCluster("restore", [address, .. arguments]);
     }
 

@@ -73,7 +73,8 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
             + $"CLUSTER GETKEYSINSLOT {slot} lists them. They may be the only "
             + "copies: save them first with --rdb FILE. "
             + StrayFindings.Removal(target.Observe(), Layout.SetOf([slot]), log.Commands).Text
-            + $"\nThen run this command again, and copy those back that you need with restore and {log.Option("only-missing")}.");
+            + "\nThen run this command again, and copy those back that you need with restore and "
+            + $"{log.Option(log.Commands.UsesVerbs ? "merge" : "only-missing")}.");
         return true;
     }
 
