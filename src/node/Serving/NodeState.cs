@@ -110,6 +110,9 @@ public sealed class NodeState
     /// <summary>This node's address in a command that an error advises.</summary>
     public Func<string> AddressForTool { get; set; } = static () => "HOST:PORT";
 
+    /// <summary>The encoded record of this shard's promotion while it has yet to fence its former source; otherwise null.</summary>
+    public byte[]? FencingPromotion { get; set; }
+
     /// <inheritdoc cref="NodeConditions.Standby"/>
     public bool IsStandby => (Conditions & (uint)NodeConditions.Standby) != 0;
 

@@ -1,6 +1,7 @@
 // The facts of the cluster in a node. Decision 192 has the argument.
 //
 //   each primary            Inheritance: identity, role and log are in its stream before it serves
+//                           ReturnGate: after a restart of the region, has its standby been promoted?
 //   the primary of slot 0   DocumentOwner ─▶ StreamCopy ─▶ committed
 //   each node               one exchange a second with that primary ─▶ NodeCopy ─▶ its file, Registry, NodeSettings
 //                           ACL, CONFIG SET ─▶ SharedSettings ─▶ Amendments
@@ -37,6 +38,7 @@ public sealed class FactsModule : IModule
     private readonly DocumentOwner _owner;
     private readonly Amendments _amendments;
     private readonly Inheritance _inheritance;
+    private readonly ReturnGate _return;
     private readonly ManagerInfo _manager;
     private readonly GrantReporter _reporter;
     private readonly ObservationStore? _observations;
@@ -59,6 +61,7 @@ public sealed class FactsModule : IModule
         var grants = new Grants(users);
         _reporter = new GrantReporter(node, serving, calls, standby, grants);
         Registry = new Registry(node, calls, _copy, _amendments, new ReportedGrants(calls, _copy, _amendments, grants));
+        _return = new ReturnGate(node, serving, calls, standby, _copy, Registry);
         OwnSettings = new NodeSettings(node, users, calls, optionsChanged);
         Gate = new StartGate(users, cluster, calls, _amendments, _copy);
         users.Shared = Settings = new SharedSettings(serving, users, calls, _amendments, _copy);
@@ -87,7 +90,8 @@ public sealed class FactsModule : IModule
 
     /// <inheritdoc/>
     public MonotonicMs NextWake =>
-        _isActive || _amendments.HasRefused || _observations is { HasWaiting: true } ? _upkeepAt : new(long.MaxValue);
+        _isActive || _return.IsClosed || _amendments.HasRefused || _observations is { HasWaiting: true }
+            ? _upkeepAt : new(long.MaxValue);
 
     internal Registry Registry { get; }
 
@@ -137,6 +141,7 @@ public sealed class FactsModule : IModule
     {
         if (_node.SharesSettings) OwnSettings.ApplyUsers(Document);
         if (_node.SharesSettings || _copy.IsDamaged) Gate.Close();
+        _return.Begin();
         (_upkeepAt, _isActive) = (_node.Now.Monotonic, !_copy.IsEmpty || Gate.IsClosed);
         FollowMembership();
         then();
@@ -148,6 +153,7 @@ public sealed class FactsModule : IModule
     /// <inheritdoc/>
     public void Tick()
     {
+        _return.Tick();
         if (_node.Now.Monotonic < _upkeepAt) return;
         _upkeepAt = _node.Now.Monotonic + UpkeepMs;
         FollowMembership();
@@ -274,6 +280,7 @@ public sealed class FactsModule : IModule
         rpc.RespondAtOnce((_copy.Describe(_inheritance.Origin) with
         {
             Facts = Present,
+            MayBeSuperseded = !_return.Vouches,
             Document = Document.Version.IsAbove(report.Version) ? Document : null,
             Readers = _owner.IsDeciding ? [.. Registry.All.Take(Registry.MaxCount)] : null,
         }).Encode());

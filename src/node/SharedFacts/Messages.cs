@@ -33,6 +33,9 @@ internal sealed record Report(DocumentVersion Version, DocumentVersion Saved, Sh
     /// <summary>In a request, what readers have reported to the sender. In a response of the primary of slot 0, all readers.</summary>
     public IReadOnlyList<Registration>? Readers { get; init; }
 
+    /// <summary>In a response, the opposite of <see cref="ReturnGate.Vouches"/>. Release 0.7.0 lacks it, and never waits.</summary>
+    public bool MayBeSuperseded { get; init; }
+
     /// <summary>Whether the sender has a document, and has not lost a later one with its file.</summary>
     public bool IsComplete => Saved != default;
 
@@ -46,6 +49,7 @@ internal sealed record Report(DocumentVersion Version, DocumentVersion Saved, Sh
         SharedDocument? document = encoded is null ? null : SharedDocument.Decode(encoded);
         Registration?[]? readers = fields.Flag() ? new Registration?[fields.UpTo(Registry.MaxCount)] : null;
         for (int i = 0; i < readers?.Length; i++) readers[i] = Registration.Decode(fields.Text());
+        report = report with { MayBeSuperseded = fields.HasMore && fields.Flag() };
         return fields.HasFailed || (encoded is not null && document is null) || readers?.Contains(null) == true ? null
             : report with { Document = document, Readers = readers?.OfType<Registration>().ToArray() };
     }
@@ -56,7 +60,7 @@ internal sealed record Report(DocumentVersion Version, DocumentVersion Saved, Sh
             .OptionalBytes(Document?.Encode()).Flag(Readers is not null);
         if (Readers is not null) fields.Number(Readers.Count);
         foreach (Registration reader in Readers ?? []) fields.Text(reader.Encode());
-        return fields.ToArray();
+        return fields.Flag(MayBeSuperseded).ToArray();
     }
 }
 

@@ -120,6 +120,7 @@ internal sealed class ShardStore(NodeState node, ServingModule serving, ClusterM
     {
         node.Set(NodeConditions.Standby, !State.Role.AcceptsWrites());
         node.Set(NodeConditions.KeepsKeys, StandbyShard.KeepsKeys(State.Role, Disabled));
+        node.FencingPromotion = State.LastTransition is { Fence: not null } promotion ? promotion.Encode().ToArray() : null;
     }
 
     private (SlotRanges Owned, SlotRanges Served) Slots()

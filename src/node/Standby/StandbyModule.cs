@@ -195,6 +195,17 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         return true;
     }
 
+    /// <summary>Whether this primary's shard would accept the fence of a promoted cluster with its identity.</summary>
+    public bool YieldsTo(StandbySource successor) => _store.Rules?.YieldsTo(successor) == true;
+
+    /// <summary>Seals this primary's shard, as that fence does. False if it cannot now.</summary>
+    public bool TryYield(StandbySource successor)
+    {
+        if (_store.Rules is not { } rules || !_store.MayWrite) return false;
+        rules.Seal(successor);
+        return true;
+    }
+
     /// <summary>The section of INFO.</summary>
     public void AddSection(InfoText text)
     {

@@ -1,7 +1,9 @@
 using System;
+using System.Buffers.Text;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Text;
+using Hexad.ChangeRules;
 using Hexad.Core;
 using Hexad.Serving;
 
@@ -55,6 +57,9 @@ public sealed record SourceDescription(
     /// <summary>Where its sentinels send clients. This line may be absent.</summary>
     public Referral? Referral { get; init; }
 
+    /// <summary>Its promotion, while it has yet to fence its former source. This line may be absent.</summary>
+    public Transition? FencingPromotion { get; init; }
+
     /// <summary>That of the link.</summary>
     internal long Version { get; init; } = LinkProtocol.Version;
 
@@ -76,6 +81,8 @@ public sealed record SourceDescription(
             HasBarriers = lines.ContainsKey("regrouping"),
             IsRegrouping = lines.GetValueOrDefault("regrouping") == "1",
             Referral = Referral.Decode(lines.GetValueOrDefault("referral")),
+            FencingPromotion = lines.TryGetValue("fencing", out string? record) && Base64.IsValid(record)
+                ? StandbyRecord.Decode(Convert.FromBase64String(record)) as Transition : null,
             IsStandby = lines.GetValueOrDefault("standby") == "1",
             MaxMemoryBytes = lines.ContainsKey("maxmemory") ? Number("maxmemory") : 0,
         };
@@ -94,6 +101,7 @@ public sealed record SourceDescription(
         $"databases:{Databases}\r\nstamp:{Stamp}\r\nmax_age_ms:{MaxAgeMs}\r\nmax_bytes:{MaxBytes}\r\n" +
         $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\n")
         + (Referral is null ? "" : $"referral:{Referral.Encode()}\r\n")
+        + (FencingPromotion is null ? "" : $"fencing:{Convert.ToBase64String(FencingPromotion.Encode().ToArray())}\r\n")
         + (TakesGrants ? "takes_grants:1\r\n" : "")
         + (HasBarriers ? $"regrouping:{(IsRegrouping ? 1 : 0)}\r\n" : "") + (RegistersCopies ? "registers_copies:1\r\n" : ""));
 }

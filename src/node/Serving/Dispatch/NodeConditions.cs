@@ -52,4 +52,6 @@ public enum NodeConditions : uint
     KeepsKeys = 1 << 19,
     /// <summary>The shard has got slots, and has yet to take the role and the log of its cluster.</summary>
     Inheriting = 1 << 20,
+    /// <summary>The node has started, and does not know yet whether a standby was promoted meanwhile.</summary>
+    Returning = 1 << 22,
 }

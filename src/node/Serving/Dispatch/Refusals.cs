@@ -35,6 +35,9 @@ public enum RefusalCause
 
     /// <summary>The shard does not know yet whether its cluster accepts writes, and logs them.</summary>
     Inheriting,
+
+    /// <summary>The region has restarted, and asks its standby whether that was promoted.</summary>
+    Returning,
 }
 
 /// <summary>The one table of refusals, for calls, transactions and the calls of scripts.</summary>
@@ -51,6 +54,7 @@ public sealed class Refusals(NodeState node)
         + "If they are lost, send it CLUSTER SETTINGS ADMIT on its Unix socket";
 
     private const string IsInheriting = "LOADING This shard has yet to take the role of its cluster. In a standby, it must be durable";
+    private const string IsReturning = "LOADING This region has restarted, and is asking its standby whether that was promoted";
 
     // Clients look for MISCONF; upstream's tests for the sentence.
     private const string SnapshotFailed =
@@ -72,6 +76,7 @@ public sealed class Refusals(NodeState node)
         (NodeConditions.Paused, Flags.Write | Flags.MayReplicate),
         (NodeConditions.Standby, Flags.Write | Flags.ReadOnly),
         (NodeConditions.Inheriting, Flags.Write | Flags.ReadOnly),
+        (NodeConditions.Returning, Flags.Write),
     ];
 
     /// <summary>The refusals that depend on the arguments of a call.</summary>
@@ -96,13 +101,13 @@ public sealed class Refusals(NodeState node)
     private static ReadOnlySpan<RefusalCause> ForCalls =>
     [
         RefusalCause.Memory, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Role, RefusalCause.Lease,
-        RefusalCause.Standby, RefusalCause.Inheriting,
+        RefusalCause.Standby, RefusalCause.Inheriting, RefusalCause.Returning,
     ];
 
     private static ReadOnlySpan<RefusalCause> ForScripts =>
     [
         RefusalCause.Role, RefusalCause.Lease, RefusalCause.Standby, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas,
-        RefusalCause.Memory, RefusalCause.Inheriting,
+        RefusalCause.Memory, RefusalCause.Inheriting, RefusalCause.Returning,
     ];
 
     /// <summary>The error for a client's call or transaction with these flags, or null. <paramref name="cause"/> is its cause.</summary>
@@ -128,7 +133,7 @@ public sealed class Refusals(NodeState node)
     {
         const NodeConditions Refusing =
             NodeConditions.DiskFailed | NodeConditions.AofFailed | NodeConditions.FewReplicas | NodeConditions.Replica
-            | NodeConditions.NotPrimary | NodeConditions.Standby | NodeConditions.Inheriting;
+            | NodeConditions.NotPrimary | NodeConditions.Standby | NodeConditions.Inheriting | NodeConditions.Returning;
         cause = default;
         if (!isShortOfMemory && (node.Conditions & (uint)Refusing) == 0) return null;
         for (int i = 0; i < order.Length; i++)
@@ -158,6 +163,7 @@ public sealed class Refusals(NodeState node)
         RefusalCause.Lease => node.Options.ClusterAllowReadsWhenDown ? null : "MASTERDOWN " + NotPrimary,
         RefusalCause.Standby => OfStandby!(does),
         RefusalCause.Inheriting => IsInheriting,
+        RefusalCause.Returning => IsReturning,
         _ => throw new ArgumentOutOfRangeException(nameof(cause)),
     };
 }

@@ -163,7 +163,7 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
             FirstAddress = owner.FailureCount,
             Local = node.Source,
             UsesTls = node.Options.StandbyTls,
-            ChecksHostName = true,
+            ChecksHostName = owner.ChecksHostName,
             Owner = this,
         });
     }

@@ -30,6 +30,9 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
     /// <summary>The name under which the source lists this reader: the same for all primaries of a standby, and without spaces.</summary>
     public string Name { get; init; } = "hexad-standby";
 
+    /// <summary>Whether the certificate must name the address. Otherwise only its authority is checked, as on the bus.</summary>
+    public bool ChecksHostName { get; init; } = true;
+
     /// <summary>Whether the next pulls report that the standby can follow a change of the key groups.</summary>
     public bool FollowsBarriers { get; set; }
 

@@ -43,7 +43,10 @@ internal static class Descriptions
         var description = new SourceDescription(
             settings.Identity, settings.Era, node.Options.IsSharded && !log.IsUndivided, node.KeySlots.Groups, node.Databases.VisibleCount,
             clock.Read(node.Now), settings.MaxAgeMs, settings.MaxBytes, keys, bytes)
-        { Referral = node.OwnReferral() };
+        {
+            Referral = node.OwnReferral(),
+            FencingPromotion = node.FencingPromotion is { } record ? StandbyRecord.Decode(record) as Transition : null,
+        };
         bool isRegrouping = node.KeySlots.Rival is not null;
         rpc.Respond((description with { IsRegrouping = isRegrouping, IsStandby = node.IsStandby, MaxMemoryBytes = share }).Encode());
     }
@@ -61,6 +64,7 @@ internal static class Descriptions
             Era = Array.Exists(parts, static part => part.Era == 0) ? 0 : parts.Max(static part => part.Era),
             IsStandby = Array.Exists(parts, static part => part.IsStandby),
             IsRegrouping = Array.Exists(parts, static part => part.IsRegrouping),
+            FencingPromotion = Array.Find(parts, static part => part.FencingPromotion is not null)?.FencingPromotion,
             Stamp = parts.Max(static part => part.Stamp),
             KeyCount = parts.Sum(static part => part.KeyCount),
             Bytes = parts.Sum(static part => part.Bytes),

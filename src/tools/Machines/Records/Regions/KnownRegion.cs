@@ -7,7 +7,7 @@ namespace Hexad.Machines;
 
 // The entries about regions among the facts of a cluster:
 //
-//   region:ID             the services of another region, which that keeps current
+//   region:ID             the services of another region, which that keeps current. The nodes read it too: see PromotionInquiry.
 //   region-self           this region's profile
 //   region-profile:ID     a copy of another's
 //   region-roles          see RoleFence
