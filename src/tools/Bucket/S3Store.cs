@@ -23,6 +23,9 @@ public sealed class S3Store : IObjectStore
     private const string Scheme = "s3://";
     private const int MaxDeletions = 1000, SingleDeletionsAtOnce = 16, ReadAttempts = 3, BaseTimeoutMs = 30_000, SlowestBytesPerMs = 50;
 
+    // Cloudflare's R2 takes one write a second to an object. The library's own pauses are random, and often shorter.
+    private const int ThrottledPauseMs = 1100, ThrottledAttempts = 4;
+
     private readonly AmazonS3Client _client;
     private readonly string _bucket, _prefix;
     private bool _refusesBatches;
@@ -187,7 +190,27 @@ public sealed class S3Store : IObjectStore
         while (request.ContinuationToken is not null);
     }
 
+    private static bool IsThrottling(Exception? e) =>
+        e is AmazonServiceException { StatusCode: HttpStatusCode.TooManyRequests } or AmazonServiceException { ErrorCode: "SlowDown" }
+            or DeleteObjectsException { Response.DeleteErrors: [{ Code: "TooManyRequests" or "SlowDown" }, ..] };
+
+    // A throttled request has had no effect, so even a conditional write can be repeated.
     private static T Send<T>(string action, int byteCount, Func<CancellationToken, Task<T>> request)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return SendOnce(action, byteCount, request);
+            }
+            catch (IOException e) when (attempt < ThrottledAttempts && IsThrottling(e.InnerException))
+            {
+                Ambient.Sleep(ThrottledPauseMs);
+            }
+        }
+    }
+
+    private static T SendOnce<T>(string action, int byteCount, Func<CancellationToken, Task<T>> request)
     {
         int timeoutMs = BaseTimeoutMs + (byteCount / SlowestBytesPerMs);
         using var timeout = new CancellationTokenSource(timeoutMs);

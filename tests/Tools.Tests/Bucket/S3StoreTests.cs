@@ -58,6 +58,15 @@ public sealed class S3StoreTests : IDisposable
         Assert.Equal(["HEAD", "GET", "HEAD", "GET"], _methods);
     }
 
+    [Fact, Trait("stage", "soak")]
+    public void A_throttled_write_is_repeated_after_the_library_has_given_up()
+    {
+        string throttled = Error(429, "TooManyRequests");
+        using S3Store store = Serve(throttled, throttled, throttled, Response(200, ""));
+        Assert.Equal("\"v-1\"", store.Write("index", "new"u8.ToArray(), "\"old\""));
+        Assert.Equal(["PUT", "PUT", "PUT", "PUT"], _methods);
+    }
+
     private static string Response(int status, string body) =>
         $"HTTP/1.1 {status} -\r\nETag: \"v-1\"\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}";
 
