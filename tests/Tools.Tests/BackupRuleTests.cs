@@ -37,6 +37,18 @@ public sealed class BackupRuleTests
         Assert.Equal(outdated, Retention.Outdated(index, ageMs: 1, minSnapshots, nowMs: 9000).Select(static it => (int)it.Stamp));
     }
 
+    [Theory]
+    [InlineData("", 10, 20, 1000, 2000)]
+    [InlineData("20 2000", 10, 20, 1000, 2000)]
+    [InlineData("3000", 10, 20, 1000)]
+    [InlineData("20 30", 1000, 2000)]
+    public void A_snapshot_goes_only_after_a_whole_one_of_its_cluster(string damaged, params int[] outdated)
+    {
+        HistoryIndex index = new HistoryIndex([Span(1, 5, "a", "1", 10, 20, 30)]).WithNext(Span(2, 6, "x", "9", 1000, 2000, 3000));
+        bool IsWhole(HistorySnapshot snapshot) => !damaged.Split(' ').Contains($"{snapshot.Stamp}");
+        Assert.Equal(outdated, Retention.Outdated(index, ageMs: 1, 1, nowMs: 9000, IsWhole).Select(static it => (int)it.Stamp));
+    }
+
     [Fact]
     public void A_span_is_given_up_after_the_patience_and_an_ended_era_is_drained_first()
     {

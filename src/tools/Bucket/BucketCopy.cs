@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Threading;
 using Hexad.Client;
 
 namespace Hexad.Bucket;
@@ -68,11 +69,19 @@ public sealed class BucketCopy
         Files.CreateFolder(Path.GetDirectoryName(path)!);
         using (Stream output = Files.Create(draft))
         {
-            while (output.Position < length) output.Write(ReadFrom(file, output.Position));
+            while (output.Position < length) output.Write(ReadFrom(file, output.Position).Span);
         }
 
         Files.Move(draft, path);
     }
+
+    /// <summary>Reads a file without storing it. The stream has the exceptions of <see cref="Download"/>, and of a cancellation.</summary>
+    public Stream OpenRead(string file, CancellationToken stop) =>
+        new PieceStream(LengthOf(file) ?? throw new InvalidDataException($"{Address}/{file} is missing."), offset =>
+        {
+            stop.ThrowIfCancellationRequested();
+            return ReadFrom(file, offset);
+        });
 
     // A restore may have downloaded for hours, so it outlasts a short outage.
     private static T Persistently<T>(Func<T> read)
@@ -92,13 +101,13 @@ public sealed class BucketCopy
     }
 
     // The writer may have merged a piece into a larger one since the index was read.
-    private ReadOnlySpan<byte> ReadFrom(string file, long offset)
+    private ReadOnlyMemory<byte> ReadFrom(string file, long offset)
     {
         Piece? missing = null;
         while (_files.GetValueOrDefault(file)?.FirstOrDefault(piece => piece.End > offset) is { } piece && piece != missing)
         {
             if (Persistently(() => _objects.Read(piece.NameIn(Id, file))) is { } stored)
-                return stored.Bytes.AsSpan((int)(offset - piece.Offset));
+                return stored.Bytes.AsMemory((int)(offset - piece.Offset));
             missing = piece;
             _files = Persistently(() => BucketIndex.Read(_objects, Id))?.Index.Files ?? [];
         }

@@ -51,6 +51,9 @@ public sealed class KeyRing
         return keys.Count > 0 ? new KeyRing(keys) : throw new IOException($"The key file {path} has no key. {Advice}");
     }
 
+    /// <summary>Whether it decrypts all that another does.</summary>
+    public bool Includes(KeyRing other) => other._keys.Keys.All(Has);
+
     internal KeyRing OnlyFirst() => new([(FirstId, _keys[FirstId])]);
 
     internal bool Has(string id) => _keys.ContainsKey(id);

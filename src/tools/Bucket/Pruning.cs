@@ -65,7 +65,7 @@ internal sealed partial class Pruning(Envelope objects, Action<string> warn)
     }
 
     /// <summary>Deletes the other copies that have ended before a horizon, as <see cref="Upload.DeleteOthers"/> says.</summary>
-    public void DeleteCopies(string ownId, BackupSummary own, long horizon)
+    public void DeleteCopies(string ownId, BackupSummary own, long horizon, Func<string, bool> isVerified)
     {
         Dictionary<string, BackupSummary?> all = [];
         string? failure = FailureOf(() => all = ReadSummaries());
@@ -79,7 +79,8 @@ internal sealed partial class Pruning(Envelope objects, Action<string> warn)
 
         // The first changes of a link continue the snapshot of its predecessor.
         bool HasSuccessor(BackupSummary old) => (own.Link is null || own.Link.Chain == old.Link?.Chain)
-            && all.Values.Any(it => it?.Cluster == old.Cluster && it.UntilMs > old.UntilMs && (old.Link is null || it.FromMs <= horizon));
+            && all.OrderByDescending(static it => it.Value?.UntilMs).Any(it => it.Value is { } later && later.Cluster == old.Cluster
+                && later.UntilMs > old.UntilMs && (old.Link is null || later.FromMs <= horizon) && isVerified(it.Key));
     }
 
     private static long NumberIn(Match piece, string group) => long.Parse(piece.Groups[group].ValueSpan, CultureInfo.InvariantCulture);

@@ -47,6 +47,9 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         All,
     }
 
+    /// <summary>That of its copy.</summary>
+    public string Id => record.Id;
+
     /// <summary>The address that names this backup alone.</summary>
     public string Address => $"{objects.Store.Address}/{record.Id}";
 
@@ -156,9 +159,11 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
     /// Deletes the other backups below the prefix that have ended more than an age before this one. The last backup of each cluster stays,
     /// since this one may be of an empty cluster that has taken its place. The link of a chain deletes no backup outside it.
     /// </summary>
-    public void DeleteOthers(long ageMs)
+    /// <param name="ageMs">That age.</param>
+    /// <param name="isVerified">Whether the backup with an id has been read back whole. Only such a one replaces another.</param>
+    public void DeleteOthers(long ageMs, Func<string, bool> isVerified)
     {
-        if (Published is { } own) _pruning.DeleteCopies(record.Id, own, Math.Min(Ambient.UnixMs, own.UntilMs) - ageMs);
+        if (Published is { } own) _pruning.DeleteCopies(record.Id, own, Math.Min(Ambient.UnixMs, own.UntilMs) - ageMs, isVerified);
     }
 
     // New bytes become a piece of their own. The small pieces of a 16 MB range are merged when they are many, or the range is complete.

@@ -1,10 +1,22 @@
+using System.IO;
 using System.Net;
 using System.Threading;
 
 namespace Hexad.Client;
 
 /// <summary>The size of a file system, and how much of it this user can still fill.</summary>
-public readonly record struct DiskSpace(long FreeBytes, long TotalBytes);
+public readonly record struct DiskSpace(long FreeBytes, long TotalBytes)
+{
+    /// <summary>Measures the file system of a directory, or lets the simulator do that.</summary>
+    public static DiskSpace Of(string folder)
+    {
+        if (Ambient.Host?.MachineSystem is { } simulated) return simulated.SpaceOf(folder);
+#pragma warning disable RS0030 // The simulator has answered above.
+        var drive = new DriveInfo(folder);
+        return new DiskSpace(drive.AvailableFreeSpace, drive.TotalSize);
+#pragma warning restore RS0030
+    }
+}
 
 /// <summary>The processes and the hardware of a machine, as its service and the commands for that need them.</summary>
 public interface IMachineSystem

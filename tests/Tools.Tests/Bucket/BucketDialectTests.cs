@@ -78,7 +78,7 @@ public sealed class BucketDialectTests
         foreach (string name in bucket.Objects.Keys.ToArray()) bucket.Objects[name] = (bucket.Objects[name].Object, 0);
         Round(own, 50);
         Round(own, 60, grows: false);
-        own.DeleteOthers(ageMs: 1);
+        own.DeleteOthers(ageMs: 1, isVerified: static _ => true);
         Assert.All(foreign, name => Assert.NotNull(store.Read(name)));
         Assert.All(bucket.Objects.Keys.Except(foreign), name => Assert.StartsWith(IdOf(own), name));
         Assert.Null(own.PruningFailure);

@@ -157,13 +157,13 @@ public sealed class UploadTests : IDisposable
         Upload old = Start(record: null), recent = Start(record: null), newest = Start();
         Round(old, 10);
         Round(recent, 50);
-        newest.DeleteOthers(ageMs: 1);
+        newest.DeleteOthers(ageMs: 1, isVerified: static _ => true);
         Round(newest, 40);
         _store.IsLocked = true;
-        newest.DeleteOthers(ageMs: 50);
+        newest.DeleteOthers(ageMs: 50, isVerified: static _ => true);
         Assert.Contains("AccessDenied", Assert.Single(_warnings));
         _store.IsLocked = false;
-        newest.DeleteOthers(ageMs: 50);
+        newest.DeleteOthers(ageMs: 50, isVerified: static _ => true);
         Assert.Equal([Open(recent).Id, Open(newest).Id], _store.ListFolders());
     }
 
@@ -174,7 +174,7 @@ public sealed class UploadTests : IDisposable
         Round(Start(record: null), 10);
         Round(lost, 10);
         Round(successor, 80, cluster: "second");
-        successor.DeleteOthers(ageMs: 1);
+        successor.DeleteOthers(ageMs: 1, isVerified: static _ => true);
         Assert.Equal([Open(lost).Id, Open(successor).Id], _store.ListFolders());
     }
 

@@ -43,7 +43,7 @@ public enum FindingCode
     MemoryFilling, MemoryUnused, StandbyTooSmall, Resizing, ResizeUndone,
     ImportStuck, ImportNeedsConsent, CutOverUnfinished, OperationRunning, OperationFailed,
     BadConfiguration, EditIgnored, EditAwaitsRestart,
-    AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished, BackupShortens, BackupLacksObjects,
+    AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished, BackupShortens, BackupLacksObjects, BackupCheckFailed,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,
     OfLaterRelease, NoReport, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
     AllListsRedelivered,

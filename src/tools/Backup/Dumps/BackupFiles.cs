@@ -16,5 +16,15 @@ public class BackupFiles
     /// <exception cref="InvalidDataException">A piece of it is missing or damaged.</exception>
     public virtual string Fetch(string path) => path;
 
+    /// <summary>Opens a file, with the exceptions of <see cref="Fetch"/>. Its writer may go on meanwhile.</summary>
+    public virtual Stream OpenRead(string path) =>
+        Files.Open(Fetch(path), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+
+    public string ReadAllText(string path)
+    {
+        using var reader = new StreamReader(OpenRead(path));
+        return reader.ReadToEnd();
+    }
+
     public bool Has(string path) => LengthOf(path) is not null;
 }

@@ -23,7 +23,7 @@ namespace Hexad.Backup;
 /// <summary>The RDB file of a primary in a backup, with its number of keys and its slots.</summary>
 internal sealed record BackupDump(string File, long Keys, SlotSet Slots)
 {
-    /// <summary>Its <see cref="BackupFolder.ChecksumOf"/>; null if the manifest has none, as that of redis-cli.</summary>
+    /// <summary>Its <see cref="BackupFolder.ChecksumOf(string, out bool)"/>; null if the manifest has none, as that of redis-cli.</summary>
     public string? Checksum { get; init; }
 
     /// <summary>Whether <c>check</c> has found errors in the cluster before the backup.</summary>
@@ -150,7 +150,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
         string manifest = readsDrafts ? Manifest + Draft : Manifest;
         try
         {
-            using JsonDocument document = JsonDocument.Parse(Files.ReadAllText(_files.Fetch(manifest)));
+            using JsonDocument document = JsonDocument.Parse(_files.ReadAllText(manifest));
             byte[]? settings = document.RootElement.EnumerateArray()
                 .Select(static node => node.TryGetProperty("settings", out JsonElement text) ? text.GetBytesFromBase64() : null)
                 .FirstOrDefault();
@@ -176,7 +176,8 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
         if (!dump.Files.Has(dump.File)) return $"{dump.File} is missing.";
         try
         {
-            string checksum = ChecksumOf(dump.Fetch(), out bool isIntact);
+            using Stream file = dump.Files.OpenRead(dump.File);
+            string checksum = ChecksumOf(file, out bool isIntact);
             if (!isIntact) return $"{dump.File} is damaged: it does not end with its checksum.";
             return (dump.Checksum ?? checksum) == checksum ? null
                 : $"{dump.File} is damaged, or belongs to another backup: its checksum is not the one in nodes.json.";
@@ -191,6 +192,11 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     public static string ChecksumOf(string dump, out bool isIntact)
     {
         using Stream file = Files.OpenRead(dump);
+        return ChecksumOf(file, out isIntact);
+    }
+
+    private static string ChecksumOf(Stream file, out bool isIntact)
+    {
         byte[] piece = new byte[PieceBytes];
         ulong checksum = 0;
         for (long left = file.Length - sizeof(ulong); left > 0; left -= PieceBytes)
@@ -200,7 +206,8 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
             checksum = Crc64.Continue(checksum, bytes);
         }
 
-        isIntact = file.Length >= ShortestDumpBytes && file.Read(piece, 0, sizeof(ulong)) == sizeof(ulong)
+        isIntact = file.Length >= ShortestDumpBytes
+            && file.ReadAtLeast(piece.AsSpan(0, sizeof(ulong)), sizeof(ulong), throwOnEndOfStream: false) == sizeof(ulong)
             && BinaryPrimitives.ReadUInt64LittleEndian(piece) is var stored && (stored == checksum || stored == 0);
         return $"{checksum:x16}";
     }

@@ -75,8 +75,10 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     internal static long NumberOf(string name) => CNumber.Integer(PartName().Match(name).Groups["number"].Value);
 
     /// <summary>The checksum of the nodes.json in a directory.</summary>
-    internal static string ChecksumOf(string backup) =>
-        $"{Crc64.Of(Encoding.UTF8.GetBytes(Files.ReadAllText(new BackupFolder(backup).Manifest).ReplaceLineEndings("\n").Trim())):x16}";
+    internal static string ChecksumOf(string backup) => ChecksumOfManifest(Files.ReadAllText(new BackupFolder(backup).Manifest));
+
+    private static string ChecksumOfManifest(string text) =>
+        $"{Crc64.Of(Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n").Trim())):x16}";
 
     /// <summary>Keeps all snapshots and changes from retention. An index that is read afterwards names only files that stay.</summary>
     public BackupHold Hold() => new(Parts.Select(static part => part.Path).Where(Files.FolderExists));
@@ -128,7 +130,7 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     {
         var backup = new BackupFolder(FolderOf(snapshot), Storage);
         if (!Storage.Has(backup.Manifest)) throw new InvalidDataException($"{backup.Manifest} is missing.");
-        if (ChecksumOf(Path.GetDirectoryName(Storage.Fetch(backup.Manifest))!) != snapshot.Checksum)
+        if (ChecksumOfManifest(Storage.ReadAllText(backup.Manifest)) != snapshot.Checksum)
             throw new InvalidDataException($"{backup.Manifest} is damaged, or belongs to another snapshot.");
         return backup.Read(out string fault)?.FindAll(static dump => dump.Slots.Count > 0) ?? throw new InvalidDataException(fault);
     }
@@ -137,8 +139,7 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
 
     internal long LengthOf(string file) => Storage.LengthOf(file) ?? throw new InvalidDataException($"{file} is missing.");
 
-    internal Stream Open(string file) => !Storage.Has(file) ? throw new InvalidDataException($"{file} is missing.")
-        : Files.Open(Storage.Fetch(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+    internal Stream Open(string file) => Storage.Has(file) ? Storage.OpenRead(file) : throw new InvalidDataException($"{file} is missing.");
 
     /// <summary>Which file a restore from a snapshot to the end of its span would miss, by names and lengths; null if none.</summary>
     internal string? FaultOf(HistorySpan span, HistorySnapshot snapshot)

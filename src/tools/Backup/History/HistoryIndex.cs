@@ -120,6 +120,10 @@ public sealed record HistoryIndex(IReadOnlyList<HistorySpan> Spans)
             ? (found, found.Snapshots.Last(snapshot => snapshot.Stamp <= stamp))
             : null;
 
+    /// <summary>The span that has a snapshot, and the changes up to its stamp; null if there is none.</summary>
+    public HistorySpan? SpanThatRestores(HistorySnapshot snapshot) =>
+        Spans.FirstOrDefault(span => snapshot.Stamp <= span.Last && span.Snapshots.Contains(snapshot));
+
     /// <summary>The stamp of the first snapshot that was taken after another.</summary>
     public long FirstAfter(HistorySnapshot earlier) =>
         Spans.SelectMany(static span => span.Snapshots).First(it => it.Start.Segment > earlier.Start.Segment).Stamp;

@@ -34,8 +34,8 @@ public sealed class RestoreRehearsal(ClusterLog log)
     public int Run(string place, BucketOptions options) =>
         S3Store.IsAddress(place) ? BucketFiles.Use(place, options, log, Run) : Run(place, BackupFiles.OnDisk);
 
-    /// <summary>The same for a directory; returns null, or the error.</summary>
-    public ClusterError? RunInFolder(string folder) => Procedures.Run(log, () => Run(folder, new BucketOptions()) == 0);
+    /// <summary>The same; returns null, or the error.</summary>
+    public ClusterError? Check(string place, BucketOptions options) => Procedures.Run(log, () => Run(place, options) == 0);
 
     private int Run(string path, BackupFiles files)
     {

@@ -12,7 +12,9 @@ public static class Retention
     /// is earlier: so neither a backup that has stood still nor a wrong clock on one side shortens the history. Each cluster counts by
     /// itself, so a new one never displaces the backup of a lost one.
     /// </summary>
-    public static List<HistorySnapshot> Outdated(HistoryIndex index, long ageMs, int minSnapshots, long nowMs)
+    /// <remarks>With <paramref name="isVerified"/>, a snapshot goes only if a later one of its cluster is known to be whole.</remarks>
+    public static List<HistorySnapshot> Outdated(
+        HistoryIndex index, long ageMs, int minSnapshots, long nowMs, Func<HistorySnapshot, bool>? isVerified = null)
     {
         List<HistorySnapshot> outdated = [];
         List<HistorySpan> cluster = [];
@@ -21,7 +23,11 @@ public static class Retention
             cluster.Add(span);
             if (span.Ending != SpanEnding.OtherCluster && i + 1 < index.Spans.Count) continue;
             if (cluster.FindLast(static it => it.Covers) is { } newest)
-                outdated.AddRange(Before(cluster, Math.Min(nowMs, newest.Last) - ageMs, minSnapshots));
+            {
+                List<HistorySnapshot> old = Before(cluster, Math.Min(nowMs, newest.Last) - ageMs, minSnapshots);
+                outdated.AddRange(isVerified is null || old.Count == 0 ? old : Replaced(cluster, old, isVerified));
+            }
+
             cluster.Clear();
         }
 
@@ -45,5 +51,14 @@ public static class Retention
         }
 
         return outdated;
+    }
+
+    // A restore falls back on earlier snapshots, so the first one that stays must be whole. Later ones do not serve its times.
+    private static IEnumerable<HistorySnapshot> Replaced(
+        List<HistorySpan> cluster, List<HistorySnapshot> old, Func<HistorySnapshot, bool> isVerified)
+    {
+        HistorySnapshot[] restorable = [.. cluster.SelectMany(static span => span.Snapshots.Where(it => it.Stamp <= span.Last))];
+        IEnumerable<HistorySnapshot> successors = old.Skip(1).Intersect(restorable).Append(restorable.Except(old).First());
+        return successors.Reverse().FirstOrDefault(isVerified) is { } whole ? old.TakeWhile(it => it != whole) : [];
     }
 }

@@ -1,12 +1,13 @@
 // backup --continuous: a service whose duties have a thread each, so that none waits for another.
 //
-//   ReadingDuty     the stream of changes ─▶ segments         by the rules of ReadRefusals
-//   SnapshotDuty    the primaries ─▶ snapshots                SnapshotSchedule, SpanEndings
-//   RetentionDuty   deletes what is old                       Retention
-//   FlushDuty       segments ─▶ flushes.txt                   FlushIndex
-//   RoomDuty        watches the disk of a spool               UploadSpool
-//   UploadDuty      the directory ─▶ a bucket                 HistoryUpload
-//   HealthDuty      files ─▶ "restorable until" ─▶ cluster    Standstill
+//   ReadingDuty        the stream of changes ─▶ segments         by the rules of ReadRefusals
+//   SnapshotDuty       the primaries ─▶ snapshots                SnapshotSchedule, SpanEndings
+//   RetentionDuty      deletes what is old                       Retention
+//   VerificationDuty   reads its successor back first            ReadBack
+//   FlushDuty          segments ─▶ flushes.txt                   FlushIndex
+//   RoomDuty           watches the disk of a spool               UploadSpool
+//   UploadDuty         the directory ─▶ a bucket                 HistoryUpload
+//   HealthDuty         files ─▶ "restorable until" ─▶ cluster    Standstill
 //
 // The rules are pure. The duties share only the SharedWriter, and the first thread prints their lines.
 using System;
@@ -99,7 +100,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             folder.Delete(folder.Draft, Release.Uncommitted);
             using var history = new SharedWriter(folder, _log);
             if (history.Span is { } span) log.Line($"Going on behind position {span.End.Position}.");
-            return Serve(history, new RetentionDuty(history, ageMs, request.MinSnapshots ?? earlier.MinSnapshots, _log), stopping);
+            return Serve(history, ageMs, request.MinSnapshots ?? earlier.MinSnapshots, stopping);
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))
         {
@@ -138,28 +139,31 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         : Files.Exists(new BackupFolder(folder.Root).Manifest) ? $"{folder.Root} has an ordinary backup. Use another directory."
         : null;
 
-    private int Serve(SharedWriter history, RetentionDuty retention, CancellationToken stopping)
+    private int Serve(SharedWriter history, long ageMs, int minSnapshots, CancellationToken stopping)
     {
         ChangeSource Source() =>
             new(endpoint, request.Credentials, _log.AdminCommands) { BackupName = NamePrefix + Name, Remembered = () => history.Members };
         using ChangeSource ofReading = Source(), ofSnapshots = Source(), ofHealth = Source();
         var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
-        if (Link is { } link && request.Bucket.Address is { } prefix)
-            reading.Continuation = new Continuation(() => BucketAccess.Open(prefix, request.Bucket, log), link, Predecessors, _log);
+        if (Link is { } link && request.Bucket.Address is not null)
+            reading.Continuation = new Continuation(OpenBucket, link, Predecessors, _log);
         var snapshots = new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value, folder), _log)
         {
             TheftEndUnixMs = TheftEndUnixMs,
             Requests = _requests,
         };
-        BackupLoop[] duties = [reading, snapshots, retention,
-            folder.Spool is { } spool ? new RoomDuty(spool, _log) : new FlushDuty(history, _log)];
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        CancellationToken stopped = stop.Token;
+        var verification = new VerificationDuty(folder, OpenBucket, _requests, _log, stopped);
         using UploadDuty? upload = request.Bucket.Address is { } address ? new(address, request, folder, Link, _log) : null;
         upload?.Writer = history;
+        upload?.Verification = verification;
+        var retention = new RetentionDuty(history, ageMs, minSnapshots, verification, upload, _log);
+        BackupLoop[] duties = [reading, snapshots, retention, verification,
+            folder.Spool is { } spool ? new RoomDuty(spool, _log) : new FlushDuty(history, _log)];
         if (upload is not null) duties = [.. duties, upload];
         var health = new HealthDuty(history, ofHealth, duties, _log);
 
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        CancellationToken stopped = stop.Token;
         Task<string?>[] running = [.. duties.Append(health).Select(duty => Ambient.Start(() => duty.Run(stopped)))];
         _threads.AddRange(running);
         try
@@ -190,6 +194,8 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         else log.Warn("*** Stopped. The backup covers no time yet, so nothing can be restored from it.");
         return 0;
     }
+
+    private Envelope OpenBucket() => BucketAccess.Open(request.Bucket.Address!, request.Bucket, log);
 
     private int Fail(string text)
     {

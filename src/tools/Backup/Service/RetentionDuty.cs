@@ -5,8 +5,9 @@ using Hexad.Client;
 
 namespace Hexad.Backup;
 
-/// <summary>Deletes old snapshots and changes. It needs neither the cluster nor free space.</summary>
-internal sealed class RetentionDuty(SharedWriter history, long ageMs, int minSnapshots, ServiceLog log) : BackupLoop(log)
+/// <summary>Deletes old snapshots and changes, once a later snapshot is verified. It needs neither the cluster nor free space.</summary>
+internal sealed class RetentionDuty(
+    SharedWriter history, long ageMs, int minSnapshots, VerificationDuty verification, UploadDuty? upload, ServiceLog log) : BackupLoop(log)
 {
     private const int EveryMs = 1000;
 
@@ -24,10 +25,21 @@ internal sealed class RetentionDuty(SharedWriter history, long ageMs, int minSna
     {
         PruneCommand.Serve(history.Folder, writer);
         List<HistorySnapshot> outdated = Retention.Outdated(writer.Index, ageMs, minSnapshots, Ambient.UnixMs);
+        if (outdated.Count > 0 && !IsDiskFull())
+            outdated = Retention.Outdated(writer.Index, ageMs, minSnapshots, Ambient.UnixMs, IsVerified);
         int count = writer.Drop(outdated);
         if (count > 0) Log.Line($"Dropped the history before {TimeText.Of(writer.Index.FirstAfter(outdated[count - 1]) + 1)}.");
         return count == outdated.Count;
     }
+
+    // Then keeping old history would stop the backup, and prevent the very snapshot that could replace a damaged one.
+    private bool IsDiskFull() => history.Folder.Spool?.LacksRoomFor(0) ?? BackupDisk.IsFull(history.Folder.Root);
+
+    // Dropping deletes in both the directory and the bucket. A spool has given its files to the bucket.
+    private bool IsVerified(HistorySnapshot snapshot) =>
+        (upload is null || upload.Published?.SpanThatRestores(snapshot) is not null)
+        && (upload is null || verification.IsVerified(new StoredSnapshot(upload.CopyId, snapshot)))
+        && (history.Folder.Spool is not null || verification.IsVerified(new StoredSnapshot(CopyId: null, snapshot)));
 
     private bool TryDelete(string part)
     {

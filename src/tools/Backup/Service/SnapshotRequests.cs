@@ -23,6 +23,9 @@ public sealed class SnapshotRequests
         return served?.Stamp + 1;
     }
 
+    /// <summary>Opens a request for which nobody waits.</summary>
+    internal void Add(string name) => _requests.TryAdd(name, null);
+
     internal void Serve(string[] names, HistorySnapshot snapshot)
     {
         foreach (string name in names) _requests[name] = snapshot;

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Threading;
 using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -27,7 +28,7 @@ internal static class OrdinaryUpload
             var upload = new Upload(objects, folder, new UploadRecord(null), text => log.Warn($"*** {text}"));
             log.Step($">>> Uploading it to {upload.Address}");
             Send(upload, new BackupFolder(folder), takenMs, cluster);
-            if (ageMs is { } age) upload.DeleteOthers(age);
+            if (ageMs is { } age) DeleteOthers(upload, objects, age, log);
             log.Good($"[OK] The bucket has the backup: {upload.Address}");
             log.Report.Results.Add([("uploaded", upload.Address)]);
             return 0;
@@ -36,6 +37,28 @@ internal static class OrdinaryUpload
         {
             return log.Fail($"The backup has not been uploaded. {e.Message}");
         }
+    }
+
+    private static void DeleteOthers(Upload upload, Envelope objects, long ageMs, ClusterLog log)
+    {
+        Dictionary<string, bool> results = [];
+        upload.DeleteOthers(ageMs, id => results.TryGetValue(id, out bool isWhole) ? isWhole : results[id] = Verify(objects, id, log));
+    }
+
+    private static bool Verify(Envelope objects, string id, ClusterLog log)
+    {
+        string? fault;
+        try
+        {
+            fault = ReadBack.DamageOf(objects, id, snapshot: null, CancellationToken.None);
+        }
+        catch (Exception e) when (ReadBack.IsInconclusive(e))
+        {
+            fault = e.Message;
+        }
+
+        if (fault is not null) log.Warn($"*** {objects.Store.Address}/{id} cannot be read back, so it replaces no older backup: {fault}");
+        return fault is null;
     }
 
     private static void Send(Upload upload, BackupFolder backup, long takenMs, string cluster)

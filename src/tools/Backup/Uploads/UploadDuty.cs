@@ -13,7 +13,7 @@ internal sealed class UploadDuty : BackupLoop, IDisposable
     /// <summary>The time between two uploads while the cluster has no changes.</summary>
     public const int IdleMs = 60_000;
 
-    private const int ListEveryMs = 3_600_000;
+    private const int ListEveryMs = 3_600_000, AskAgainMs = 30_000;
 
     private readonly IObjectStore _store;
     private readonly Upload _upload;
@@ -51,6 +51,11 @@ internal sealed class UploadDuty : BackupLoop, IDisposable
 
     /// <summary>The writer of the directory; null if that is only being uploaded.</summary>
     public SharedWriter? Writer { get; set; }
+
+    /// <summary>Without it, no other backup in the bucket is deleted.</summary>
+    public VerificationDuty? Verification { get; set; }
+
+    public string CopyId => _upload.Id;
 
     /// <inheritdoc cref="HistoryUpload.Published"/>
     public HistoryIndex? Published => _history.Published;
@@ -126,7 +131,15 @@ internal sealed class UploadDuty : BackupLoop, IDisposable
         if (_announced != _upload.Address) Log.Good($"The bucket has the backup: {_announced = _upload.Address}");
         if (_ageMs is not { } ageMs || now < _deleteAt) return outcome;
         _deleteAt = now + ListEveryMs;
-        _upload.DeleteOthers(ageMs);
+        _upload.DeleteOthers(ageMs, IsVerified);
         return outcome;
+    }
+
+    // The result may be there soon, and would expire before the next listing.
+    private bool IsVerified(string copyId)
+    {
+        if (Verification?.IsVerified(new StoredSnapshot(copyId, Snapshot: null)) == true) return true;
+        _deleteAt = Ambient.NowMs + AskAgainMs;
+        return false;
     }
 }

@@ -16,7 +16,7 @@ internal static class DiskReserve
     /// <summary>The free bytes above the reserve, which may be negative.</summary>
     public static long RoomIn(string folder)
     {
-        DiskSpace disk = Ambient.Host?.MachineSystem.SpaceOf(folder) ?? RealSpaceOf(folder);
+        DiskSpace disk = DiskSpace.Of(folder);
         // Some file systems report no size.
         return disk.TotalBytes == 0 ? long.MaxValue : disk.FreeBytes - Math.Min(disk.TotalBytes / Divisor, MaxBytes);
     }
@@ -32,12 +32,4 @@ internal static class DiskReserve
         return roomBytes >= StepBytes ? roomBytes
             : throw new IOException($"The disk of {folder} is nearly full. A tenth of it, up to 4 GB, stays free for others.");
     }
-
-#pragma warning disable RS0030 // The simulator answers before this is called.
-    private static DiskSpace RealSpaceOf(string folder)
-    {
-        var drive = new DriveInfo(folder);
-        return new DiskSpace(drive.AvailableFreeSpace, drive.TotalSize);
-    }
-#pragma warning restore RS0030
 }

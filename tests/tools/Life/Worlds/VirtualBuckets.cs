@@ -44,6 +44,9 @@ internal sealed class VirtualBucket
     /// <summary>What happens to the requests of all machines.</summary>
     public BucketFault Fault { get; set; }
 
+    /// <summary>Whether each download of a dump lacks its last byte.</summary>
+    public bool GarblesDumps { get; set; }
+
     public long DownloadedBytes { get; set; }
 
     public IfMatchSupport IfMatch { get; set; }
@@ -94,7 +97,7 @@ internal sealed class VirtualBuckets
             if (bucket.Fault == BucketFault.BreaksDownloads && isPiece && _downloadCount++ % 2 == 0) throw Failure("It has ended early.");
             if (bucket.Objects.GetValueOrDefault(prefix + name).Object is not { } found) return null;
             bucket.DownloadedBytes += found.Bytes.Length;
-            return found with { Bytes = [.. found.Bytes] };
+            return found with { Bytes = bucket.GarblesDumps && name.Contains(".rdb") ? found.Bytes[..^1] : [.. found.Bytes] };
         }
 
         public string Write(string name, ArraySegment<byte> bytes, string? ifVersion = null)

@@ -18,6 +18,15 @@ internal static class OwnBackup
     public static MachineException NoBackup() =>
         new("This cluster keeps no backup. To begin one: hexad backup s3://BUCKET/PREFIX", ErrorCode.NoBackup);
 
+    /// <summary>The stored key and login. A login in the operator's shell would prove nothing about the machines'.</summary>
+    public static BucketOptions AccessTo(BackupAssignment own, MachineDirectory machine, CommandText commands)
+    {
+        if (!own.IsBucket) return new();
+        BucketOptions stored = BackupTarget.StoredOptions(machine) ?? throw new MachineException(
+            $"This machine lacks the login of the bucket. Run: {commands.ForMachine("backup", commands.Quoted(own.Target)).Text}");
+        return stored with { Chain = machine.Settings.Cluster };
+    }
+
     /// <summary>The cluster's own backup must also be the right one, and current.</summary>
     public static RestoreRehearsal RehearsalOf(BackupAssignment own, NodeSession node, ClusterLog log) => new(log)
     {

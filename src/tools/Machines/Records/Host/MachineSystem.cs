@@ -44,11 +44,7 @@ internal sealed class MachineSystem : IMachineSystem
         read("/proc/meminfo").Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["MemTotal:", var total, ..]
         && long.TryParse(total, out long kilobytes) ? Math.Min(kilobytes << 10, MemoryCap.Read(read)) : null;
 
-    public DiskSpace SpaceOf(string folder)
-    {
-        var drive = new DriveInfo(folder);
-        return new DiskSpace(drive.AvailableFreeSpace, drive.TotalSize);
-    }
+    public DiskSpace SpaceOf(string folder) => DiskSpace.Of(folder);
 
     public IPAddress[] Addresses() =>
     [

@@ -29,9 +29,6 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
 {
     private const int RestartAfterMs = 10_000;
 
-    // A disk is full when it has less room than both of these.
-    private const long LastBytes = 1L << 30, LastPercent = 5;
-
     private readonly NodeSession _node = new(machine, machine.Nodes);
     private volatile Writer? _writer;
     private volatile BackupAssignment? _followed;
@@ -117,15 +114,8 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
     }
 
     private static BackupAssignment WithDueAge(BackupAssignment own, long? reachedMs) =>
-        own is { IsOn: true, NextAge: { } next } && (reachedMs >= next.FromUnixMs || (!own.IsBucket && IsFull(own.Target)))
+        own is { IsOn: true, NextAge: { } next } && (reachedMs >= next.FromUnixMs || (!own.IsBucket && BackupDisk.IsFull(own.Target)))
             ? own with { MaxAge = next.Age, NextAge = null } : own;
-
-    // Some file systems report no size, and so are never full.
-    private static bool IsFull(string folder)
-    {
-        DiskSpace space = MachineSystem.Current.SpaceOf(folder);
-        return space.FreeBytes < Math.Min(LastBytes, space.TotalBytes / 100 * LastPercent);
-    }
 
     private bool IsRunning(BackupAssignment? own) => own is not null && _writer is { Thread.IsCompleted: false } writer
         && writer.Assignment with { NextAge = own.NextAge } == own && writer.Secrets == BackupTarget.SecretsOf(machine);

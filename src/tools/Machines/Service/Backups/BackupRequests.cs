@@ -99,7 +99,7 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
             BackupAssignment own = OwnBackup.Require(node);
             var log = new ClusterLog(console, CommandText.Verbs);
             RestoreRehearsal rehearsal = OwnBackup.RehearsalOf(own, node, log);
-            string[] result = rehearsal.RunInFolder(own.Target) is not { } error
+            string[] result = rehearsal.Check(own.Target, OwnBackup.AccessTo(own, machine, log.Commands)) is not { } error
                 ? ["0", $"{rehearsal.Restored.KeyCount}", $"{rehearsal.Restored.UnixMs}"] : ["1", error.Line];
             console.Flush();
             return [.. result, Encoding.UTF8.GetString(output.ToArray())];

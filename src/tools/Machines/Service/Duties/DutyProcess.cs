@@ -63,13 +63,15 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
         var runner = new OperationRunner(machine);
         var former = new FormerSpools(machine);
         var backup = new BackupDuty(machine, ConsoleOf("backup"), former);
+        var ofBackup = new BackupRequests(machine, () => backup.Running) { FollowedNumber = () => backup.FollowedNumber };
         return
         [
-            new("service", FailurePauseMs, context => AnswerMachines(context, backup, runner)),
+            new("service", FailurePauseMs, context => AnswerMachines(context, ofBackup, runner)),
             new("set-up", Timeout.Infinite, EnterCluster),
             new("clients", Timeout.Infinite, AnswerEarlyClients),
             new("manager", FailurePauseMs, context => manager.Run(context.Stopping)),
             backup.Duty,
+            new RecheckDuty(machine, backup, ofBackup).Duty,
             former.Duty,
             new TakeoverDuty(machine).Duty,
             runner.Duty,
@@ -113,9 +115,8 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
         _supervisor.Repeat(duty, context);
     }
 
-    private void AnswerMachines(DutyContext context, BackupDuty backup, OperationRunner runner)
+    private void AnswerMachines(DutyContext context, BackupRequests ofBackup, OperationRunner runner)
     {
-        var ofBackup = new BackupRequests(machine, () => backup.Running) { FollowedNumber = () => backup.FollowedNumber };
         var requests = new ServiceRequests(machine, _membership, _supervisor) { Secrets = _secrets, Backup = ofBackup, Runner = runner };
         Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
         using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };

@@ -1,13 +1,12 @@
 using System;
 using Hexad.Backup;
-using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad backup --now</c>, <c>--check</c> and <c>--prune-until</c>, which leave the assignment as it is.</summary>
+/// <summary><c>hexad backup --now</c> and <c>--prune-until</c>, which leave the assignment as it is.</summary>
 internal static class BackupActions
 {
     private const int PollEveryMs = 500, SlowMs = 10_000, FailureMs = 30_000, NameBytes = 8;
@@ -26,36 +25,6 @@ internal static class BackupActions
         return 0;
     }
 
-    public static int Check(CommandLine line)
-    {
-        ClusterLog log = line.Log(line.Commands);
-        string? keyFile = line.Value("--key-file");
-        if (line.Argument is { } place) return Rehearse(new RestoreRehearsal(log), place, RestoreVerb.AccessTo(place, line), log);
-        MachineDirectory machine = line.Machine;
-        using NodeSession node = NodeSession.ToCluster(machine);
-        BackupAssignment own = OwnBackup.Require(node);
-        if (!node.IsStandby() && own.ReaderIn(node.Readers())?.IdleMs is > BackupAssignment.SilenceMs and var idleMs)
-            log.Warn($"*** The backup on {own.Machine} has been silent for {idleMs / 1000} s. See '{line.Typed("status")}'.");
-        if (own.IsBucket)
-        {
-            // A login in the operator's shell would prove nothing about the machines'.
-            BucketOptions stored = BackupTarget.StoredOptions(machine)
-                ?? throw new MachineException($"This machine lacks the login of the bucket. Run: {line.Typed($"backup {own.Target}")}");
-            BucketOptions options = stored with { Chain = machine.Settings.Cluster, KeyFile = keyFile ?? stored.KeyFile };
-            return Rehearse(OwnBackup.RehearsalOf(own, node, log), own.Target, options, log);
-        }
-
-        if (keyFile is not null) throw MachineException.Usage("Only a bucket has a key and a login.");
-        if (own.Machine == machine.Settings.Address) return OwnBackup.RehearsalOf(own, node, log).Run(own.Target, new());
-        line.Print($"The backup is in {own.Place}, which checks it now.");
-        string[] reply = AskWriter(machine, node, BackupRequests.Check);
-        line.Print(reply[^1].TrimEnd());
-        if (reply is ["0", var keys, var time, ..])
-            line.Report.Results.Add(RestoreRehearsal.ResultOf(InfoFields.NumberIn(keys), InfoFields.NumberIn(time)));
-        else if (reply is ["1", var error, ..]) line.Report.Errors.Add(ClusterError.Of(error));
-        return reply[0] == "0" ? 0 : 1;
-    }
-
     public static int Prune(CommandLine line, string time)
     {
         if (line.Argument is not null)
@@ -67,14 +36,6 @@ internal static class BackupActions
         var tool = ToolCall.Of(line, []);
         var folder = new HistoryFolder(own.Target) { RequiredId = own.RequiredId(node.Readers()) };
         return new PruneCommand(tool.Request with { Until = time }, tool.Log, folder) { IsOfService = true }.Run();
-    }
-
-    private static int Rehearse(RestoreRehearsal rehearsal, string place, BucketOptions options, ClusterLog log)
-    {
-        int exitCode = rehearsal.Run(place, options);
-        if (exitCode == 0 && S3Store.IsAddress(place) && RebuildSource.LackOf(rehearsal.Place, options) is { } lack)
-            log.Warn($"*** {lack}");
-        return exitCode;
     }
 
     private static void ExplainWait(CommandLine line, NodeSession node, string? failure)
@@ -89,7 +50,7 @@ internal static class BackupActions
     }
 
     // Only a lasting failure ends the wait. The action is called at most once, with the present failure if there is one.
-    private static string[] AskWriter(MachineDirectory machine, NodeSession node, string request, Action<string?>? whenSlow = null)
+    internal static string[] AskWriter(MachineDirectory machine, NodeSession node, string request, Action<string?>? whenSlow = null)
     {
         long slowAtMs = Ambient.NowMs + SlowMs;
         string? failure = null;

@@ -22,7 +22,7 @@ internal static class BackupCommands
     private static readonly Flag DryRun = new(ToolCall.DryRun.Name, "", $"With {PruneUntil.Name}: shows what would be deleted");
     private static readonly Flag Now = new("--now", "", "Adds a snapshot to the running backup, and waits until it can be restored");
     private static readonly Flag List = new("--list", "", "Shows the times that can be restored, with gaps and flushes");
-    private static readonly Flag Check = new("--check", "", "Rehearses a restore of the latest time, and changes nothing");
+    private static readonly Flag Check = new("--check", "", "Rehearses a restore of the latest time; status reports a failure");
     private static readonly Flag All = new("--all", "", "With --check: reads all history, and replays it from each snapshot to the next");
 
     public static readonly MachineCommand Backup = new("backup", "[DIRECTORY|s3://BUCKET/PREFIX|off]", """
@@ -47,7 +47,7 @@ internal static class BackupCommands
         if (action == PruneUntil) return BackupActions.Prune(line, line.Value(PruneUntil.Name)!);
         line.ShowProgress(action == Now ? "Taking a snapshot" : "Reading the backup");
         if (action == List) return BackupListing.Run(line);
-        if (action == Check) return line.Has(All.Name) ? BackupListing.CheckAll(line) : BackupActions.Check(line);
+        if (action == Check) return line.Has(All.Name) ? BackupChecks.RunOnAll(line) : BackupChecks.Run(line);
         return line.Argument is null ? BackupActions.TakeSnapshot(line)
             : throw MachineException.Usage($"{Now.Name} takes no name or target. It adds a snapshot to the running backup.");
     }
@@ -226,6 +226,7 @@ internal static class BackupCommands
             if (Ambient.NowMs - healthyAtMs > FailureMs) throw new MachineException($"The backup cannot be restored yet: {failure}");
         }
 
+        BackupChecks.RequirePass(line, node, assignment);
         AwaitSpread(line.Machine, assignment, startMs);
         line.Print($"The cluster is backed up to {assignment.Target}.");
     }

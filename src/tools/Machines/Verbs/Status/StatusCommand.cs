@@ -161,6 +161,7 @@ internal static class StatusCommand
         {
             IsCache = machine.Settings.IsCache,
             OwnAddress = machine.Settings.Address,
+            FailedCheckEntry = node.Known(FailedCheck.Entry),
             IsStrict = line.Has("--strict"),
         };
     }

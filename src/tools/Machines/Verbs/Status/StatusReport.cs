@@ -24,6 +24,9 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// <summary>Whether weaker settings, a slow member and the lack of a backup are risks.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>The entry of a <see cref="FailedCheck"/>, or null.</summary>
+    public string? FailedCheckEntry { get; init; }
+
     /// <summary>The address of the machine on which the command runs.</summary>
     public string? OwnAddress { get; init; }
 
@@ -196,7 +199,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     private string BackupText() => Backup is not { IsOn: true } ? HasSeparateBackup ? "by a separate service" : "none"
         : $"{Backup.Target}, written by {Backup.Machine}, "
-            + (Backup.RestorableUntilMs(Readers) is { } ms ? $"restores until {TimeText.Of(ms)}" : "has not reported what it restores")
+            + (FailedCheck.Of(Backup, FailedCheckEntry) is not null ? "has failed its last check"
+                : Backup.RestorableUntilMs(Readers) is { } ms ? $"restores until {TimeText.Of(ms)}" : "has not reported what it restores")
             + (IsStandby ? "; paused while this cluster is a standby" : "");
 
     private bool IsDown(ManagedMachine machine) => LivingNodes(machine) == 0 && !Services[machine.Name].Answers;
@@ -210,7 +214,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         FindingCode.NoBackup => true,
         FindingCode.ManagerWaits => State.Status.Reason == WaitReason.FailedStep && ManagerFails,
         FindingCode.BackupBehind or FindingCode.BackupIdle or FindingCode.BackupNotUploaded =>
-            BackupProblems().Any(static own => own.Code != FindingCode.BackupShortens),
+            BackupProblems().Any(static own => own.Code is not (FindingCode.BackupShortens or FindingCode.BackupCheckFailed)),
         FindingCode.MachineAbsent => State.Goal.Find(found.Subject) is { } machine && IsDown(machine) && found.Severity < Severity.Fault,
         _ => false,
     };
@@ -294,6 +298,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
         if (backup.NextAge is { } next) yield return BackupChange.NoteOf(backup, next, Commands);
         if (IsStandby) yield break;
+        if (FailedCheck.Of(backup, FailedCheckEntry) is { } failure) yield return failure.ToFinding(Commands);
         Remedy move = "To move it to this machine: "
             + Commands.ForMachine("backup", Commands.Quoted(backup.Target)).If(Precondition.Chosen);
         long? ageMs = (Cluster.Nodes[0].Info.Number("server_time_usec") / 1000) - backup.RestorableUntilMs(Readers);

@@ -1,0 +1,124 @@
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Life;
+using Hexad.Simulator.Virtual;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The cluster's own backup, which machine 1 writes, has a damaged snapshot.</summary>
+[Trait("length", "long")]
+public sealed class VerifiedBackupTests
+{
+    private const string Url = "s3://backups/shop", Folder = "/backups", Failed = "backup-check-failed";
+
+    [Theory]
+    [InlineData(Url, "backup --check")]
+    [InlineData(Folder, "backup --check --all", Traits = ["stage", "soak"])]
+    public void A_failed_check_is_a_finding_until_a_new_snapshot_has_passed(string target, string check) => Play(machines =>
+    {
+        Form(machines, target);
+        DamageNewest(machines, target);
+        machines.Type(1, check, exitCode: 1);
+        Assert.Contains("reason", machines.Type(3, "cli cluster facts get manager-failed-check"));
+        machines.Type(3, "status --wait 30");
+        Assert.Equal(2, Dumps(machines, target).Length);
+        Assert.Contains("[OK] 3 keys", machines.Type(2, "backup --check"));
+
+        DamageNewest(machines, target);
+        machines.Type(2, "backup --check", exitCode: 1);
+        Assert.Matches(@"(?s)failed its last check.*\[OK\] 3 keys", machines.Type(1, $"backup {target}"));
+        machines.Type(3, "status");
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_failure_that_a_snapshot_does_not_mend_stays_and_a_wrong_key_is_none() => Play(static machines =>
+    {
+        Form(machines, Url);
+        machines[2].Disk.Place("/wrong.key", Encoding.ASCII.GetBytes(new string('1', 64)));
+        foreach (string file in (string[])["/wrong.key", "/missing.key", "/wrong.key --all"])
+            machines.Type(2, $"backup --check --key-file {file}", exitCode: 1);
+        machines.Type(3, "status");
+        Assert.Single(Dumps(machines, Url));
+
+        VirtualBucket bucket = machines.World.Buckets["backups"];
+        bucket.GarblesDumps = true;
+        machines.Type(2, $"backup --check --key-file {Root}/secrets/backup.key", exitCode: 1);
+        Assert.Contains(Failed, machines.Type(3, "status --json", exitCode: 1));
+        Ambient.Sleep(90_000);
+        Assert.Contains("A new snapshot has not helped", machines.Type(3, "status", exitCode: 1));
+        Assert.Equal(2, Dumps(machines, Url).Length);
+        Assert.Contains("fails its check", machines.Type(1, $"backup {Url}", exitCode: 1));
+
+        bucket.GarblesDumps = false;
+        machines.Type(2, "backup --check");
+        machines.Type(3, "status");
+    });
+
+    [Theory]
+    [InlineData(Url)]
+    [InlineData(Folder, Traits = ["stage", "soak"])]
+    public void The_last_whole_snapshot_stays_until_a_later_one_is_verified(string target) => Play(machines =>
+    {
+        Form(machines, target);
+        machines.Type(1, "backup --now");
+        DamageNewest(machines, target);
+        string[] before = Dumps(machines, target);
+        machines.Type(1, "backup --max-age 5s --prune-now");
+        Assert.True(Polling.Until(() => !Dumps(machines, target).Contains(before[0]), 120_000), "nothing is pruned");
+        Assert.DoesNotContain(Dumps(machines, target)[^1], before);
+        Assert.Contains("[OK] 3 keys", machines.Type(1, "backup --check"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void The_copy_of_a_former_writer_stays_while_its_successor_cannot_be_read_back() => Play(static machines =>
+    {
+        Form(machines, Url);
+        string former = Dumps(machines, Url).Single();
+        machines.Type(2, $"backup {Url}");
+        Ambient.Sleep(20_000);
+        machines.World.Buckets["backups"].GarblesDumps = true;
+        machines.Type(2, "backup --max-age 2s --prune-now");
+        Ambient.Sleep(70_000);
+        Assert.Contains(former, Dumps(machines, Url));
+
+        machines.World.Buckets["backups"].GarblesDumps = false;
+        machines.Type(2, "service restart");
+        Assert.True(Polling.Until(() => !Dumps(machines, Url).Contains(former), 120_000), "nothing is pruned");
+    });
+
+    private static void Form(SimulatedMachines machines, string target)
+    {
+        TheftTests.FormSingleShard(machines);
+        MeantRestoreTests.NewBucket(machines);
+        machines.Type(1, $"backup {target}");
+    }
+
+    // The oldest first.
+    private static string[] Dumps(SimulatedMachines machines, string target)
+    {
+        if (target == Url) return [.. machines.World.Buckets["backups"].Objects.Keys.Where(static name => name.Contains(".rdb"))];
+        Disk disk = machines[1].Disk;
+        return [.. from snapshot in disk.ListFolders(Folder)
+                   from name in disk.List($"{Folder}/{snapshot}")
+                   where snapshot.Contains('-') && name.Contains(".rdb")
+                   select $"{Folder}/{snapshot}/{name}"];
+    }
+
+    private static void DamageNewest(SimulatedMachines machines, string target)
+    {
+        string dump = Dumps(machines, target)[^1];
+        if (target == Url)
+        {
+            machines.World.Buckets["backups"].Objects[dump].Object.Bytes[^1] ^= 4;
+            return;
+        }
+
+        byte[] bytes = machines[1].Disk.Peek(dump)!;
+        bytes[bytes.Length / 2] ^= 4;
+        machines[1].Disk.Place(dump, bytes);
+    }
+}
