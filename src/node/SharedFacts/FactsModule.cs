@@ -58,6 +58,7 @@ public sealed class FactsModule : IModule
         _inheritance = new Inheritance(node, cluster, calls, changes, standby, _copy);
         _manager = new ManagerInfo(node, _copy);
         Fences = new ConnectionFences(serving, _copy);
+        Pauses = new PauseOrders(node, serving.ApplicationPause);
         var grants = new Grants(users);
         _reporter = new GrantReporter(node, serving, calls, standby, grants);
         Registry = new Registry(node, calls, _copy, _amendments, new ReportedGrants(calls, _copy, _amendments, grants));
@@ -90,7 +91,7 @@ public sealed class FactsModule : IModule
 
     /// <inheritdoc/>
     public MonotonicMs NextWake =>
-        _isActive || _return.IsClosed || _amendments.HasRefused || _observations is { HasWaiting: true }
+        _isActive || _return.IsClosed || _amendments.HasRefused || _observations is { HasWaiting: true } || Pauses.IsPaused
             ? _upkeepAt : new(long.MaxValue);
 
     internal Registry Registry { get; }
@@ -100,6 +101,8 @@ public sealed class FactsModule : IModule
     internal StartGate Gate { get; }
 
     internal ConnectionFences Fences { get; }
+
+    internal PauseOrders Pauses { get; }
 
     // The primary of slot 0, or else one that knows the role and the log.
     private ClusterNode? Informant =>
@@ -141,6 +144,7 @@ public sealed class FactsModule : IModule
     {
         if (_node.SharesSettings) OwnSettings.ApplyUsers(Document);
         if (_node.SharesSettings || _copy.IsDamaged) Gate.Close();
+        Pauses.Follow(Document);
         _return.Begin();
         (_upkeepAt, _isActive) = (_node.Now.Monotonic, !_copy.IsEmpty || Gate.IsClosed);
         FollowMembership();
@@ -161,6 +165,7 @@ public sealed class FactsModule : IModule
         _amendments.RetryRefused();
         _copy.Save();
         _reporter.Upkeep();
+        Pauses.Upkeep();
         _observations?.Upkeep();
         _cluster.Machine.NoteSharedSettings(_node.Now, _node.SharesSettings || _copy.IsDamaged);
         _cluster.Machine.KeepsFacts = _changes.Settings.Era > 0 || !_standby.Role.Role.AcceptsWrites() || !Document.Entries.IsEmpty;
@@ -192,6 +197,7 @@ public sealed class FactsModule : IModule
         text.Line("facts_version", $"{Document.Version}");
         text.Line("facts_shared_settings", _node.SharesSettings);
         text.Line("facts_admits_clients", !Gate.IsClosed);
+        text.Line(Control.OperationStatus.PauseField, Pauses.IsPaused);
         text.Line("facts_inheriting", (_node.Conditions & (uint)NodeConditions.Inheriting) != 0);
         Registry.AddInfo(text);
         _manager.AddTo(text);
@@ -290,6 +296,7 @@ public sealed class FactsModule : IModule
     {
         ExchangeSoon();
         Registry.FollowDocument(former);
+        Pauses.Follow(Document);
         _node.SharesSettings = SettingEntries.AreShared(Document);
         if (!_node.SharesSettings || Document[SettingEntries.Revision] == former[SettingEntries.Revision]) return;
         OwnSettings.ApplyOptions(Document);
