@@ -38,8 +38,7 @@ internal sealed class RetentionDuty(
     // Dropping deletes in both the directory and the bucket. A spool has given its files to the bucket.
     private bool IsVerified(HistorySnapshot snapshot) =>
         (upload is null || upload.Published?.SpanThatRestores(snapshot) is not null)
-        && (upload is null || verification.IsVerified(new StoredSnapshot(upload.CopyId, snapshot)))
-        && (history.Folder.Spool is not null || verification.IsVerified(new StoredSnapshot(CopyId: null, snapshot)));
+        && verification.IsVerified(new StoredSnapshot(upload?.CopyId, snapshot, IsInFolder: history.Folder.Spool is null));
 
     private bool TryDelete(string part)
     {

@@ -7,10 +7,11 @@ using Hexad.Client;
 
 namespace Hexad.Backup;
 
-/// <summary>A snapshot in one place.</summary>
-/// <param name="CopyId">That of a copy in the bucket; null for the directory.</param>
+/// <summary>A snapshot, and the places in which it must be whole.</summary>
+/// <param name="CopyId">That of a copy in the bucket; null for none.</param>
 /// <param name="Snapshot">Null for the first one of that copy.</param>
-internal sealed record StoredSnapshot(string? CopyId, HistorySnapshot? Snapshot);
+/// <param name="IsInFolder">Whether the directory keeps it.</param>
+internal sealed record StoredSnapshot(string? CopyId, HistorySnapshot? Snapshot, bool IsInFolder);
 
 /// <summary>
 /// Reads snapshots back for the duties that delete older ones. That can take hours, so those ask again and again, and do their other work
@@ -38,12 +39,9 @@ internal sealed class VerificationDuty(
         foreach (var expired in _results.Where(static it => it.Value.UntilMs <= Ambient.NowMs)) _results.TryRemove(expired);
         try
         {
-            long startMs = Ambient.NowMs;
             string? damage = DamageOf(stored);
             if (damage is not null) Report(stored, damage);
-            // The result of the slower place must outlast the reading of the other.
-            long validMs = (damage is null ? WholeForMs : DamagedForMs) + (Ambient.NowMs - startMs);
-            _results[stored] = (damage is null, Ambient.NowMs + validMs);
+            _results[stored] = (damage is null, Ambient.NowMs + (damage is null ? WholeForMs : DamagedForMs));
         }
         catch (Exception e) when (e is OperationCanceledException || ReadBack.IsInconclusive(e))
         {
@@ -57,7 +55,8 @@ internal sealed class VerificationDuty(
 
     private string? DamageOf(StoredSnapshot stored)
     {
-        if (stored.CopyId is not { } id) return ReadBack.DamageOf(folder, folder.ReadIndex(), stored.Snapshot!);
+        if (stored.IsInFolder && ReadBack.DamageOf(folder, folder.ReadIndex(), stored.Snapshot!) is { } damage) return damage;
+        if (stored.CopyId is not { } id) return null;
         Envelope objects = openBucket();
         using IObjectStore store = objects.Store;
         return ReadBack.DamageOf(objects, id, stored.Snapshot, stop);

@@ -138,7 +138,7 @@ internal sealed class UploadDuty : BackupLoop, IDisposable
     // The result may be there soon, and would expire before the next listing.
     private bool IsVerified(string copyId)
     {
-        if (Verification?.IsVerified(new StoredSnapshot(copyId, Snapshot: null)) == true) return true;
+        if (Verification?.IsVerified(new StoredSnapshot(copyId, Snapshot: null, IsInFolder: false)) == true) return true;
         _deleteAt = Ambient.NowMs + AskAgainMs;
         return false;
     }

@@ -26,13 +26,13 @@ internal sealed class RecheckDuty(MachineDirectory machine, BackupDuty backup, B
 
     private void Run(DutyContext context)
     {
-        if (backup.Running is not { } writer || _node.Known(FailedCheck.Entry) is not { } text) return;
+        if (backup.Running is null || _node.Known(FailedCheck.Entry) is not { } text) return;
         var own = BackupAssignment.Parse(_node.Known(BackupAssignment.Entry));
         if (own?.Machine != machine.Settings.Address || FailedCheck.Of(own, text) is not { } failure) return;
         if (!IsDue(failure) || _node.IsStandby()) return;
 
         string name = $"recheck-{failure.UnixMs}";
-        if (failure.RetryCount == 0 && writer.PollSnapshot(name) is null) return;
+        if (failure.RetryCount == 0 && requests.AnswerSnapshot(name) is []) return;
         string[] result;
         while ((result = requests.AnswerCheck(name)) is [])
         {
