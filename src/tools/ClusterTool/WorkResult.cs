@@ -19,4 +19,11 @@ public sealed record WorkResult(int ExitCode, ClusterError? Error)
             last = error with { Cause = last };
         return new WorkResult(exitCode, last);
     }
+
+    /// <summary>Takes its errors out of the report, because the work is tried again.</summary>
+    public void WithdrawFrom(ClusterReport report)
+    {
+        for (ClusterError? error = Error; error is not null; error = error.Cause)
+            report.Errors.RemoveAll(reported => reported.Message == error.Message);
+    }
 }

@@ -17,7 +17,7 @@ namespace Hexad.Backup;
 internal sealed class PatternRestore(ClusterRequest request, RestoreSource backup, RestoreAttempt attempt, ClusterLog log)
     : IRestoreMethod, IDisposable
 {
-    private const int ExampleCount = 5, ComparedAtOnce = 100, DeletedAtOnce = 10_000;
+    private const int ExampleCount = 5, ComparedAtOnce = 100;
     private const int NoSuchKey = -2;
     private const double Megabyte = 1 << 20;
 
@@ -27,12 +27,19 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     private readonly Tally _missing = new(), _differing = new();
     private readonly Dictionary<ClusterNode, long> _addedBytes = [];
     private KeyGroups _groups = KeyGroups.None;
-    private long _keptCount, _expiredCount, _deletionCount, _sparedCount;
-    private int _spareDatabase, _fileCount;
+    private long _keptCount, _expiredCount, _deletionCount, _sparedCount, _changedSinceCount;
+    private int _fileCount;
     private IScratchFolder? _folder;
-    private Evictions? _evictions;
 
     public long WrittenCount => Import.KeyCount - Import.KeptCount;
+
+    private KeyList Equal => field ??= new KeyList(NewFile);
+
+    private ConflictKeeper? Conflicts => field ??= request.KeepConflicts ? new ConflictKeeper(request, attempt, _groups, log) : null;
+
+    private bool SkipsExisting => request is { OnlyMissing: true, KeepConflicts: false };
+
+    private bool ProposesForLater => attempt.Phases == RestorePhases.Proposal && !request.DryRun;
 
     private KeyImport Import => field ??= new KeyImport(
         request with { Replace = !request.OnlyMissing, Pipeline = Math.Max(request.Pipeline, ComparedAtOnce) }, _map, log, attempt.Run)
@@ -51,13 +58,16 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
 
     public RestoreResult Conclude(bool areStepsDone)
     {
-        (long copiedCount, long deletedCount) = (attempt.Progress.WrittenCount, attempt.Deletions?.Count ?? _deletionCount);
+        (long copiedCount, long deletedCount) = (attempt.Progress.WrittenCount, attempt.Planned?.Deletions.HashCount ?? _deletionCount);
         if (!areStepsDone)
             return new(RestoreOutcome.Partial, log.Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}."));
-        if (_evictions!.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
+        if (attempt.CountEvictions() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
         if (_sparedCount > 0) log.Line($"{_sparedCount} matching keys have been created since the plan was shown, and stay.");
+        if (_changedSinceCount > 0) log.Line($"{_changedSinceCount} matching keys have changed since the plan was shown, and stay so.");
         string deletions = deletedCount > 0 ? $", and deleted {deletedCount}" : "";
-        return attempt.Finish($"Restored {copiedCount} keys from {backup.Path}{deletions}", isEmpty: copiedCount + deletedCount == 0);
+        Conflicts?.Report();
+        return attempt.Finish(
+            $"Restored {copiedCount} keys from {backup.Path}{deletions}{Conflicts?.Summary}", isEmpty: copiedCount + deletedCount == 0);
     }
 
     public void Dispose() => _folder?.Dispose();
@@ -79,38 +89,41 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     {
         // The matching keys of the cluster that no dump has.
         var unsaved = new KeyDifference(_map.Masters.Sum(static master => master.CountKeys()), NewFile);
-        if (GroupState.Of(_map.Nodes[0]) is not { } cluster || !_map.Masters.All(master => ListKeys(master, unsaved))) return null;
+        if (GroupState.Of(_map.Nodes[0]) is not { } cluster) return null;
+        if (!request.ScanChosenKeys(_map, request.Pattern!, unsaved.Include)) return null;
         _groups = cluster.Groups;
-        if (!attempt.Prepare(backup.Dumps)) return null;
+        if (!attempt.Prepare(backup.Dumps) || Conflicts?.Prepare() == false) return null;
         List<PlanStep> steps = [];
+        List<KeyList> written = [];
         foreach (BackupDump dump in backup.Dumps)
         {
             if (Compare(dump, unsaved) is not { } changed) return null;
+            written.AddRange(changed);
             long count = changed.Sum(static keys => keys.Count);
             if (count > 0) steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", Guarded(() => Copy(dump, changed))));
         }
 
+        if (Conflicts is not null && steps.Count > 0) steps.Add(Conflicts.LastStep);
         KeyList later = request.DeleteKeys ? ChooseDeletions(unsaved.ToList()) : unsaved.ToList();
         _deletionCount = request.DeleteKeys ? later.Count : 0;
         if (_deletionCount > 0)
             steps.Add(new PlanStep("delete", $"Delete {later.Count} keys that the backup lacks", Guarded(() => Delete(later))));
         if (!Show(later, attempt.PlanLog)) return null;
-        _evictions = new Evictions(_map);
+        if (ProposesForLater) attempt.Planned = new(WritesOf(written), request.DeleteKeys ? PlannedKeys.Of(later) : PlannedKeys.None);
         return new Plan(steps) { Question = steps.Count > 0 ? "Do you want to proceed? (type 'yes' to accept): " : null };
 
         Func<bool> Guarded(Func<bool> step) => () => WithTemporaryFiles(step);
     }
 
+    // The shorter list is the more likely to fit in a record. A restore that overwrites nothing needs none.
+    private PlannedKeys WritesOf(List<KeyList> written) => request.OnlyMissing ? PlannedKeys.All
+        : Equal.Count < _missing.Count + _differing.Count ? PlannedKeys.AllBut(Equal) : PlannedKeys.Of([.. written]);
+
     private KeyList ChooseDeletions(KeyList unsaved)
     {
-        if (attempt.Deletions is not { } planned)
-        {
-            if (attempt.Phases == RestorePhases.Proposal && !request.DryRun) attempt.Deletions = PlannedDeletions.Of(unsaved.Read());
-            return unsaved;
-        }
-
+        if (attempt.Planned is not { } planned) return unsaved;
         var chosen = new KeyList(NewFile);
-        foreach (SourceKey key in unsaved.Read().Where(planned.Contains)) chosen.Add(key);
+        foreach (SourceKey key in unsaved.Read().Where(planned.Deletions.Contains)) chosen.Add(key);
         _sparedCount = unsaved.Count - chosen.Count;
         return chosen;
     }
@@ -127,14 +140,6 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
 
     private string NewFile() => Path.Combine((_folder ??= ScratchFolder.Create()).Root, $"{_fileCount++}");
 
-    private bool ListKeys(ClusterNode master, KeyDifference unsaved) =>
-        master.Slots.Count == 0 || (master.Ask(out Reply info, "INFO", "keyspace")
-        && InfoText.Databases(info.Text).Where(request.Chooses).All(database => master.InDatabase(database, () => Scan(master, keys =>
-        {
-            foreach (byte[] key in keys) unsaved.Include(new SourceKey(database, key));
-            return true;
-        }))));
-
     // The keys to copy from each part; null after an error, which is printed.
     private List<KeyList>? Compare(BackupDump dump, KeyDifference unsaved)
     {
@@ -145,9 +150,6 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         {
             (ClusterNode source, List<int> databases) = (part.Server, part.Databases);
             changed.Add(new KeyList(NewFile));
-            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
-            List<int> used = InfoText.Databases(info.Text);
-            _spareDatabase = Enumerable.Range(0, used.Count + 1).Except(used).First();
             return OpenKeyMove.HasUsualNames(source, log) && SearchDefinitions.DropFrom(source) && databases.TrueForAll(
                 database => source.InDatabase(database, () => Scan(source, keys => ComparePage(source, database, keys))));
         }
@@ -169,21 +171,6 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         return byHasExpired[false];
     }
 
-    // Equal values can have different payloads, as by the order of a hash table. So the temporary server gets those of the cluster, too.
-    private bool[]? AreEqual(ClusterNode source, int database, List<(byte[] Key, Reply Payload, long DeadlineMs)> present)
-    {
-        if (present.Count == 0) return [];
-        byte[][] keys = [.. present.Select(static it => it.Key)];
-        List<byte[][]> restores = present.ConvertAll(static it => (byte[][])
-            [.. Command("RESTORE", it.Key), .. Command($"{Math.Max(0, it.DeadlineMs)}", it.Payload.Bytes), "ABSTTL"u8.ToArray()]);
-        // A payload that it refuses leaves no key, and so differs.
-        if (ValueDigests.Of(source, keys) is not { } saved || !source.Do("SELECT", $"{_spareDatabase}")
-            || source.CallAll(restores, static _ => true) is null || ValueDigests.Of(source, keys) is not { } now
-            || !source.Do("FLUSHDB") || !source.Do("SELECT", $"{database}")) return null;
-        // The digests of other types leave out parameters.
-        return [.. saved.Zip(now, static (a, b) => a == b && a.Type is "string" or "list" or "set" or "zset" or "hash" or "stream")];
-    }
-
     private bool Compare(ClusterNode source, ClusterNode target, int database, byte[][] keys, KeyList changed)
     {
         if (SlotLoads.SizesOf(source, keys) is not { } saved || SlotLoads.SizesOf(target, keys) is not { } present) return false;
@@ -192,7 +179,7 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         for (int i = 0; i < keys.Length; i++)
         {
             if (deadlines[i].Integer == NoSuchKey) Note(_missing, i);
-            else if (request.OnlyMissing) _keptCount++;
+            else if (SkipsExisting) _keptCount++;
             else if (Math.Max(saved[i], present[i]) > ValueParts.WholeBytes) Note(_differing, i);
             else comparable.Add(i);
         }
@@ -201,20 +188,32 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         if (ValuesOn(source, asked) is not { } old || ValuesOn(target, asked) is not { } now) return false;
         List<int> unlike = [.. Enumerable.Range(0, asked.Length).Where(at =>
             old[2 * at + 1].Integer != now[2 * at + 1].Integer || !old[2 * at].Bytes.AsSpan().SequenceEqual(now[2 * at].Bytes))];
-        if (AreEqual(source, database, unlike.ConvertAll(at => (asked[at], now[2 * at], now[2 * at + 1].Integer))) is not { } areEqual)
-            return false;
+        List<(byte[], Reply, long)> values = unlike.ConvertAll(at => (asked[at], now[2 * at], now[2 * at + 1].Integer));
+        if (ValueComparison.AreEqual(source, database, values, log) is not { } areEqual) return false;
         int[] differing = [.. unlike.Where((_, i) => !areEqual[i])];
         foreach (int at in differing) Note(_differing, comparable[at]);
         _keptCount += asked.Length - differing.Length;
+        if (ProposesForLater)
+        {
+            foreach (int at in Enumerable.Range(0, asked.Length).Except(differing)) Equal.Add(new SourceKey(database, asked[at]));
+        }
+
         return true;
 
         // The order of the writes is unknown, so a value that shrinks makes no room for another.
         void Note(Tally tally, int i)
         {
             var key = new SourceKey(database, keys[i]);
+            if (attempt.Planned?.Writes.Contains(key) == false)
+            {
+                _changedSinceCount++;
+                return;
+            }
+
             tally.Add(key);
             changed.Add(key);
-            _addedBytes[target] = _addedBytes.GetValueOrDefault(target) + Math.Max(0, saved[i] - present[i]);
+            long freedBytes = request.KeepConflicts ? 0 : present[i];
+            _addedBytes[target] = _addedBytes.GetValueOrDefault(target) + Math.Max(0, saved[i] - freedBytes);
         }
     }
 
@@ -223,8 +222,9 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     {
         log.Line($"Of the keys that match {QuotedText.Quote(LosslessUtf8.GetBytes(request.Pattern!))}:");
         Line(_missing.Count, _missing.Examples, "are missing in the cluster, and come back");
-        Line(_differing.Count, _differing.Examples, "differ or are too large to compare, and get the value of the backup");
-        log.Line($"  {_keptCount} {(request.OnlyMissing ? "exist" : "are equal")}, and stay");
+        Line(_differing.Count, _differing.Examples, "differ or are too large to compare, and "
+            + (request.KeepConflicts ? "are kept in both versions" : "get the value of the backup"));
+        log.Line($"  {_keptCount} {(SkipsExisting ? "exist" : "are equal")}, and stay");
         Line(later.Count, later.Read().Take(ExampleCount), $"are not in the backup, and {(request.DeleteKeys ? "are deleted" : "stay")}");
         if (_expiredCount > 0) log.Line($"  {_expiredCount} have expired since the backup, and stay as they are in the cluster");
         log.Line($"That needs about {_addedBytes.Values.Sum() / Megabyte:F1} MB more memory"
@@ -256,19 +256,12 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
             return SearchDefinitions.DropFrom(part.Server) && part.Databases.TrueForAll(database =>
             {
                 Import.IsWanted = name => wanted.Contains(new SourceKey(database, name.ToArray()));
-                return Import.Run(part.Server, [database], state);
+                return Conflicts?.Copy(Import, part.Server, database, state) ?? Import.Run(part.Server, [database], state);
             });
         });
     }
 
-    private bool Delete(KeyList later) => later.Read().Chunk(DeletedAtOnce)
-        .SelectMany(page => page.GroupBy(key => (Owner: OwnerOf(key.Name), key.Database)))
-        .All(keys =>
-        {
-            attempt.Enter(RestoreStage.Deletions);
-            (ClusterNode owner, int database) = keys.Key;
-            return owner.InDatabase(database, () => owner.CallAll([.. keys.Select(static key => Command("UNLINK", key.Name))]) is not null);
-        });
+    private bool Delete(KeyList later) => LaterKeys.Delete(later, attempt, _groups);
 
     /// <summary>A number of keys, and the first of them.</summary>
     private sealed class Tally

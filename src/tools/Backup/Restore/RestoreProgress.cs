@@ -1,6 +1,8 @@
+using Hexad.ClusterTool;
+
 namespace Hexad.Backup;
 
-/// <summary>What a restore writes, in this order. Records store these names, so they never change.</summary>
+/// <summary>What a restore writes, usually in this order. Records store these names, so they never change.</summary>
 public enum RestoreStage
 {
     Groups,
@@ -25,6 +27,8 @@ public sealed record RestoreProgress
 
     /// <summary>The number of keys that they are known to have written.</summary>
     public long WrittenCount { get; init; }
+
+    public EvictionCount Evictions { get; init; } = EvictionCount.None;
 }
 
 /// <summary>How an attempt has ended.</summary>
@@ -47,4 +51,10 @@ public readonly record struct RestoreResult(RestoreOutcome Outcome, int ExitCode
 
     /// <summary>Whether the cluster is known to have had no keys before the restore.</summary>
     public bool WasEmpty { get; init; }
+
+    /// <summary>Whether it has failed before any write although the cluster served, as when this process cannot load the files.</summary>
+    public bool CouldNotBegin { get; init; }
+
+    /// <summary>Why it has failed, unless that has been printed.</summary>
+    public ClusterError? Error { get; init; }
 }
