@@ -35,6 +35,17 @@ public sealed class VerifiedBackupTests
     });
 
     [Fact, Trait("stage", "soak")]
+    public void A_snapshot_that_a_lifecycle_rule_has_deleted_is_replaced() => Play(static machines =>
+    {
+        Form(machines, Url);
+        VirtualBucket bucket = machines.World.Buckets["backups"];
+        foreach (string name in bucket.Objects.Keys.Where(static it => it.Contains("/snapshot-")).ToArray()) bucket.Objects.Remove(name);
+        machines.Type(1, "backup --check", exitCode: 1);
+        machines.Type(2, "status --strict --wait 30");
+        Assert.Contains("[OK] 3 keys", machines.Type(1, "backup --check"));
+    });
+
+    [Fact, Trait("stage", "soak")]
     public void A_failure_that_a_snapshot_does_not_mend_stays_and_a_wrong_key_is_none() => Play(static machines =>
     {
         Form(machines, Url);
