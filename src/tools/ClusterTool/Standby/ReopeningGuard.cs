@@ -23,7 +23,9 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
         var guard = new ReopeningGuard(source, seal, request, log);
         if (seal.IsSuperseded || !guard.MayHaveToken()) return null;
         guard._shown = guard.StandbyNow();
-        if (guard._shown is { IsWritable: true })
+        if (guard._shown is null)
+            log.Warn($"[WARNING] {seal.Successor} does not answer. A switch may have promoted it, and then both sides will accept writes.");
+        else if (guard._shown is { IsWritable: true })
             log.Warn($"[WARNING] The switch has promoted {seal.Successor}, so both sides will accept writes. {guard.WayOn}");
         else if (SwitchFence.MayBeOpen(guard._shown))
             log.Warn($"[WARNING] {seal.Successor} has stopped following, and may be about to accept writes. {guard.WayOn}");

@@ -18,7 +18,7 @@ internal static class OperationsVerb
     public static readonly MachineCommand Command = new(OperationStatus.Verb, "[ID]", """
         Lists the long operations, such as a restore, that are running, have failed, or have just ended.
         With an id, it prints the output of that operation until it ends, and returns its exit code.
-        """, [Cancel, Force, Dismiss, VerbRun.Json], Run)
+        """, [Cancel, Force, Dismiss, Consent.Yes, VerbRun.Json], Run)
     { Example = "5f3a9c01\n5f3a9c01 --dismiss" };
 
     /// <summary>The next way to stop an operation that has a worker.</summary>
@@ -56,12 +56,16 @@ internal static class OperationsVerb
 
         var watch = new OperationWatch(line, node, line.Log(line.Commands));
         if (!line.Has(Cancel.Name)) return watch.Conclude(watch.Follow(operation));
+        if (line.Has(Force.Name) && operation is { Kind: OperationKind.Switch, IsActive: true, Stage: not "" })
+            Consent.Require(line, ["Both regions may refuse writes until the switch is repeated, or one of them is promoted."]);
         Operation Stopped(Operation stored) => line.Has(Force.Name) ? stored.Aborted() : stored.AskedToCancel();
         operation = OperationObservation.Amend(node, operation.Id, Stopped) ?? operation;
         if (operation.IsActive) line.Print($">>> Waiting until it has stopped. {AdviceToStop(line, operation)}");
         operation = watch.Follow(operation);
         if (operation.State == OperationState.Done) throw new MachineException($"The {operation.Title} has been completed.");
         if (!operation.IsActive) EndedOrders.Add(line.Machine, operation);
+        if (operation.State == OperationState.Failed)
+            line.Print($"{new OperationStatus(operation, Ambient.UnixMs).ToFinding(line.Commands)!.Remedy}");
         return operation.IsActive ? watch.Conclude(operation) : Show(line, [operation]);
     }
 
