@@ -1,5 +1,6 @@
 using System.Text;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Life;
 using Hexad.Machines;
 using Xunit;
@@ -53,6 +54,26 @@ public sealed class RestorePlaceTests
         Assert.Matches("(?s)runs in this terminal.*\"errors\":\\[\\]", machines.Type(1, $"{scene.Restore} --json"));
         Assert.Equal(KeyCount, scene.CountOf("saved"));
         Assert.Empty(scene.FindingsOn(2));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_restore_that_cannot_begin_after_its_terminal_has_closed_is_a_finding(bool crashes) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines);
+        scene.Call("flushall");
+        VirtualTool verb = machines.Begin(1, scene.Restore);
+        machines.World.HexadStarted += tool =>
+        {
+            if (tool.Arguments is not ["service", var name, ..] || !OperationWorker.IsVerb(name)) return;
+            if (verb.ExitCode is null) verb.Kill();
+            if (crashes) tool.Abort();
+            else machines.World.Buckets["backups"].AccessKeys.Clear();
+        };
+        OperationFaults.Until(() => verb.ExitCode is not null);
+        Assert.True(Polling.Until(() => !machines.Type(2, "operations").Contains("running"), 600_000, 5000));
+        Assert.Contains("operation-failed", machines.Type(2, "status --json", exitCode: 1));
     });
 
     [Fact]
