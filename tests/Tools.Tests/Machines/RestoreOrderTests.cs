@@ -66,6 +66,18 @@ public sealed class RestoreOrderTests
         Assert.Contains("2 matching keys have changed", output);
     });
 
+    [Fact]
+    public void A_key_that_is_deleted_after_the_plan_for_missing_keys_stays_deleted() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines);
+        scene.Call("del key:0");
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pattern key:* --only-missing --yes", stage: null);
+        scene.Call("del key:1");
+        scene.Worker.Kill();
+        AssertExit(0, verb);
+        Assert.Equal(("1", "0"), (scene.Call("exists key:0"), scene.Call("exists key:1")));
+    });
+
     [Theory]
     [InlineData("", RestoreStage.Keys, 1)]
     [InlineData(" --pattern key:* --delete-keys --yes", RestoreStage.Deletions, 0)]

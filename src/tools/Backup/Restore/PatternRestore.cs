@@ -107,9 +107,9 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         Func<bool> Guarded(Func<bool> step) => () => WithTemporaryFiles(step);
     }
 
-    // The shorter list is the more likely to fit in a record. A restore that overwrites nothing needs none.
-    private PlannedKeys WritesOf(List<KeyList> written) => request.OnlyMissing ? PlannedKeys.All
-        : Equal.Count < _missing.Count + _differing.Count ? PlannedKeys.AllBut(Equal) : PlannedKeys.Of([.. written]);
+    // The shorter list is the more likely to fit in a record.
+    private PlannedKeys WritesOf(List<KeyList> written) =>
+        Equal.Count < _missing.Count + _differing.Count ? PlannedKeys.AllBut(Equal) : PlannedKeys.Of([.. written]);
 
     private KeyList ChooseDeletions(KeyList unsaved)
     {
@@ -197,7 +197,7 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         for (int i = 0; i < keys.Length; i++)
         {
             if (deadlines[i].Integer == NoSuchKey) Note(_missing, i);
-            else if (request.OnlyMissing) _keptCount++;
+            else if (request.OnlyMissing) Keep(keys[i]);
             else if (Math.Max(saved[i], present[i]) > ValueParts.WholeBytes) Note(_differing, i);
             else comparable.Add(i);
         }
@@ -210,13 +210,14 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
             return false;
         int[] differing = [.. unlike.Where((_, i) => !areEqual[i])];
         foreach (int at in differing) Note(_differing, comparable[at]);
-        _keptCount += asked.Length - differing.Length;
-        if (ProposesForLater)
-        {
-            foreach (int at in Enumerable.Range(0, asked.Length).Except(differing)) Equal.Add(new SourceKey(database, asked[at]));
-        }
-
+        foreach (int at in Enumerable.Range(0, asked.Length).Except(differing)) Keep(asked[at]);
         return true;
+
+        void Keep(byte[] key)
+        {
+            _keptCount++;
+            if (ProposesForLater) Equal.Add(new SourceKey(database, key));
+        }
 
         // The order of the writes is unknown, so a value that shrinks makes no room for another.
         void Note(Tally tally, int i)

@@ -30,8 +30,6 @@ public sealed class PlannedKeys
 
     public static PlannedKeys None { get; } = Of();
 
-    public static PlannedKeys All { get; } = AllBut();
-
     public int HashCount => _hashes.Length;
 
     /// <summary>Damaged text stands for no key.</summary>

@@ -106,6 +106,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             // The end of the former order must not cover this one, whichever clock is ahead.
             OrderedUnixMs = Math.Max(Ambient.UnixMs, RestoreOrder.In(former ?? fresh).OrderedUnixMs + 1),
         };
+        if (!order.FitsInRecord) _log.Note("*** This plan has too many keys for the service, so keep this terminal open until the end.");
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
         Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = ChoosePlace(order) };
         wanted = order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
