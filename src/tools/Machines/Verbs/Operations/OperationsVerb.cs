@@ -11,7 +11,7 @@ internal static class OperationsVerb
 {
     private const int PollMs = 500;
 
-    private static readonly Flag Cancel = new("--cancel", "", "Asks a running operation to stop, and waits for its end");
+    private static readonly Flag Cancel = new("--cancel", "", "Asks an operation to stop, resumes paused applications, and waits for its end");
     private static readonly Flag Force = new("--force", "", "With --cancel: ends the work where it is, and undoes nothing");
     private static readonly Flag Dismiss = new("--dismiss", "", "Forgets a failed or abandoned operation, and undoes nothing");
 
@@ -58,8 +58,12 @@ internal static class OperationsVerb
         if (!line.Has(Cancel.Name)) return watch.Conclude(watch.Follow(operation));
         if (line.Has(Force.Name) && operation is { Kind: OperationKind.Switch, IsActive: true, Stage: not "" })
             Consent.Require(line, ["Both regions may refuse writes until the switch is repeated, or one of them is promoted."]);
-        Operation Stopped(Operation stored) => line.Has(Force.Name) ? stored.Aborted() : stored.AskedToCancel();
+        bool wasPausing = operation.Pause != PauseStage.None;
+        // A worker that is only suspended must not wake up among running applications.
+        bool fences = line.Has(Force.Name) || (wasPausing && operation.IsAbandoned(Ambient.UnixMs));
+        Operation Stopped(Operation stored) => fences ? stored.Aborted() : stored.AskedToCancel();
         operation = OperationObservation.Amend(node, operation.Id, Stopped) ?? operation;
+        if (wasPausing) line.Print($"The {operation.Title} no longer pauses applications.");
         if (operation.IsActive) line.Print($">>> Waiting until it has stopped. {AdviceToStop(line, operation)}");
         operation = watch.Follow(operation);
         if (operation.State == OperationState.Done) throw new MachineException($"The {operation.Title} has been completed.");
