@@ -57,7 +57,9 @@ internal sealed class KeyRestoreReport(
         else attempt.AdviseAfterLoss();
         // After any other error, it is unknown what has become of the last batch.
         bool isRefused = (import.FoundExisting || import.IsOutOfMemory) && !attempt.WasInterrupted && import.KeyCount == import.KeptCount;
-        return new(isRefused && !request.Exact ? RestoreOutcome.Refused : RestoreOutcome.Partial, 1) { FoundExisting = import.FoundExisting };
+        // An exact restore has deleted keys by then.
+        isRefused &= !request.Exact;
+        return new(isRefused ? RestoreOutcome.Refused : RestoreOutcome.Partial, 1) { FoundExisting = import.FoundExisting };
     }
 
     private void ReportExistingKey() =>

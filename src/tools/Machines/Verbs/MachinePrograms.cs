@@ -24,7 +24,8 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             ChangesVerb.Command]),
         ("Change the cluster", [ScaleVerb.Command, DrainCommand.Command, AddressCommand.Command, KeyGroupsVerb.Command,
             RebalanceVerb.Command]),
-        ("Back up and move data", [BackupCommands.Backup, RestoreVerb.Command, ConflictsVerb.Command, ImportVerb.Command, ExportVerb.Command]),
+        ("Back up and move data", [BackupCommands.Backup, RestoreVerb.Command, ConflictsVerb.Command, ImportVerb.Command,
+            ExportVerb.Command]),
         ("Keep a second region", [RegionsCommand.Command, RoleVerbs.Switch, RoleVerbs.Promote, RoleVerbs.Standby]),
         ("Repair", [RecoverVerb.Command, MendCommand.Command, DiscardCommand.Command]),
     ];
