@@ -42,7 +42,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             Bucket = RestoreVerb.AccessTo(place, line),
         };
         if (!request.DryRun && RestoreOrder.Unfinished(node).FindLast(IsRunningAsTyped) is { } running)
-            return Submit(running, RestoreWork.Run);
+            return Conclude(Submit(running, RestoreWork.Run));
 
         Operation? forService = null;
         int exitCode = Read(request, (path, files) =>
@@ -60,6 +60,12 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         });
         // The temporary files are gone by now, so the service has their space.
         if (exitCode == 0 && forService is not null) exitCode = SubmitToService(forService, request);
+        return Conclude(exitCode);
+    }
+
+    private int Conclude(int exitCode)
+    {
+        if (exitCode == 0) RecoveryCheck.Run(line);
         Array.ForEach(_flushWarnings, _log.Warn);
         return exitCode;
     }
@@ -107,6 +113,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             // The end of the former order must not cover this one, whichever clock is ahead.
             OrderedUnixMs = Math.Max(Ambient.UnixMs, RestoreOrder.In(former ?? fresh).OrderedUnixMs + 1),
         };
+        if (!order.FitsInRecord) _log.Note("*** This plan has too many keys for the service, so keep this terminal open until the end.");
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
         string[] command = [line.Verb, .. ArgumentsFor(order)];
         Operation wanted = (former ?? fresh) with { Command = command, Owner = fresh.Owner, Place = ChoosePlace(order) };
