@@ -80,7 +80,8 @@ internal sealed class RecordedAssignment(Operation operation, string stored) : A
     {
         string error = $"Its process has been lost {MaxClaims} times. See the logs of the services.";
         var report = new ClusterReport { Failure = (Codes.Of(ErrorCode.Failed), error) };
+        string result = OperationResult.Encode(report, exitCode: 1);
         // Its terminal may be gone, so it is a finding even before its first change.
-        return claimed.EndedWith(1) with { State = OperationState.Failed, Error = error, Result = OperationResult.Encode(report, exitCode: 1) };
+        return claimed.EndedWith(1) with { State = OperationState.Failed, Error = error, Result = result };
     }
 }
