@@ -84,8 +84,7 @@ public sealed class ApplicationPauseTests
         Form(shards: 3);
         _region.SwitchLogOn();
         Store(PauseStage.All);
-        Assert.Equal(Ok, Tool("SET b restored"));
-        _region.Net.Run(1000);
+        Assert.Equal(Ok, Tool("SET restored 1"));
         Assert.Contains("restored", _region.Run($"XREAD BLOCK 0 STREAMS {_region.Info(_region[0], "stream", "facts")} 0"));
     }
 

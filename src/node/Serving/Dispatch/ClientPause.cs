@@ -91,6 +91,9 @@ public sealed class ClientPause
         return true;
     }
 
+    /// <summary>Whether a held request waits for a pause of the whole cluster, and not only for this node.</summary>
+    internal bool IsOnAllNodesFor(Session session) => OfCluster.Scope != PauseScope.None || _serving.ApplicationPause.IsHolding(session);
+
     /// <summary>A switch has been turned on or off.</summary>
     internal void Changed(PauseSwitch changed)
     {

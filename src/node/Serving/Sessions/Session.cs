@@ -264,8 +264,7 @@ public sealed class Session : ILinkOwner
         || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && (HeldBytes == 0 || HidesPause) : Stopped is not null)
         || IsDelayedByLock);
 
-    private bool HidesPause =>
-        Port is not null && _serving.Pause.OfCluster.Scope == PauseScope.None && !_serving.ApplicationPause.IsHolding(this);
+    private bool HidesPause => Port is not null && !_serving.Pause.IsOnAllNodesFor(this);
 
     // The node of a forwarded client keeps that client's session until its calls have ended.
     private bool IsDelayedByLock => _serving.Locks is { } locks && !IsForwarded && locks.Delays(this);

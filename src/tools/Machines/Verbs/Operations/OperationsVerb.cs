@@ -11,7 +11,7 @@ internal static class OperationsVerb
 {
     private const int PollMs = 500;
 
-    private static readonly Flag Cancel = new("--cancel", "", "Asks an operation to stop, resumes paused applications, and waits for its end");
+    private static readonly Flag Cancel = new("--cancel", "", "Asks an operation to stop, resumes its paused clients, and waits");
     private static readonly Flag Force = new("--force", "", "With --cancel: ends the work where it is, and undoes nothing");
     private static readonly Flag Dismiss = new("--dismiss", "", "Forgets a failed or abandoned operation, and undoes nothing");
 
