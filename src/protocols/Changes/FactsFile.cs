@@ -1,0 +1,28 @@
+using System;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Wire;
+
+namespace Hexad.ChangeRules;
+
+/// <summary>The file in which a node stores its copy of the cluster's facts. <paramref name="Owner"/> is the id of that node.</summary>
+public sealed record FactsFile(string Owner, ShardFacts Facts, SharedDocument Document)
+{
+    /// <summary>Follows the name of the node's cluster-config-file.</summary>
+    public const string Suffix = ".facts";
+
+    /// <summary>Null if the bytes are damaged.</summary>
+    public static FactsFile? Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new FieldReader(bytes);
+        (string owner, var facts, var document) = (fields.Text(), ShardFacts.Read(ref fields), SharedDocument.Decode(fields.Bytes()));
+        fields.Require(!fields.HasFailed && (long)Crc64.Of(bytes[..fields.Position]) == fields.Int64());
+        return fields.IsComplete && document is not null ? new FactsFile(owner, facts, document) : null;
+    }
+
+    public byte[] Encode()
+    {
+        FieldWriter fields = Facts.Write(new FieldWriter().Text(Owner)).Bytes(Document.Encode());
+        return fields.Int64((long)Crc64.Of(fields.ToArray())).ToArray();
+    }
+}

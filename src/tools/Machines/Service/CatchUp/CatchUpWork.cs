@@ -1,0 +1,142 @@
+// no stage ─▶ keys ─▶ users ─▶ done
+//
+// The first stage is stored when the record has taken the pause over from the nodes. Each stage can be repeated.
+
+using System;
+using System.Linq;
+using System.Threading.Tasks;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>The work of a recovery or a promotion that catches up, in a service or in a terminal.</summary>
+internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> access)
+{
+    private const string KeysStage = "keys", UsersStage = "users";
+    private const int MaxAttempts = 10, ServeMs = 60_000, PollMs = 1000;
+
+    private readonly CatchUpOrder _order = CatchUpOrder.In(context.Operation);
+    private readonly MachineDirectory _machine = context.Machine;
+    private readonly ClusterLog _log = context.Log;
+
+    private ClusterRequest Request => new() { Command = "restore", Credentials = _machine.Login, Yes = true };
+
+    /// <summary>Runs with the machine's own key and login.</summary>
+    public static int Run(OperationContext context)
+    {
+        context.Operation.RequireSignature(context.Machine);
+        return new CatchUpWork(context, () => BackupTarget.StoredOptions(context.Machine) ?? throw BackupTarget.MissingLogin()).Run();
+    }
+
+    public int Run()
+    {
+        using NodeSession node = NodeSession.ToCluster(_machine);
+        try
+        {
+            TakeOverPause(node);
+            if (context.Operation.Stage == KeysStage && ManagerGuard.HoldSlots(node.Node, Request, _log, () => CopyKeys(node)) != 0)
+                return 1;
+            context.Store(UsersStage);
+            NoteResult(node);
+            new NewerUsers(_machine, _order, access, _log).CopyTo(node, RequirePermission);
+        }
+        catch (OperationCanceledException) when (context.Cancellation.IsCancellationRequested)
+        {
+            return 1;
+        }
+
+        _log.Good($"[OK] The cluster has caught up with {_order.Newest.Title}, until {_log.Commands.Time(_order.Stamp)}.");
+        return 0;
+    }
+
+    private void TakeOverPause(NodeSession node)
+    {
+        bool hasBegun = context.Operation.Stage != "";
+        if (hasBegun && !context.Operation.PausesClients) throw Divergence();
+        ClientPausing.Begin(context);
+        using ClusterMap map = AwaitShards(node);
+        bool isUntouched = hasBegun || PendingCatchUp.IsPausing(_machine, [.. PrimariesOf(map).Select(static it => it.Endpoint)]);
+        if (isUntouched && !hasBegun) context.Store(KeysStage);
+        PendingCatchUp.End(_machine, map.Nodes.Select(static it => it.Endpoint));
+        if (!isUntouched) throw Divergence();
+    }
+
+    private MachineException Divergence() =>
+        new($"The pause of the clients has ended, so a catch-up could undo their writes. {_order.LateAdvice(_log.Commands)}");
+
+    private static ClusterNode[] PrimariesOf(ClusterMap map) => [.. map.Masters.Where(static master => master.Slots.Count > 0)];
+
+    private ClusterMap AwaitShards(NodeSession node)
+    {
+        for (long deadlineMs = Ambient.NowMs + ServeMs; Ambient.NowMs < deadlineMs; Ambient.Sleep(PollMs))
+        {
+            context.RequireOwnership();
+            if (RestoreCheckpoint.ViewsOf(node) is []) continue;
+            ClusterMap? map = ClusterMap.LoadLiving(node.Node, ClusterLog.Quiet(), _machine.Login);
+            if (map is not null && !map.Owners().Contains(null)) return map;
+            map?.Dispose();
+        }
+
+        throw new MachineException("The catch-up needs all shards, and one does not serve.");
+    }
+
+    private int CopyKeys(NodeSession node)
+    {
+        int errorCount = _log.Errors;
+        for (int attempt = 1; ; attempt++)
+        {
+            using ClusterMap map = AwaitShards(node);
+            if (Await(Ambient.Start(() => TryCopy(map)))) return 0;
+            if (attempt == MaxAttempts || !map.Nodes.Any(static it => it.IsInterrupted)) return 1;
+            _log.Report.Errors.RemoveRange(errorCount, _log.Errors - errorCount);
+            _log.Step(">>> The catch-up continues when all shards serve...");
+            Ambient.Sleep(attempt * PollMs);
+        }
+    }
+
+    // A download does not notice a cancellation. It ends with the process, and no write can follow it.
+    private bool Await(Task<bool> copying)
+    {
+        while (!Ambient.Wait(copying, PollMs)) context.Cancellation.ThrowIfCancellationRequested();
+        return Ambient.ResultOf(copying);
+    }
+
+    private bool TryCopy(ClusterMap map)
+    {
+        foreach (ClusterNode each in map.Nodes)
+        {
+            each.ReportTo(_log);
+            each.SetTimeout(Request.TimeoutMs);
+        }
+
+        if (!context.TryFence(PrimariesOf(map))) return false;
+        DataSource source = _order.Newest;
+        context.ReportProgress($"reading {source.Title}");
+        var mirror = new SlotMirror(Request, map, _order.Copy.Slots, _log, RequirePermission);
+        bool isDone = source.Kind == SourceKind.Backup
+            ? source.ReadBackup(access, _log.Commands, backup => backup.CopyTo(mirror, _order.Copy, _order.Stamp, _log))
+            : new NewerStandby(source.AskRegion(_machine).Node, Request, _log).CopyTo(mirror, _order.Copy, _order.Stamp);
+        if (!isDone) return false;
+        _log.Line($"Copied {mirror.CopiedCount} keys.");
+        _log.Report.Results.Add([("kind", "catch-up"), ("source", source.Name), ("stamp", _order.Stamp), ("keys", mirror.CopiedCount)]);
+        return true;
+    }
+
+    private void RequirePermission()
+    {
+        context.RequireOwnership();
+        context.Cancellation.ThrowIfCancellationRequested();
+    }
+
+    private void NoteResult(NodeSession node)
+    {
+        if (_order.Kind == OperationKind.Promotion) node.Facts.Update(LostCommand.CaughtUpEntry, _ => $"{_order.Copy.Era} {_order.Stamp}");
+        string? before = node.Facts.Get(KeyLoss.Entry);
+        // An earlier loss has begun the era, so the source lacks those keys too.
+        if (node.Facts.Update(KeyLoss.Entry, it => KeyLoss.Without(it, _order.Copy.Slots, loss => loss.UnixMs > _order.Copy.Era)) != before)
+            _log.Line("The emptied slots have their keys again, and need no restore.");
+    }
+}

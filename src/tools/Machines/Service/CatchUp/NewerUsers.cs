@@ -1,0 +1,61 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// The users of a catch-up. They are not in the log of changes, and reach a backup or a standby seconds after the data. So a source with
+/// newer keys can have older users, which would undo a revocation.
+/// </summary>
+internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, Func<BucketOptions> access, ClusterLog log)
+{
+    // Above the time between two rounds of a standby's UserFollower.
+    private const int StandbyDelayMs = 10_000;
+
+    public void CopyTo(NodeSession node, Action beforeWrite)
+    {
+        // A promoted region keeps what was changed in it alone, as it did while it followed.
+        Dictionary<string, ListedUser> own = UserBaseline.UsersIn(node.Call("ACL", "LIST"));
+        Dictionary<string, ListedUser>? before = order.Kind == OperationKind.Promotion ? BaselineOf(node)?.Settled(own).Users : own;
+        if (before is null || order.Sources.Select(TryRead).MaxBy(static it => it?.UnixMs) is not var (lines, unixMs))
+        {
+            log.Warn("*** No source has this region's users, so they stay as they are. Repeat any recent revocation.");
+            return;
+        }
+
+        Dictionary<string, ListedUser> theirs = UserBaseline.ByName(lines);
+        string[] differing = [.. before.Keys.Union(theirs.Keys).Where(it => before.GetValueOrDefault(it) != theirs.GetValueOrDefault(it))];
+        if (differing is []) return;
+        if (unixMs <= order.UsersUnixMs || unixMs <= TheftRecord.Of(machine)?.EndUnixMs)
+        {
+            log.Warn($"*** These users differ in the source, but may be older there, and stay: {string.Join(", ", differing)}.");
+            return;
+        }
+
+        beforeWrite();
+        List<string> changed = new UserFollower(machine.Settings.Cluster, node).Apply(before, theirs, lines);
+        if (changed.Count > 0) log.Line($"These users are now as they were at {log.Commands.Time(unixMs)}: {string.Join(", ", changed)}.");
+    }
+
+    private static UserBaseline? BaselineOf(NodeSession node) => UserBaseline.Parse(node.Facts.Get(UserBaseline.Entry));
+
+    private (string[] Lines, long UnixMs)? TryRead(DataSource source)
+    {
+        try
+        {
+            if (source.Kind == SourceKind.Backup) return source.ReadBackup(access, log.Commands, backup => backup.UsersOf(order.Copy.Era));
+            (Endpoint member, StandbyStatus status) = source.AskRegion(machine);
+            using var standby = new NodeSession(machine, [member]);
+            return BaselineOf(standby) is { } seen ? ([.. seen.Users.Values.Select(static it => it.Line)], status.Stamp - StandbyDelayMs) : null;
+        }
+        catch (Exception e) when (source != order.Newest && MachineException.IsExpected(e))
+        {
+            log.Warn($"*** The users of {source.Title} cannot be read, and may be newer: {e.Message}");
+            return null;
+        }
+    }
+}

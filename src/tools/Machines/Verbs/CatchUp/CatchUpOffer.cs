@@ -1,0 +1,120 @@
+// Compare ─▶ Pause ─▶ (the takeover or promotion) ─▶ Finish
+//
+// Only the last step needs a cluster that can store a record.
+
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>The terminal's part of a catch-up, for <c>recover</c> and <c>promote</c>.</summary>
+internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
+{
+    public static readonly Flag Flag =
+        new(MachineVerbs.CatchUp, "", "Takes newer keys and users from the backup or a standby, while clients wait");
+
+    public static readonly Flag KeyFile = new("--key-file", "FILE", "The key for the backup's bucket (default: this cluster's)");
+
+    private readonly ClusterLog _log = line.Log(line.Commands);
+    private readonly HashSet<string> _shown = [];
+
+    // Null until there is something to ask.
+    private bool? _isAccepted = line.Has(Flag.Name) ? true : null;
+    private CatchUpOrder? _passedOver;
+
+    private bool IsDryRun => line.Has(ToolCall.DryRun.Name);
+
+    public SourceSurvey NewSurvey() => new(line, Access);
+
+    /// <summary>Prints what is new in a comparison, and asks at most once. Returns the accepted order, or null.</summary>
+    public CatchUpOrder? Compare(IReadOnlyList<CopyPosition> copies, IReadOnlyList<SourceReach> sources)
+    {
+        if (copies is [] || sources is []) return null;
+        var comparison = new DataComparison(copies, sources, line.Commands);
+        if (_shown.Count == 0) line.Report.Results.AddRange(comparison.Results);
+        foreach (string text in comparison.Lines().Where(_shown.Add)) _log.Line(text);
+        foreach (string text in comparison.Warnings().Where(_shown.Add)) _log.Warn($"*** {text}");
+        if (comparison.OrderFor(kind) is not { } order) return null;
+
+        _isAccepted ??= !IsDryRun && Consent.Asks(line) && Consent.Accepts(line, $"Catch up from {order.Newest.Title}, while clients wait?");
+        _passedOver = _isAccepted.Value ? null : order;
+        string plan = _isAccepted.Value ? $"Clients will wait until the cluster has caught up with {order.Newest.Title}."
+            : $"*** Without {Flag.Name}, the cluster goes on with the older keys and users.";
+        if (_shown.Add(plan)) (_isAccepted.Value ? (Action<string>)_log.Line : _log.Warn)(plan);
+        return _isAccepted.Value ? order : null;
+    }
+
+    /// <summary>Follows the takeover or promotion, and takes its exit code. It also resumes the catch-up of an earlier command.</summary>
+    public int Finish(int exitCode)
+    {
+        if (IsDryRun) return exitCode;
+        CatchUpOrder? pending = PendingCatchUp.On(line.Machine) is { } stored && stored.Kind == kind ? stored : null;
+        if (exitCode != 0)
+        {
+            if (pending is not null) _log.Warn($"*** Clients wait for the catch-up. To go on: {line.Typed($"{line.Verb} {Flag.Name}")}");
+            return exitCode;
+        }
+
+        if (_isAccepted ?? (pending is not null && Consent.Asks(line) && Consent.Accepts(line, "Finish the interrupted catch-up?")))
+            return Submit(pending);
+        if (pending is not null) PendingCatchUp.End(line.Machine, NodeSession.AllNodesOf(line.Machine));
+        if ((pending ?? _passedOver) is { } order)
+            _log.Warn($"*** The cluster lacks the newer data in {order.Newest.Title}. {order.LateAdvice(line.Commands)}");
+        return 0;
+    }
+
+    private BucketOptions Access() => BackupTarget.ForRestore(line.Directory, line.Value(KeyFile.Name), usesInstanceRole: false);
+
+    private int Submit(CatchUpOrder? pending)
+    {
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        if (pending is not null) AwaitFacts(node);
+        Operation? former = node.KnownOperations().FindLast(it => it.Kind == kind && !it.HasEnded);
+        if (former is not null && pending is not null && CatchUpOrder.In(former).Encode() != pending.Encode())
+        {
+            _log.Warn($"*** The unfinished {former.Title} ends with this command.");
+            OperationObservation.Amend(node, former.Id, static it => it.Aborted().Dismissed(Ambient.UnixMs));
+            former = null;
+        }
+
+        if (pending is null && former is null) return 0;
+        // A client may have written the record.
+        if (pending is null) former!.RequireSignature(line.Machine);
+        CatchUpOrder order = pending ?? CatchUpOrder.In(former!);
+        line.ShowProgress("Catching up");
+        var run = new OperationRun(line, node, _log) { WorkHere = context => new CatchUpWork(context, Access).Run() };
+        string[] key = line.Value(KeyFile.Name) is { } file ? [KeyFile.Name, Path.GetFullPath(file)] : [];
+        Operation fresh = run.New(kind, [Flag.Name, .. key]);
+        Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = PlaceOf(order) };
+        try
+        {
+            return run.Run(order.StoreIn(wanted).SignedBy(line.Machine));
+        }
+        finally
+        {
+            PauseChoice.WarnIfStillPaused(line, node);
+        }
+    }
+
+    // A node that has restarted alone shows the facts only when it has compared them with the recovered shard.
+    private void AwaitFacts(NodeSession node)
+    {
+        const int AnswerMs = 3000, PatienceMs = 30_000;
+        node.Connect();
+        string[] read = ["CLUSTER", "FACTS", "GET", Operation.EntryPrefix];
+        Polling.Until(() => QuickCalls.Ask(line.Machine, [node.Node], AnswerMs, read).Count > 0, PatienceMs);
+    }
+
+    private OperationPlace PlaceOf(CatchUpOrder order) => order.Sources.FirstOrDefault(static it => it.Kind == SourceKind.Backup) switch
+    {
+        null => OperationPlace.AnyMachine,
+        { IsBucket: false } => OperationPlace.OneMachine,
+        _ when BackupTarget.IsStoredAccess(line.Machine, line.Value(KeyFile.Name), usesInstanceRole: false) => OperationPlace.AnyMachine,
+        _ => OperationPlace.Terminal,
+    };
+}

@@ -1,0 +1,92 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Compares the copies with which <c>recover</c> goes on. That can take several rounds, each of which begins a new era.</summary>
+internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
+{
+    private const int AnswerMs = 3000;
+
+    // The positions from before the takeovers of earlier rounds.
+    private List<CopyPosition> _taken = [];
+    private List<SourceReach>? _sources;
+    private long? _era;
+
+    /// <summary>Precedes the question of a round.</summary>
+    public void Review(RecoveryPlan plan, IReadOnlyList<ObservedNode> nodes)
+    {
+        if (_era is null) AdoptPending(nodes);
+        _era ??= nodes.Max(static node => StandbyStatus.EraOf(node.Info["changes_stream"])) ?? 0;
+        Compare(CopiesIn(plan.Incidents, nodes), nodes);
+    }
+
+    /// <summary>Precedes the orders of a round.</summary>
+    public void BeforeOrders(RecoveryPlan plan, IReadOnlyList<ObservedNode> nodes)
+    {
+        if (PendingCatchUp.On(line.Machine) is { } pending && !PendingCatchUp.IsPausing(line.Machine, PrimariesOf(nodes, pending)))
+            GiveUp(pending, nodes);
+        // Lost slots get their orders last, when the era that has their keys has ended.
+        _taken = CopiesIn(plan.Incidents, nodes);
+        if (Compare(_taken, nodes) is { } order) PendingCatchUp.Begin(line.Machine, order, EndpointsOf(nodes));
+    }
+
+    private static Endpoint[] EndpointsOf(IEnumerable<ObservedNode> nodes) =>
+        [.. nodes.Where(static node => !node.IsDamaged && !node.IsLoading).Select(static node => new Endpoint(node.Host, node.Port))];
+
+    private static Endpoint[] PrimariesOf(IEnumerable<ObservedNode> nodes, CatchUpOrder order) =>
+        EndpointsOf(nodes.Where(node => node.Serves && node.Self.Slots.Overlaps(order.Copy.Slots.Bits)));
+
+    private void AdoptPending(IReadOnlyList<ObservedNode> nodes)
+    {
+        if (PendingCatchUp.On(line.Machine) is { Kind: OperationKind.Recovery } pending
+            && PendingCatchUp.IsPausing(line.Machine, EndpointsOf(nodes))) (_taken, _era) = ([pending.Copy], pending.Copy.Era);
+    }
+
+    private void GiveUp(CatchUpOrder pending, IReadOnlyList<ObservedNode> nodes)
+    {
+        line.Warn($"The pause for an earlier catch-up has ended, so clients may have written. {pending.LateAdvice(line.Commands)}");
+        PendingCatchUp.End(line.Machine, EndpointsOf(nodes));
+        _taken = [];
+    }
+
+    private List<CopyPosition> CopiesIn(IEnumerable<Incident> incidents, IReadOnlyList<ObservedNode> nodes)
+    {
+        List<CopyPosition> present = CopyPosition.AllIn(incidents, nodes, _era!.Value);
+        IEnumerable<CopyPosition> earlier = _taken.Select(copy => copy.Without(present)).Where(static copy => copy.Slots.Count > 0);
+        return [.. earlier, .. present];
+    }
+
+    // A standby gets what it lacks from its source.
+    private CatchUpOrder? Compare(List<CopyPosition> copies, IReadOnlyList<ObservedNode> nodes) =>
+        copies is [] || nodes.Any(static node => node.Info["facts_role"] is not (null or "none" or "promoted")) ? null
+        : offer.Compare(copies, _sources ??= Survey(nodes));
+
+    private List<SourceReach> Survey(IReadOnlyList<ObservedNode> nodes)
+    {
+        SourceSurvey survey = offer.NewSurvey();
+        try
+        {
+            Dictionary<string, string> entries = ReadEntries(nodes);
+            if (BackupAssignment.Parse(entries.GetValueOrDefault(BackupAssignment.Entry)) is { IsOn: true } backup)
+                survey.AddBackup(backup.Place, line.Machine.Settings.Cluster);
+            KnownRegion.AllIn(entries).ForEach(survey.AddRegion);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            line.Warn($"Whether a backup or a standby has newer data is unknown: {e.Message}");
+        }
+
+        return survey.Await();
+    }
+
+    // A node that has restarted alone shows no entries, since it cannot check the login against the present users.
+    private Dictionary<string, string> ReadEntries(IReadOnlyList<ObservedNode> nodes) =>
+        QuickCalls.Ask(line.Machine, EndpointsOf(nodes), AnswerMs, ["CLUSTER", "FACTS", "COPY"]).Values
+            .Select(static replies => new ClusterFacts(_ => replies[0]).ReadCopy()).FirstOrDefault(static entries => entries.Count > 0)
+        ?? StoredFacts.EntriesOn(line.Machine) ?? throw new MachineException("No node has the cluster's facts.");
+}
