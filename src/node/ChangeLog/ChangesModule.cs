@@ -187,6 +187,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         text.Line("changes_kept_files", _files.Kept.Count());
         text.Line("changes_kept_bytes", _files.Kept.Sum(static file => file.Bytes));
         text.Line("changes_open_moves", _marks.State.Moves.Length);
+        text.Line("changes_last_mark", $"era={Settings.Era},closed={_marks.Last.Closed},written={Written}");
     }
 
     long IChangeLog.ReadStamp() => _primary.UpdateLog() is null ? 0 : _primary.Clock.Read(_node.Now);

@@ -71,10 +71,12 @@ public static class EntryCommand
         : entries.All(static name => name.StartsWith(SharedDocument.ToolPrefix + "manager", StringComparison.Ordinal)) ? null
         : FactsCommands.WhyNoRightToUsers(session, node, isRead);
 
-    // PAUSE milliseconds. It needs the same right as the record of an operation, but also works before the node admits clients.
+    // PAUSE [milliseconds]. It needs the same right as the record of an operation, but also works before the node admits clients.
     private static void Pause(ref CommandContext call, Session session, NodeState node, FactsModule facts)
     {
-        if (call.Count != 4 || !int.TryParse(call[3], out int durationMs) || durationMs < 0) call.Reply.Error(ErrorReplies.Syntax);
+        // Without a duration, it replies whether the last such pause still holds.
+        if (call.Count == 3) call.Reply.Integer(facts.Pauses.IsPausedLocally ? 1 : 0);
+        else if (call.Count != 4 || !int.TryParse(call[3], out int durationMs) || durationMs < 0) call.Reply.Error(ErrorReplies.Syntax);
         else if (FactsCommands.WhyNoRightToUsers(session, node, false) is { } refusal) call.Reply.Error(refusal);
         else
         {

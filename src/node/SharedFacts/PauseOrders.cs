@@ -15,6 +15,8 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
 
     public bool IsPaused => pause.IsOn;
 
+    public bool IsPausedLocally => _localUntil is not null;
+
     public void Follow(SharedDocument document)
     {
         _recorded = document.Under(SharedDocument.ToolPrefix + Operation.EntryPrefix)

@@ -3,8 +3,8 @@ using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>Gives a primary without slots the function libraries of another node, in place of its own.</summary>
-internal static class FunctionCopy
+/// <summary>Gives a primary the function libraries of another node, in place of its own.</summary>
+public static class FunctionCopy
 {
     /// <summary>False after an error of one of the two nodes.</summary>
     public static bool Run(ClusterNode from, ClusterNode to)

@@ -45,7 +45,7 @@ internal sealed class NodeCopy
     /// <summary>Whether a file with shared settings was missing or unreadable at the start, and the node has yet to replace it.</summary>
     public bool IsDamaged { get; set; }
 
-    private string Path => _cluster.ConfigPath + ".facts";
+    private string Path => _cluster.ConfigPath + FactsFile.Suffix;
 
     public void Load(Action then) => _node.Host.Submit(new FileWork
     {
@@ -103,13 +103,12 @@ internal sealed class NodeCopy
         (SharedDocument Document, ShardFacts Facts) next = (Document, Facts);
         if (_isWriting || IsDamaged || next == _saved || _node.Now.Monotonic < _retryAt) return;
         _isWriting = true;
-        FieldWriter fields = Facts.Write(new FieldWriter().Text($"{_calls.Myself.Id}")).Bytes(Document.Encode());
         _node.Host.Submit(new FileWork
         {
             Worker = Worker.State,
             Verb = FileVerb.Replace,
             Path = Path,
-            Bytes = fields.Int64((long)Crc64.Of(fields.ToArray())).ToArray(),
+            Bytes = new FactsFile($"{_calls.Myself.Id}", Facts, Document).Encode(),
             WhenDone = work => Written((FileWork)work, next),
         });
     }
@@ -120,10 +119,7 @@ internal sealed class NodeCopy
         (FileWork read, _read) = (_read!, null);
         IsDamaged = _cluster.Machine.SharesSettings;
         if (read.Fault == FileFault.NotFound && !IsDamaged) return;
-        var fields = new FieldReader(read.Result);
-        (string owner, var facts, var document) = (fields.Text(), ShardFacts.Read(ref fields), SharedDocument.Decode(fields.Bytes()));
-        fields.Require(!fields.HasFailed && (long)Crc64.Of(read.Result.AsSpan(0, fields.Position)) == fields.Int64());
-        if (!fields.IsComplete || document is null)
+        if (FactsFile.Decode(read.Result) is not var (owner, facts, document))
             _cluster.Warn($"{Path} cannot be used ({(read.Error is [_, ..] error ? error : "damaged")}). Other nodes have its contents.");
         else if (owner == $"{_calls.Myself.Id}")
         {

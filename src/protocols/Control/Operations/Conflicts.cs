@@ -25,6 +25,9 @@ public static class Conflicts
     private static readonly OperationKind[] OfSize = [MemoryGrowth, ReplicaChange, Reshard, Shrink];
     private static readonly OperationKind[] Copies = [Import, StandbyCopy];
 
+    // A recovery or a promotion has a record only while it catches up.
+    private static readonly OperationKind[] CatchUps = [Recovery, Promotion];
+
     private static readonly Dictionary<OperationKind, Row> ByWanted = new()
     {
         // Repairs and emergencies never wait.
@@ -51,7 +54,7 @@ public static class Conflicts
         [OperationKind.Division] = new()
         {
             Refuse = [Import, Drain, .. OfSize, OperationKind.Division],
-            Wait = [Restore, Switch, Rotation],
+            Wait = [Restore, Switch, Rotation, .. CatchUps],
             Warn = [Theft, Unknown],
         },
 
@@ -62,17 +65,17 @@ public static class Conflicts
             Wait = [Switch],
         },
         [SlotHold] = new() { Wait = [Rebalance] },
-        [KeyMove] = new() { Wait = [Restore, Switch] },
+        [KeyMove] = new() { Wait = [Restore, Switch, .. CatchUps] },
 
-        [Import] = new() { Refuse = [OperationKind.Division, Reshard], Warn = [Restore, Switch, Unknown] },
-        [Restore] = new() { Wait = [Switch], Warn = [Restore, KeyMove, OperationKind.Division, Rebuild, Unknown] },
-        [Switch] = new() { Wait = [Restore, Rotation, Switch], Warn = [KeyMove, OperationKind.Division, Theft, Unknown] },
-        [Rotation] = new() { Wait = [Switch, Rotation], Warn = [OperationKind.Division, Unknown] },
+        [Import] = new() { Refuse = [OperationKind.Division, Reshard], Warn = [Restore, Switch, .. CatchUps, Unknown] },
+        [Restore] = new() { Wait = [Switch, .. CatchUps], Warn = [Restore, KeyMove, OperationKind.Division, Rebuild, Unknown] },
+        [Switch] = new() { Wait = [Restore, Rotation, Switch, .. CatchUps], Warn = [KeyMove, OperationKind.Division, Theft, Unknown] },
+        [Rotation] = new() { Wait = [Switch, Rotation, .. CatchUps], Warn = [OperationKind.Division, Unknown] },
 
-        [Stop] = new() { Warn = [Restore, Switch, Rotation, CutOver, Unknown] },
+        [Stop] = new() { Warn = [Restore, Switch, Rotation, CutOver, .. CatchUps, Unknown] },
 
         // The last release would neither continue nor report these.
-        [Downgrade] = new() { Refuse = [Restore, Switch, Rotation, Unknown] },
+        [Downgrade] = new() { Refuse = [Restore, Switch, Rotation, .. CatchUps, Unknown] },
     };
 
     public static Conflict Between(OperationKind running, OperationKind wanted) => ByWanted[wanted] switch

@@ -33,7 +33,13 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
 
     private string Detail => Operation.Progress == "" ? Operation.Stage : Operation.Progress;
 
-    private string ResumingVerb => Operation.Kind == OperationKind.Rotation ? "rotate" : Codes.Of(Operation.Kind);
+    private string ResumingVerb => Operation.Kind switch
+    {
+        OperationKind.Rotation => "rotate",
+        OperationKind.Recovery => MachineVerbs.Recover,
+        OperationKind.Promotion => MachineVerbs.Promote,
+        var kind => Codes.Of(kind),
+    };
 
     private IEnumerable<OperationKind> HeldUp =>
         Enum.GetValues<OperationKind>().Where(kind => Conflicts.With(Operation, kind, UnixMs) >= Conflict.Wait);

@@ -39,6 +39,15 @@ public sealed record CopyPosition(SlotSet Slots, long Era, long Complete, long W
         Layout.SetOf(Enumerable.Range(0, Layout.SlotCount)), StandbyStatus.EraOf(standby.SourceStream) ?? 0,
         standby.Stamp, standby.Stamp > 0 ? standby.Stamp : standby.NewestStamp);
 
-    /// <summary>Whether the data up to a stamp has every committed write of this copy, and may have more.</summary>
-    public bool Precedes(long era, long stamp) => Era != 0 && era == Era && stamp > Complete && stamp >= Written;
+    /// <summary>Whether the data up to a stamp has every committed write of this copy.</summary>
+    public bool IsWithin(long era, long stamp) => Era != 0 && era == Era && stamp >= Stamp;
+
+    /// <summary>Whether that data may also have more.</summary>
+    public bool Precedes(long era, long stamp) => IsWithin(era, stamp) && stamp > Complete;
+
+    /// <summary>Leaves out the slots of others.</summary>
+    public CopyPosition Without(IReadOnlyList<CopyPosition> others) => this with
+    {
+        Slots = Layout.SetOf(Enumerable.Range(0, Layout.SlotCount).Where(slot => Slots.Has(slot) && !others.Any(it => it.Slots.Has(slot)))),
+    };
 }

@@ -14,7 +14,7 @@ namespace Hexad.Backup;
 /// </summary>
 internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log)
 {
-    private const string List = "FT._DEFINITIONS";
+    public const string List = "FT._DEFINITIONS";
 
     /// <summary>Whether what the cluster lacks is only named.</summary>
     public bool CreatesNothing { get; init; }

@@ -27,6 +27,15 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private ClusterPoll _poll = null!;
     private RecoveryPlan _plan = null!;
 
+    /// <summary>Gets each plan that has orders, with the nodes' replies, before its question and also in a dry run.</summary>
+    public Action<RecoveryPlan, IReadOnlyList<ObservedNode>>? Review { get; init; }
+
+    /// <summary>Gets the same just before the orders are sent.</summary>
+    public Action<RecoveryPlan, IReadOnlyList<ObservedNode>>? BeforeOrders { get; init; }
+
+    /// <summary>Whether all shards have served at its end. It can fail nevertheless, as for a damaged replica.</summary>
+    public bool DoAllServe { get; private set; }
+
     private int PatienceMs => (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue);
 
     private bool MayChange => _plan.IsUnsettled || _plan.MayStop;
@@ -65,6 +74,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             Show();
             if (_plan.Orders.Count == 0) return End();
             if (Obstacle() is { } obstacle) return log.Fail(obstacle);
+            Review?.Invoke(_plan, _poll.Nodes);
             if (TakeWay() is { } exitCode) return exitCode;
         }
 
@@ -163,6 +173,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         }
 
         RecoveryPlan taken = _plan;
+        BeforeOrders?.Invoke(taken, _poll.Nodes);
         _unrecorded.AddRange(taken.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Losses));
         RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));
         if (run.Run(new Plan(taken.Steps(PatienceMs)) { IsShown = true }) != 0)
@@ -189,6 +200,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     private int End()
     {
+        DoAllServe = _poll.Nodes.Where(static node => node is { Serves: true, IsDown: false, HasStopped: false })
+            .Sum(static node => node.Self.Slots.Count) == Layout.SlotCount;
         foreach (string line in _afterwards) log.Line(line);
         if (_plan.Incidents.Any(static incident => incident.IsFault))
             return log.Fail("The cluster needs what is described above. Run this command again afterwards.");

@@ -9,6 +9,9 @@ namespace Hexad.ClusterTool;
 /// <summary>lost promoted old — lists the changes that the old side has beyond a promotion. It changes nothing.</summary>
 public sealed class LostCommand(ClusterRequest request, ClusterLog log)
 {
+    /// <summary>The fact with the former source's era, and the stamp up to which a promoted cluster has caught up in it.</summary>
+    public const string CaughtUpEntry = "manager-caught-up";
+
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run(Endpoint promoted, Endpoint former)
     {
@@ -21,7 +24,8 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         string? present = InfoText.Field(changes, "changes_stream");
         bool hasEnded = present != status.SourceStream;
         ChangeStream stream = old.Stream($"{status.SourceStream}:arguments{(hasEnded ? ":ended" : "")}");
-        string start = $"{status.Stamp + 1}";
+        long stamp = Math.Max(status.Stamp, CaughtUpStampOf(side, status));
+        string start = $"{stamp + 1}";
         if (hasEnded && (present is null || stream.Between(start, "+", pageCount: 1).FirstOrDefault() is { IsError: true }))
         {
             return log.Fail(
@@ -29,7 +33,7 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
                 + $"history has been deleted. {log.Commands.Role($"{old}", oldStatus)}");
         }
 
-        log.Step($">>> The changes of {old} after {TimeText.Of(status.Stamp)}: time, database and command");
+        log.Step($">>> The changes of {old} after {TimeText.Of(stamp)}: time, database and command");
         long count = 0;
         IEnumerable<Reply> pages = !hasEnded ? stream.UntilNow(start)
             : stream.Between(start, "+").Concat(old.Stream($"{present}:arguments").UntilNow("-"));
@@ -54,6 +58,12 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
             + log.Commands.Tool($"standby {old} {side} {log.Option("replace")}"));
         return 0;
     }
+
+    // Releases without that command cannot catch up either.
+    private static long CaughtUpStampOf(Side side, StandbyStatus status) =>
+        side.Node!.TryRequest(out Reply facts, out _, "CLUSTER", "FACTS", "COPY", CaughtUpEntry)
+        && facts.Find(CaughtUpEntry)?.Text.Split(' ') is [var era, var stamp] && era == $"{StandbyStatus.EraOf(status.SourceStream)}"
+            ? CNumber.Integer(stamp) : 0;
 
     // The log has no changes of users and options.
     private void CompareSettings(Side side, Side old)

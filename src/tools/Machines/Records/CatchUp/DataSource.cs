@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using System.Linq;
 using Hexad.Backup;
 using Hexad.Bucket;
@@ -47,8 +48,15 @@ internal sealed record DataSource(SourceKind Kind, string Name, string Locator)
         T result = default!;
         int exitCode = new TransferCommands(request, log).Read(Name, (path, files) =>
         {
-            result = read(new NewerBackup(new HistoryFolder(path, files)));
-            return 0;
+            try
+            {
+                result = read(new NewerBackup(new HistoryFolder(path, files)));
+                return 0;
+            }
+            catch (InvalidDataException e)
+            {
+                return log.Fail(e.Message);
+            }
         });
         return exitCode == 0 ? result : throw new MachineException(log.Report.ErrorLine.Trim());
     }

@@ -57,7 +57,7 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
     public string Encode() => string.Join('\n', Users.Values.Select(static user => user.Line).Order(StringComparer.Ordinal)
         .Concat(Pending.Select(static user => PendingMark + user.Line)).Prepend($"{SourceId} {Generation}{UnknownWords}"));
 
-    private static Dictionary<string, ListedUser> ByName(IEnumerable<string> lines) => lines.Select(ListedUser.Parse)
+    public static Dictionary<string, ListedUser> ByName(IEnumerable<string> lines) => lines.Select(ListedUser.Parse)
         .Where(static user => user.Name != MachineDirectory.User).DistinctBy(static user => user.Name)
         .ToDictionary(static user => user.Name);
 }

@@ -55,17 +55,22 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
     private void TakeOverPause(NodeSession node)
     {
         bool hasBegun = context.Operation.Stage != "";
-        if (hasBegun && !context.Operation.PausesClients) throw Divergence();
+        if (hasBegun && context.Operation.Pause != PauseStage.All) throw Divergence();
         ClientPausing.Begin(context);
         using ClusterMap map = AwaitShards(node);
-        bool isUntouched = hasBegun || PendingCatchUp.IsPausing(_machine, [.. PrimariesOf(map).Select(static it => it.Endpoint)]);
+        bool isUntouched = hasBegun || IsAtOrderedPosition(PrimariesOf(map));
         if (isUntouched && !hasBegun) context.Store(KeysStage);
         PendingCatchUp.End(_machine, map.Nodes.Select(static it => it.Endpoint));
         if (!isUntouched) throw Divergence();
     }
 
+    // In the same era there was no takeover: the shard has gone on by itself, with all its writes.
+    private bool IsAtOrderedPosition(ClusterNode[] primaries) =>
+        PendingCatchUp.IsPausing(_machine, [.. primaries.Select(static it => it.Endpoint)])
+        && primaries.Where(it => it.Slots.Overlaps(_order.Copy.Slots.Bits)).All(it => CopyPosition.Of(it.Observe()).Era != _order.Copy.Era);
+
     private MachineException Divergence() =>
-        new($"The pause of the clients has ended, so a catch-up could undo their writes. {_order.LateAdvice(_log.Commands)}");
+        new($"The cluster may have taken writes since the comparison, which a catch-up would undo. {_order.LateAdvice(_log.Commands)}");
 
     private static ClusterNode[] PrimariesOf(ClusterMap map) => [.. map.Masters.Where(static master => master.Slots.Count > 0)];
 

@@ -50,7 +50,8 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
             if (source.Kind == SourceKind.Backup) return source.ReadBackup(access, log.Commands, backup => backup.UsersOf(order.Copy.Era));
             (Endpoint member, StandbyStatus status) = source.AskRegion(machine);
             using var standby = new NodeSession(machine, [member]);
-            return BaselineOf(standby) is { } seen ? ([.. seen.Users.Values.Select(static it => it.Line)], status.Stamp - StandbyDelayMs) : null;
+            if (BaselineOf(standby) is not { } seen) return null;
+            return ([.. seen.Users.Values.Select(static it => it.Line)], status.Stamp - StandbyDelayMs);
         }
         catch (Exception e) when (source != order.Newest && MachineException.IsExpected(e))
         {

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Threading;
 
 using Hexad.Client;
@@ -44,6 +45,20 @@ internal sealed class OperationContext(MachineDirectory machine, OperationLease 
 
     /// <summary>Commits a step of <see cref="ClientPausing"/>.</summary>
     public void StorePause(PauseStage stage) => lease.Store(operation => operation.Pausing(stage));
+
+    /// <summary>Makes nodes close these connections at the next claim; false after an error, which is printed.</summary>
+    /// <exception cref="FencedException">This worker no longer owns the operation.</exception>
+    public bool TryFence(IEnumerable<ClusterNode> nodes)
+    {
+        if (!IsRecorded) return true;
+        foreach (ClusterNode node in nodes)
+        {
+            if (!node.Ask(out Reply holds, "CLUSTER", "FACTS", "FENCE", Operation.Entry, Operation.AttemptLine)) return false;
+            if (holds.Integer == 0) throw new FencedException();
+        }
+
+        return true;
+    }
 
     /// <summary>Sets the line that <c>hexad status</c> and the watching verb show. It does not wait.</summary>
     public void ReportProgress(string text) => log.Figures = text;

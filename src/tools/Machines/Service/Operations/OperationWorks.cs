@@ -18,6 +18,7 @@ internal static class OperationWorks
         OperationKind.Switch => SwitchWork.Run,
         OperationKind.Rotation => RotationWork.Run,
         OperationKind.Restore => RestoreWork.Run,
+        OperationKind.Recovery or OperationKind.Promotion => CatchUpWork.Run,
         _ => null,
     };
 }

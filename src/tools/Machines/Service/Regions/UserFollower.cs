@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.Machines;
 
@@ -15,6 +16,7 @@ internal sealed class UserFollower(string ownId, NodeSession node)
         // The entry is read before the users, so that a manager which has been replaced meanwhile fails to store its plan.
         string? stored = node.Facts.Get(UserBaseline.Entry);
         UserBaseline? ofSource = UserBaseline.Parse(source.Facts.Get(UserBaseline.Entry));
+        if (IsCatchingUp(source)) return [];
         Reply listed = source.Call("ACL", "LIST");
         Dictionary<string, ListedUser> theirs = UserBaseline.UsersIn(listed);
         Dictionary<string, ListedUser> ours = UserBaseline.UsersIn(node.Call("ACL", "LIST"));
@@ -28,13 +30,18 @@ internal sealed class UserFollower(string ownId, NodeSession node)
         // Without this, a user that an interrupted round has made would count as made here, and outlive its deletion in the source.
         string plan = (baseline with { Pending = [.. theirs.Values.Except(baseline.Users.Values)] }).Encode();
         if (!node.Facts.TrySet(UserBaseline.Entry, stored, plan)) return [];
-        List<string> changed = Apply(baseline.Users, theirs, listed);
+        List<string> changed = Apply(baseline.Users, theirs, [.. listed.Elements.Select(static it => it.Text)]);
         node.Facts.TrySet(UserBaseline.Entry, plan, (baseline with { Users = theirs }).Encode());
         return changed;
     }
 
-    // A user that this region refuses must not hold up the revocation of another.
-    private List<string> Apply(Dictionary<string, ListedUser> before, Dictionary<string, ListedUser> theirs, Reply listed)
+    // Its users may be older than those of this region, from which it is about to take them.
+    private static bool IsCatchingUp(NodeSession source) =>
+        InfoText.Number(source.Call("INFO", "facts").Text, OperationStatus.PauseField) == 1
+        && !source.KnownOperations().Exists(static it => it is { Kind: OperationKind.Restore, Pause: not PauseStage.None });
+
+    /// <summary>Repeats the changes from one list to another. A user that this region refuses holds up no other revocation.</summary>
+    public List<string> Apply(Dictionary<string, ListedUser> before, Dictionary<string, ListedUser> theirs, string[] lines)
     {
         List<string> changed = [], failures = [];
         foreach (string name in before.Keys.Union(theirs.Keys))
@@ -44,7 +51,7 @@ internal sealed class UserFollower(string ownId, NodeSession node)
             ListedUser? own = UserBaseline.UsersIn(node.Call("ACL", "LIST")).GetValueOrDefault(name);
             ListedUser? merged = ListedUser.Merge(before.GetValueOrDefault(name), theirs.GetValueOrDefault(name), own);
             if (merged == own) continue;
-            string line = listed.Elements.Select(static it => it.Text).FirstOrDefault(it => it.Split(' ')[1] == name, "");
+            string line = lines.FirstOrDefault(it => it.Split(' ')[1] == name, "");
             try
             {
                 node.Call(merged is null ? ["ACL", "DELUSER", name] : ["ACL", "SETUSER", name, .. merged.RulesFrom(own, line)]);

@@ -66,15 +66,7 @@ internal sealed class RestoreCheckpoint(OperationContext context, RestoreOrder o
                 + "Stop them and run the command again, or add --yes.", ErrorCode.NotConfirmed);
         }
 
-        if (!context.IsRecorded) return true;
-        foreach (ClusterNode node in attempt.Targets)
-        {
-            if (!node.Ask(out Reply holds, "CLUSTER", "FACTS", "FENCE", context.Operation.Entry, context.Operation.AttemptLine))
-                return false;
-            if (holds.Integer == 0) throw new FencedException();
-        }
-
-        return true;
+        return context.TryFence(attempt.Targets);
     }
 
     public void BeforeWrite(RestoreStage stage, RestoreProgress progress)

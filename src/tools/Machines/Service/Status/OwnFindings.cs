@@ -12,6 +12,7 @@ internal static class OwnFindings
     private static readonly Func<MachineDirectory, CommandText, IEnumerable<Finding>>[] Sources =
     [
         TheftMark.Findings,
+        PendingCatchUp.Findings,
         IdentityFindings.Of,
         AsideFolder.Findings,
         DamagedSecrets.Findings,

@@ -37,15 +37,15 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         if (copies is [] || sources is []) return null;
         var comparison = new DataComparison(copies, sources, line.Commands);
         if (_shown.Count == 0) line.Report.Results.AddRange(comparison.Results);
-        foreach (string text in comparison.Lines().Where(_shown.Add)) _log.Line(text);
-        foreach (string text in comparison.Warnings().Where(_shown.Add)) _log.Warn($"*** {text}");
+        foreach (string text in comparison.Lines()) ShowOnce(text, _log.Line);
+        foreach (string text in comparison.Warnings()) ShowOnce($"*** {text}", _log.Warn);
         if (comparison.OrderFor(kind) is not { } order) return null;
 
-        _isAccepted ??= !IsDryRun && Consent.Asks(line) && Consent.Accepts(line, $"Catch up from {order.Newest.Title}, while clients wait?");
+        _isAccepted ??= !IsDryRun && Consent.Asks(line)
+            && Consent.Accepts(line, $"Catch up from {order.Newest.Title}, while clients wait?");
         _passedOver = _isAccepted.Value ? null : order;
-        string plan = _isAccepted.Value ? $"Clients will wait until the cluster has caught up with {order.Newest.Title}."
-            : $"*** Without {Flag.Name}, the cluster goes on with the older keys and users.";
-        if (_shown.Add(plan)) (_isAccepted.Value ? (Action<string>)_log.Line : _log.Warn)(plan);
+        if (_isAccepted.Value) ShowOnce($"Clients will wait until the cluster has caught up with {order.Newest.Title}.", _log.Line);
+        else ShowOnce($"*** Without {Flag.Name}, the cluster goes on with the older keys and users.", _log.Warn);
         return _isAccepted.Value ? order : null;
     }
 
@@ -68,12 +68,17 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         return 0;
     }
 
+    private void ShowOnce(string text, Action<string> print)
+    {
+        if (_shown.Add(text)) print(text);
+    }
+
     private BucketOptions Access() => BackupTarget.ForRestore(line.Directory, line.Value(KeyFile.Name), usesInstanceRole: false);
 
     private int Submit(CatchUpOrder? pending)
     {
         using NodeSession node = NodeSession.ToCluster(line.Machine);
-        if (pending is not null) AwaitFacts(node);
+        AwaitFacts(node);
         Operation? former = node.KnownOperations().FindLast(it => it.Kind == kind && !it.HasEnded);
         if (former is not null && pending is not null && CatchUpOrder.In(former).Encode() != pending.Encode())
         {

@@ -14,7 +14,8 @@ internal sealed class DataComparison(IReadOnlyList<CopyPosition> copies, IReadOn
 
     public IEnumerable<(string, object?)[]> Results => sources.Select(it => ((string, object?)[])
     [
-        ("kind", "source"), ("source", it.Source.Name), ("stamp", it.StampIn(_era)), ("is_newer", Behind(it).Length > 0), ("error", it.Fault),
+        ("kind", "source"), ("source", it.Source.Name), ("stamp", it.StampIn(_era)),
+        ("is_newer", Behind(it).Length > 0), ("error", it.Fault),
     ]);
 
     /// <summary>Null if no source continues a copy.</summary>
@@ -28,11 +29,9 @@ internal sealed class DataComparison(IReadOnlyList<CopyPosition> copies, IReadOn
             _era, behind.Min(static copy => copy.Complete), behind.Max(static copy => copy.Written));
         // A shard that has never stopped has the present users.
         bool haveAllStopped = copies.Sum(static copy => copy.Slots.Count) >= Layout.SlotCount;
-        SourceReach? standby = newer.FirstOrDefault(static it => it.Users is not null);
         return new CatchUpOrder(kind, joined, [.. newer.Select(static it => it.Source)], newest.StampIn(_era))
         {
             UsersUnixMs = haveAllStopped ? copies.Max(static copy => copy.Stamp) : long.MaxValue,
-            StandbyUsers = standby is null ? null : (standby.Users!.Encode(), standby.StampIn(_era)),
         };
     }
 

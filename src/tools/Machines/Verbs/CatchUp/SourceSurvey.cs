@@ -14,9 +14,6 @@ internal sealed record SourceReach(DataSource Source, (long Era, long Stamp)[] E
     /// <summary>Why it cannot be compared; null if it can.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>The users that a standby has last seen in its source; null if it does not follow them.</summary>
-    public UserBaseline? Users { get; init; }
-
     /// <summary>0 if it has nothing of that era.</summary>
     public long StampIn(long era) => Array.Find(Ends, end => end.Era == era).Stamp;
 }
@@ -43,11 +40,10 @@ internal sealed class SourceSurvey(CommandLine line, Func<BucketOptions> access)
         var source = DataSource.Of(region);
         Add(source, () =>
         {
-            (Endpoint member, StandbyStatus status) = source.AskRegion(line.Machine);
+            StandbyStatus status = source.AskRegion(line.Machine).Status;
             if (!status.IsStandby) throw new MachineException("It is no standby, so its history has diverged from this one.");
             if (status.Stamp == 0 || status.Cause == "diverged") throw new MachineException("Its copy is not complete.");
-            using var node = new NodeSession(line.Machine, [member]);
-            return new(source, [(CopyPosition.Of(status).Era, status.Stamp)]) { Users = UserBaseline.Parse(node.Known(UserBaseline.Entry)) };
+            return new(source, [(CopyPosition.Of(status).Era, status.Stamp)]);
         });
     }
 

@@ -127,8 +127,9 @@ internal sealed class RegionObservation
             if (!Answers(other))
             {
                 Remedy ifGone = "If that whole region is gone for good";
+                AdvisedCommand promotion = commands.ForMachine(MachineVerbs.Promote, MachineVerbs.CatchUp).If(Precondition.Chosen);
                 if (isStandby && !SeesWriter)
-                    ifGone += ", let this one take the writes with '" + commands.ForMachine("promote").If(Precondition.Chosen) + "'. Then";
+                    ifGone += ", let this one take the writes with '" + promotion + "'. Then";
                 // A missing source, a missing standby and a pending fence are risks of their own.
                 yield return Finding.Note(FindingCode.RegionAbsent, other.Name,
                     $"The region {other.Name} does not answer at {other.Addresses}.", "Secrets cannot be replaced without it.",

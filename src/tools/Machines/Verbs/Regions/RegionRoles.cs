@@ -74,6 +74,10 @@ internal sealed class RegionRoles
             && !(TakesWrites(region) && ViewOf(other)?.Role == "promoted" && EraOf(other) > EraOf(region));
     }
 
+    /// <summary>What the subject has last heard from another region about itself.</summary>
+    public RegionProfile ProfileOf(KnownRegion region) =>
+        RegionProfile.Parse(ViewOf(Subject)?.Entries.GetValueOrDefault(RegionProfile.CopyPrefix + region.Id), region.Id);
+
     public string LabelOf(KnownRegion region) => Matching(region.Name).Length == 1 ? region.Name : region.Id;
 
     public string Describe(KnownRegion region) => $"{region.Name} ({(region == _observation.Own ? "this region" : region.Addresses)})";

@@ -92,7 +92,8 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         }
 
         if (!_observation.SeesWriter && node.IsStandby())
-            Consent.Require(line, [$"This cannot be undone, and this region stays a standby. To take writes: {line.Typed("promote")}"]);
+            Consent.Require(line,
+                [$"This cannot be undone, and this region stays a standby. To take writes: {line.Typed("promote --catch-up")}"]);
         Regions.Forget(node.Call, leaving);
         foreach (KnownRegion gone in leaving)
         {

@@ -36,8 +36,8 @@ internal static class RoleVerbs
         Lets a standby region take the writes after its source is lost. It first shows which writes it may lack.
         The former source is made to refuse writes as soon as it can be reached. A running switch ends.
         {WhichRegion}
-        """, [AcceptLoss, NoFence, Beside, Via, ToolCall.Patience, .. ToolCall.Flags], RunPromote)
-    { Example = "--dry-run\nwest" };
+        """, [CatchUpOffer.Flag, CatchUpOffer.KeyFile, AcceptLoss, NoFence, Beside, Via, ToolCall.Patience, .. ToolCall.Flags], RunPromote)
+    { Example = "--dry-run\nwest --catch-up" };
 
     public static readonly MachineCommand Standby = new(MachineVerbs.Standby, Argument, $"""
         Makes a region a standby again, as after a promotion. 'hexad create --standby-of' sets up a new one.
@@ -78,7 +78,7 @@ internal static class RoleVerbs
         {
             throw new MachineException($"A switch needs both regions, and {roles.Describe(former)} does not answer. "
                 + (roles.TakesWrites(next) ? $"{next.Name} takes writes already."
-                    : $"If it is lost: {line.Typed($"promote {roles.LabelOf(next)}")}"));
+                    : $"If it is lost: {Promotion(line, roles, next)}"));
         }
 
         tool.Log.Step($">>> The writes are to move from {roles.Describe(former)} to {roles.Describe(next)}.");
@@ -87,12 +87,15 @@ internal static class RoleVerbs
         string[] flags = tool.Request.Via is { } given ? [Via.Name, given] : [];
         int exitCode = operation.Run(node, former, tool, tool.Request.AcceptGap ? [.. flags, AcceptGap.Name] : flags);
         if (exitCode != 0 && roles.StatusOf(former) is null)
-            line.Print($"{LackOfShard(roles, former)} Or give that region up: {line.Typed($"promote {roles.LabelOf(next)}")}");
+            line.Print($"{LackOfShard(roles, former)} Or give that region up: {Promotion(line, roles, next)}");
         return Conclude(line, roles, exitCode);
     }
 
+    private static string Promotion(CommandLine line, RegionRoles roles, KnownRegion standby) =>
+        line.Typed($"promote {roles.LabelOf(standby)} {MachineVerbs.CatchUp}");
+
     private static string LackOfShard(RegionRoles roles, KnownRegion region) => $"A shard of {region.Name} has not responded. "
-        + $"Start its machines. If they are lost, run 'hexad recover' on {roles.NodeOf(region).Host}.";
+        + $"Start its machines. If they are lost, run 'hexad recover --catch-up' on {roles.NodeOf(region).Host}.";
 
     // Names what is left to do after a region was to get the writes.
     private static int Conclude(CommandLine line, RegionRoles roles, int exitCode)
@@ -162,13 +165,16 @@ internal static class RoleVerbs
         KnownRegion[] decided = line.Has(NoFence.Name) ? [region] : [region, .. roles.Others];
         // Such a region needs no opening, but a switch may be about to seal it.
         if (roles.TakesWrites(region) && !tool.Request.DryRun) switches.Supersede(decided);
-        var promotion = new PromoteCommand(tool.Request, tool.Log) { BeforeOpening = EndSwitches };
-        return Conclude(line, roles, promotion.Run(roles.ClientPortOf(region)));
+        var catchUp = new PromotionCatchUp(line, roles);
+        catchUp.Review();
+        var promotion = new PromoteCommand(tool.Request, tool.Log) { BeforeOpening = PrepareOpening };
+        return Conclude(line, roles, catchUp.Finish(promotion.Run(roles.ClientPortOf(region))));
 
-        void EndSwitches()
+        void PrepareOpening()
         {
             switches.Supersede(decided);
             if (!line.Has(NoFence.Name)) switches.RequireNoNewWriter();
+            catchUp.BeforeOpening();
         }
     }
 

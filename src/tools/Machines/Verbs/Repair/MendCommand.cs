@@ -107,7 +107,7 @@ internal static class MendCommand
         if (!Polling.Until(() => copy.Ordered is null, TakeMs, PollEveryMs))
             throw new MachineException($"The service has yet to restart {names[index]}. See its log.");
         AwaitLoad(line, index);
-        Endpoint? good = GoodCopyBeside(machine, machine.Nodes[index]);
+        Endpoint? good = GoodCopyBeside(machine, machine.Nodes[index], mending);
         AdvisedCommand recovery = MendAdvice.RecoveryFrom($"{good ?? machine.Nodes[index]}", line.Commands);
         line.Print($"{names[index]} runs. If its shard stays stopped: {recovery}");
         if (good is not null) line.Print($"That goes on with {good}, whose copy is in sync and not damaged.");
@@ -117,14 +117,19 @@ internal static class MendCommand
     }
 
     // Where a majority commits, a shard stays stopped with one good copy. Going on with the mended node would replace that copy.
-    private static Endpoint? GoodCopyBeside(MachineDirectory machine, Endpoint mended)
+    private static Endpoint? GoodCopyBeside(MachineDirectory machine, Endpoint mended, Mending mending)
     {
-        Dictionary<Endpoint, DurabilityStatus?> records = QuickCalls
-            .Ask(machine, NodeSession.AllNodesOf(machine).Append(mended), AnswerMs, ["INFO", "durability"])
-            .ToDictionary(static it => it.Key, static it => DurabilityStatus.Of(new InfoFields(it.Value[0].Text)));
-        if (!records.Remove(mended, out DurabilityStatus? own) || own is null) return null;
-        return records.Where(it => it.Value is { SparesOne: true, IsLifeInSync: true } other && other.Shard == own.Shard)
-            .OrderBy(static it => it.Value!.Data).Select(static it => it.Key).LastOrDefault();
+        var members = QuickCalls
+            .Ask(machine, NodeSession.AllNodesOf(machine).Append(mended), AnswerMs, ["INFO", "durability"], ["CLUSTER", "MYID"])
+            .Select(static it => (Node: it.Key, Id: it.Value[1].Text, Record: DurabilityStatus.Of(new InfoFields(it.Value[0].Text))))
+            .ToList();
+        if (members.Find(it => it.Node == mended).Record is not { } own) return null;
+        return members.Where(it => it.Node != mended && it.Record is { SparesOne: true, IsLifeInSync: true } other
+                && other.Shard == own.Shard && (mending == Mending.StartEmpty || !IsLeftBehind(it.Id, other)))
+            .OrderBy(static it => it.Record!.Data).Select(static it => it.Node).LastOrDefault();
+
+        // A member that was off has not heard of its own removal, and still counts itself as in sync.
+        bool IsLeftBehind(string id, DurabilityStatus other) => own.Term.CompareTo(other.Term) >= 0 && !own.InSync.Contains(id);
     }
 
     private static void AwaitLoad(CommandLine line, int index)

@@ -1,3 +1,4 @@
+using Hexad.Backup;
 using Hexad.ClusterTool;
 using Hexad.Control;
 
@@ -14,14 +15,29 @@ internal static class RecoverVerb
     public static readonly MachineCommand Command = new(MachineVerbs.Recover, "", """
         Lets shards serve again after the loss of several machines.
         It explains why each has stopped and what each way out loses, and asks before it takes the best one.
-        """, [From, ToolCall.Patience, .. ToolCall.Flags], Run)
-    { Example = "--dry-run\n--from 10.0.0.3:6381" };
+        It also says whether the backup or a standby has newer data.
+        """, [CatchUpOffer.Flag, CatchUpOffer.KeyFile, From, ToolCall.Patience, .. ToolCall.Flags], Run)
+    { Example = "--dry-run\n--catch-up\n--from 10.0.0.3:6381" };
+
+    private static int Recover(CommandLine line, ToolCall tool)
+    {
+        var offer = new CatchUpOffer(line, OperationKind.Recovery);
+        var catchUp = new RecoveryCatchUp(line, offer);
+        ClusterRequest request = tool.Request with { Command = MachineVerbs.Recover };
+        var recovery = new RecoverCommand(request, tool.Log, ToolCall.AnyMember(line), TransferCommands.RestoreSlots)
+        {
+            Review = catchUp.Review,
+            BeforeOrders = catchUp.BeforeOrders,
+        };
+        int exitCode = recovery.Run();
+        return int.Max(exitCode, offer.Finish(recovery.DoAllServe ? 0 : exitCode));
+    }
 
     private static int Run(CommandLine line)
     {
         var tool = ToolCall.Of(line, [From]);
         line.ShowProgress("Recovering");
-        int exitCode = tool.Run("recover", ToolCall.AnyMember(line));
+        int exitCode = Recover(line, tool);
         if (exitCode != 0 || line.Has(ToolCall.DryRun.Name)) return exitCode;
 
         // A node that was isolated opens its port for clients a moment after it has reached a shard that serves.

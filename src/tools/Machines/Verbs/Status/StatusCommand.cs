@@ -117,7 +117,7 @@ internal static class StatusCommand
             const string Problem = "The cluster cannot be examined.";
             Remedy startThis = "To start this machine: " + commands.ForMachine("service", "start");
             Remedy startAll = $"Start all machines, and see {machine.PathOf("node-*/node.log")}. If some are lost: "
-                + commands.ForMachine(MachineVerbs.Recover).If(Precondition.GoneForGood);
+                + commands.ForMachine(MachineVerbs.Recover, MachineVerbs.CatchUp).If(Precondition.GoneForGood);
             return runs ? Finding.Fault(code, "", Problem, reason, startAll)
                 : Finding.Fault(FindingCode.ServiceStopped, address, Problem, reason, startThis);
         }

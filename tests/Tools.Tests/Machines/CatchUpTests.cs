@@ -1,0 +1,207 @@
+using System.Linq;
+using System.Text;
+using System.Text.RegularExpressions;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Life;
+using Hexad.Machines;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>Machine 3, or the standby on 4 to 6, misses some writes, and then the machines that have them are lost.</summary>
+[Trait("length", "long")]
+public sealed class CatchUpTests
+{
+    private const string Recover = "recover --catch-up --yes", SingleShard = "", Sharded = " --sharded";
+    private const int Survivor = 3, West = 4, KeyCount = 30, UploadMs = 25_000;
+
+    private static string[] Keys => [.. Enumerable.Range(0, KeyCount).Select(static i => $"key:{i}")];
+
+    [Theory]
+    [InlineData(SingleShard)]
+    [InlineData(Sharded, Traits = ["stage", "soak"])]
+    public void Recover_takes_the_keys_and_users_of_a_newer_backup(string shape) => Play(machines =>
+    {
+        Form(machines, shape);
+        LoseTheNewerCopies(machines);
+        Assert.Matches(@"(?s)is in the backup s3://backups/shop, \d\d\.\d+ s ahead.*Without --catch-up",
+            machines.Type(Survivor, "recover --dry-run"));
+        machines.Type(Survivor, Recover);
+        AssertNewer(machines, Survivor);
+        Assert.DoesNotMatch("lost-keys|operation-failed|clients-paused", machines.Type(Survivor, "status --json", exitCode: 1));
+        Assert.Equal("", machines.Type(Survivor, "cli -p 6380 cluster facts get manager-lost-keys"));
+    });
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData("--single-shard")]
+    [InlineData("--nodes 2")]
+    public void Recover_takes_those_of_a_newer_standby(string shape) => Play(machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, shape);
+        WriteOlder(machines);
+        LoseTheNewerCopies(machines);
+        Assert.Contains("caught up with the region west", machines.Type(Survivor, Recover));
+        AssertNewer(machines, Survivor);
+        Assert.DoesNotContain("former", machines.Type(West, "cli acl users"));
+    });
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData(SingleShard)]
+    [InlineData(Sharded)]
+    public void Promote_takes_those_of_the_backup_and_does_not_list_them_as_lost(string shape) => Play(machines =>
+    {
+        Form(machines, shape);
+        FormRegion(machines, West, $"create --standby-of {machines.Type(1, "token")}");
+        Ambient.Sleep(15_000);
+        for (int number = West; number < West + 3; number++) machines.Reboot(number);
+        WriteNewer(machines);
+        for (int number = 1; number < West; number++) machines.Reboot(number);
+        Start(machines, 4, 5, 6);
+        Assert.Contains("caught up with the backup", machines.Type(West, "promote --catch-up --yes"));
+        AssertNewer(machines, West);
+        Start(machines, 1, 2, 3);
+        Assert.Contains("has 0 changes", machines.Type(1, "standby --list-lost"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void Without_the_flag_it_warns_and_advises_a_restore() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        LoseTheNewerCopies(machines);
+        string advice = Regex.Match(machines.Type(Survivor, "recover --yes"), "lacks the newer data.*hexad (restore .*)").Groups[1].Value;
+        Assert.Equal("old", machines.Type(Survivor, "cli get key:1"));
+        machines.Type(Survivor, $"{advice} --yes");
+        Assert.Equal("new", machines.Type(Survivor, "cli get added"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void An_unreachable_bucket_is_reported() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        LoseTheNewerCopies(machines);
+        machines.World.Buckets["backups"].CutOff.Add(machines[Survivor].Address);
+        Assert.Contains("cannot be compared", machines.Type(Survivor, Recover));
+        Assert.Equal("2", machines.Type(Survivor, "cli -e incr count"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_survivor_that_is_ahead_of_the_backup_keeps_its_writes() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        machines.World.Buckets["backups"].Fault = BucketFault.Unavailable;
+        WriteNewer(machines);
+        machines.Reboot(1);
+        machines.Reboot(2);
+        machines.World.Buckets["backups"].Fault = BucketFault.None;
+        Assert.Contains("is in the surviving copy", machines.Type(Survivor, Recover));
+        AssertNewer(machines, Survivor);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void The_service_finishes_after_a_reboot_and_clients_wait_until_then() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        LoseTheNewerCopies(machines);
+        var paused = PausedWorker.Begin(machines, Survivor, Recover, "UNLINK");
+        machines.Reboot(Survivor);
+        machines.Begin(Survivor, "service run");
+        string? count = null;
+        Polling.Until(() => (count = TryAsApplication(machines, "incr count")) is not null, 120_000, 200);
+        Assert.Equal("3", count);
+        paused.AwaitEnd(machines, Survivor);
+    });
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_command_that_dies_before_its_record_is_a_finding_and_undoes_no_later_write(bool isLate) => Play(machines =>
+    {
+        Form(machines, SingleShard);
+        LoseTheNewerCopies(machines);
+        VirtualTool verb = machines.Begin(Survivor, Recover);
+        verb.BeforeSend = (_, request) =>
+        {
+            if (!Encoding.Latin1.GetString(request).Contains("\nAMEND\r")) return;
+            verb.SetPaused(true);
+            verb.Wait(() => !verb.IsPaused, -1);
+        };
+        Assert.True(Polling.Until(() => verb.IsPaused, 120_000), verb.Output);
+        verb.Kill();
+        Ambient.Sleep(3000);
+        VirtualTool client = machines.Begin(Survivor, "cli --no-auth-warning --user shop --pass shop incr count");
+        Assert.Matches("(?s)has not begun.*hexad recover --catch-up", machines.Type(Survivor, "status", exitCode: 1));
+        if (isLate) Ambient.Sleep(PendingCatchUp.PauseMs);
+        machines.Type(Survivor, Recover, exitCode: isLate ? 1 : 0);
+        Assert.Equal(isLate ? ("2", "old") : ("3", "new"), (AssertExit(0, client), machines.Type(Survivor, "cli get key:1")));
+        Assert.DoesNotMatch("operation-failed|clients-paused", machines.Type(Survivor, "status --json", exitCode: 1));
+    });
+
+    private static string? TryAsApplication(SimulatedMachines machines, string command)
+    {
+        VirtualTool client = machines.Begin(Survivor, $"cli -e --no-auth-warning --user shop --pass shop {command}");
+        Assert.True(client.WaitForExit(120_000));
+        return client.ExitCode == 0 ? client.Output.Trim() : null;
+    }
+
+    private static void Form(SimulatedMachines machines, string shape)
+    {
+        FormRegion(machines, 1, $"create{shape}");
+        WriteOlder(machines);
+        machines.Type(1, $"backup {MeantRestoreTests.NewBucket(machines)}");
+    }
+
+    private static void FormRegion(SimulatedMachines machines, int first, string command)
+    {
+        machines.Type(first, command);
+        for (int number = first + 1; number < first + 3; number++) machines.Type(number, $"join {machines.Type(first, "token")}");
+        machines.Type(first, "status --wait 120");
+    }
+
+    private static void Call(SimulatedMachines machines, params string[] commands)
+    {
+        foreach (string command in commands) machines.Type(1, $"cli -e {command}");
+    }
+
+    private static void WriteOlder(SimulatedMachines machines) => Call(machines,
+        $"mset {string.Join(" old ", Keys)} old deleted old expired old count 1", "acl setuser former on >former",
+        "acl setuser shop on >shop ~* +@all", "ft.create dropped schema name text");
+
+    private static void WriteNewer(SimulatedMachines machines)
+    {
+        Call(machines, $"mset {string.Join(" new ", Keys)} new added new", "del deleted", "incr count", "acl deluser former",
+            "acl setuser hired on >hired", "ft.dropindex dropped", "ft.create created schema name text");
+        TheftTests.LoadLibrary(machines, "library", "1");
+        // It expires only after the loss, so no log has its deletion.
+        Call(machines, $"pexpire expired {UploadMs + 1000}");
+        Ambient.Sleep(UploadMs);
+    }
+
+    private static void LoseTheNewerCopies(SimulatedMachines machines)
+    {
+        machines.Type(Survivor, "service stop");
+        Ambient.Sleep(5000);
+        WriteNewer(machines);
+        machines.Reboot(1);
+        machines.Reboot(2);
+        Start(machines, Survivor);
+    }
+
+    private static void Start(SimulatedMachines machines, params int[] numbers)
+    {
+        foreach (int number in numbers) machines.Begin(number, "service run");
+        Ambient.Sleep(20_000);
+    }
+
+    private static void AssertNewer(SimulatedMachines machines, int number)
+    {
+        Assert.Equal(Enumerable.Repeat("new", KeyCount + 1), Ask($"mget added {string.Join(' ', Keys)}").Split('\n'));
+        Assert.Equal(("0", "created"), (Ask("exists deleted expired"), Ask("ft._list")));
+        Assert.Equal(["default", "hexad", "hired", "shop"], Ask("acl users").Split('\n').Order());
+        Assert.Contains("library", Ask("function list"));
+        Assert.Equal("3", Ask("--no-auth-warning --user shop --pass shop incr count"));
+
+        string Ask(string command) => machines.Type(number, $"cli -e {command}");
+    }
+}
