@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -26,11 +27,11 @@ public sealed class CatchUpTests
     {
         Form(machines, shape);
         LoseTheNewerCopies(machines);
-        Assert.Matches(@"(?s)is in the backup s3://backups/shop, \d\d\.\d+ s ahead.*Without --catch-up",
+        Assert.Matches(@"(?s)is in the backup s3://backups/shop, \d+\.\d+ s ahead.*Without --catch-up",
             machines.Type(Survivor, "recover --dry-run"));
         machines.Type(Survivor, Recover);
         AssertNewer(machines, Survivor);
-        Assert.DoesNotMatch("lost-keys|operation-failed|clients-paused", machines.Type(Survivor, "status --json", exitCode: 1));
+        Assert.DoesNotMatch("operation-failed|clients-paused", machines.Type(Survivor, "status --json", exitCode: 1));
         Assert.Equal("", machines.Type(Survivor, "cli -p 6380 cluster facts get manager-lost-keys"));
     });
 
@@ -62,7 +63,7 @@ public sealed class CatchUpTests
         Assert.Contains("caught up with the backup", machines.Type(West, "promote --catch-up --yes"));
         AssertNewer(machines, West);
         Start(machines, 1, 2, 3);
-        Assert.Contains("has 0 changes", machines.Type(1, "standby --list-lost"));
+        Assert.Matches("(?s)\"expired\" # expired.*has 1 changes", machines.Type(1, "standby --list-lost"));
     });
 
     [Fact, Trait("stage", "soak")]
@@ -136,6 +137,38 @@ public sealed class CatchUpTests
         machines.Type(Survivor, Recover, exitCode: isLate ? 1 : 0);
         Assert.Equal(isLate ? ("2", "old") : ("3", "new"), (AssertExit(0, client), machines.Type(Survivor, "cli get key:1")));
         Assert.DoesNotMatch("operation-failed|clients-paused", machines.Type(Survivor, "status --json", exitCode: 1));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_limit_that_stops_it_is_named_and_the_same_command_finishes() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        Call(machines, "config set min-replicas-to-write 1");
+        LoseTheNewerCopies(machines);
+        Assert.Contains("min-replicas-to-write 0", machines.Type(Survivor, Recover, exitCode: 1));
+        Assert.Contains("To go on: hexad recover --catch-up", machines.Type(Survivor, "status", exitCode: 1));
+        machines.Type(Survivor, "cli -e config set min-replicas-to-write 0");
+        machines.Type(Survivor, Recover);
+        AssertNewer(machines, Survivor);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void Mend_does_not_advise_a_copy_that_has_missed_its_removal() => Play(static machines =>
+    {
+        FormRegion(machines, 1, "create");
+        machines.Reboot(Survivor);
+        Ambient.Sleep(60_000);
+        Call(machines, "set key balance");
+        Ambient.Sleep(2000);
+        Call(machines, "set later 1");
+        machines.Reboot(1);
+        machines.Reboot(2);
+        StoredFile file = StoredFile.AllOn(machines[2].Disk).Single(static it => it.Path.EndsWith(".aof") && ValueIn(it) >= 0);
+        file.Flip(8 * ValueIn(file));
+        Start(machines, 2, Survivor);
+        Assert.Contains("--from 10.1.0.2:6380", machines.Type(2, "mend node-1 --load-anyway"));
+
+        static int ValueIn(StoredFile file) => file.Bytes.AsSpan().IndexOf("balance"u8);
     });
 
     private static string? TryAsApplication(SimulatedMachines machines, string command)

@@ -28,7 +28,7 @@ public sealed class ConflictTests
             "Succession: Join Drain Division", "MemoryGrowth: Division", "ReplicaChange: Join Drain Division",
             "Reshard: Join Drain Division StandbyCopy Import", "Shrink: Join Drain Division Rebalance SlotHold StandbyCopy Import",
             $"Division: Drain {Sizes} Division Import", $"Rebalance: Join Drain {Sizes} Division Rebalance SlotHold ManualChange",
-            "Import: Reshard Division", "Downgrade: Unknown Restore Switch Rotation",
+            "Import: Reshard Division", "Downgrade: Unknown Restore Switch Rotation Recovery Promotion",
         ];
         Assert.Equal(expected,
             from wanted in Kinds

@@ -1,5 +1,7 @@
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
+using System.Text;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -22,7 +24,7 @@ internal static class PendingCatchUp
     public static void Begin(MachineDirectory machine, CatchUpOrder order, Endpoint[] nodes)
     {
         bool isRenewal = On(machine) is not null;
-        MachineDirectory.Write(machine.PathOf(FileName), order.Encode());
+        Store(machine, order);
         if (nodes.Except(Pause(machine, nodes, $"{PauseMs}").Keys).FirstOrDefault() is not { } refusing) return;
         if (!isRenewal) End(machine, nodes);
         throw new MachineException($"{refusing} has not paused its clients, which needs release 0.8.0. Try again, or leave out "
@@ -47,6 +49,22 @@ internal static class PendingCatchUp
         yield return Finding.Risk(FindingCode.OperationFailed, address, $"The catch-up from {order.Newest.Title} has not begun.",
             $"The cluster lacks newer data. Clients wait for up to {PauseMs / 60_000} minutes, and then get the older data.",
             $"Unless its command is still running, repeat it on {address}: " + again);
+    }
+
+    // Root must not follow a link in the service's directory, and the service must be able to read the file.
+    private static void Store(MachineDirectory machine, CatchUpOrder order)
+    {
+        string draft = machine.PathOf($"{FileName}.new");
+        Files.Delete(draft);
+        using (Stream file = Files.Open(draft, FileMode.CreateNew, FileAccess.Write, bufferSize: 0))
+        {
+            file.Write(Encoding.UTF8.GetBytes(order.Encode()));
+            Files.Sync(file);
+        }
+
+        if (ServiceUser.IsNeededFor(machine)) ServiceUser.Give(draft);
+        Files.Move(draft, machine.PathOf(FileName), overwrite: true);
+        Files.SyncFolder(machine.Root);
     }
 
     private static Dictionary<Endpoint, Reply[]> Pause(MachineDirectory machine, IEnumerable<Endpoint> nodes, params string[] duration) =>

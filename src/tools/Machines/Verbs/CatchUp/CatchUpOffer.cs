@@ -98,7 +98,11 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = PlaceOf(order) };
         try
         {
-            return run.Run(order.StoreIn(wanted).SignedBy(line.Machine));
+            if (run.Run(order.StoreIn(wanted).SignedBy(line.Machine)) == 0) return 0;
+            // A limit that refuses the writes of clients also refuses those of a catch-up.
+            RecoveryCheck.Run(line);
+            line.Print($"To finish the catch-up: {line.Typed(string.Join(' ', wanted.Command.Select(Invocation.Word)))}");
+            return 1;
         }
         finally
         {

@@ -15,7 +15,7 @@ internal static class RecoveryCheck
     // Replicas reconnect and ports reopen within moments of a change of roles.
     private const int SettleMs = 5000, PollEveryMs = 250, TimeoutMs = 3000;
 
-    /// <summary>Follows a successful verb, whose exit code stays. Without <paramref name="member"/>, it checks this region.</summary>
+    /// <summary>Follows the work of a verb, whose exit code stays. Without <paramref name="member"/>, it checks this region.</summary>
     public static void Run(CommandLine line, Endpoint? member = null)
     {
         if (line.Has(ToolCall.DryRun.Name)) return;
