@@ -37,7 +37,7 @@ public sealed class CatchUpTests
 
     [Theory, Trait("stage", "soak")]
     [InlineData("--single-shard")]
-    [InlineData("--nodes 2")]
+    [InlineData("--nodes 3")]
     public void Recover_takes_those_of_a_newer_standby(string shape) => Play(machines =>
     {
         SimulatedRegionTests.FormPair(machines, shape);

@@ -35,6 +35,10 @@ internal sealed class PausedNodes(MachineDirectory machine, NodeSession node)
         .Where(static it => InfoText.Field(it.Value[0].Text, OperationStatus.PauseField) is null)
         .Select(static it => $"The machine {it.Key.Host} runs release 0.7.0 or older, which cannot pause applications.").FirstOrDefault();
 
+    // The survivors of a recovery may be too few to declare a failure, and can only suspect the lost nodes.
     private Endpoint[] Living() =>
-        [.. node.Views().Where(static view => !view.IsGone).Select(view => view.IsMyself ? node.Node : new Endpoint(view.Host, view.Port))];
+    [
+        .. node.Views().Where(static view => !view.IsGone && !(view.Has("fail?") && view.Slots.Count == 0))
+            .Select(view => view.IsMyself ? node.Node : new Endpoint(view.Host, view.Port)),
+    ];
 }
