@@ -77,9 +77,12 @@ def restore_through_crash(machines: list[Machine], command: list[str]) -> str:
 
 def conflicting_jobs(machine: Machine, queue: str) -> set[int]:
     """BullMQ begins its ids anew after a flush, so later jobs take the keys of earlier ones."""
-    keys = machine.hexad("cli", "-e", "keys", f"hexad-conflict:*bull:{queue}:[0-9]*").split()
-    listed = machine.hexad("conflicts", "--json") if keys else ""
-    return {json.loads(machine.hexad("cli", "-e", "hget", key, "data"))["number"] for key in keys if key in listed and ":lock" not in key}
+    # An earlier release has no such keys, and no command that lists them.
+    if not machine.hexad("cli", "-e", "keys", "hexad-conflict:*").strip():
+        return set()
+    listed = json.loads(machine.hexad("conflicts", "--pattern", f"bull:{queue}:[0-9]*", "--json"))["result"]
+    copies = [it["copy"] for it in listed if it.get("type") == "hash"]
+    return {json.loads(machine.hexad("cli", "-e", "hget", copy, "data"))["number"] for copy in copies}
 
 
 def check_jobs(machine: Machine, writer: Writer, worker: Worker, overlap: range) -> bool:
@@ -113,7 +116,9 @@ def play(options: argparse.Namespace, machines: list[Machine]) -> None:
     start = time.monotonic()
     print(restore_through_crash(machines, command) if options.crash else machine.hexad(*command))
     print(f"The command has taken {time.monotonic() - start:.1f} s.")
-    machine.hexad("status", "--wait", "120")
+    # The manager stays idle for up to three minutes after a killed restore.
+    if not options.crash:
+        machine.hexad("status", "--wait", "120")
     await_progress(writers, [*writers.values(), *workers], "go on after the restore")
 
     stop_writers(writers)
