@@ -152,21 +152,25 @@ public sealed class CatchUpTests
         AssertNewer(machines, Survivor);
     });
 
-    [Fact, Trait("stage", "soak")]
-    public void Mend_does_not_advise_a_copy_that_has_missed_its_removal() => Play(static machines =>
+    [Theory, Trait("stage", "soak")]
+    [InlineData(2)]
+    [InlineData(Survivor)]
+    public void Mend_does_not_advise_the_copy_that_was_off(int damaged) => Play(machines =>
     {
         FormRegion(machines, 1, "create");
-        machines.Reboot(Survivor);
-        Ambient.Sleep(60_000);
         Call(machines, "set key balance");
         Ambient.Sleep(2000);
         Call(machines, "set later 1");
+        Ambient.Sleep(2000);
+        machines.Reboot(Survivor);
+        Ambient.Sleep(60_000);
+        Call(machines, "set missed 1");
         machines.Reboot(1);
         machines.Reboot(2);
-        StoredFile file = StoredFile.AllOn(machines[2].Disk).Single(static it => it.Path.EndsWith(".aof") && ValueIn(it) >= 0);
+        StoredFile file = StoredFile.AllOn(machines[damaged].Disk).Single(static it => it.Path.EndsWith(".aof") && ValueIn(it) >= 0);
         file.Flip(8 * ValueIn(file));
         Start(machines, 2, Survivor);
-        Assert.Contains("--from 10.1.0.2:6380", machines.Type(2, "mend node-1 --load-anyway"));
+        Assert.Contains("--from 10.1.0.2:6380", machines.Type(damaged, "mend node-1 --load-anyway"));
 
         static int ValueIn(StoredFile file) => file.Bytes.AsSpan().IndexOf("balance"u8);
     });
