@@ -82,7 +82,7 @@ def conflicting_jobs(machine: Machine, queue: str) -> set[int]:
         return set()
     listed = json.loads(machine.hexad("conflicts", "--pattern", f"bull:{queue}:[0-9]*", "--json"))["result"]
     copies = [it["copy"] for it in listed if it.get("type") == "hash"]
-    return {json.loads(machine.hexad("cli", "-e", "hget", copy, "data"))["number"] for copy in copies}
+    return {int(json.loads(machine.hexad("cli", "-e", "hget", copy, "data"))["number"]) for copy in copies}
 
 
 def check_jobs(machine: Machine, writer: Writer, worker: Worker, overlap: range) -> bool:
