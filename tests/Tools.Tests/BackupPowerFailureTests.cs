@@ -72,6 +72,26 @@ public sealed class BackupPowerFailureTests
     });
 
     [Fact]
+    public void A_directory_is_pruned_while_its_bucket_is_down() => ImportScene.Play(static scene =>
+    {
+        var trial = new Trial(scene, false);
+        Ambient.SetVariable("AWS_ACCESS_KEY_ID", "key");
+        VirtualBucket bucket = scene.World.Buckets.Create("bucket", "key");
+        string folder = $"{scene.Folder}/backup", address = "s3://bucket/shop --cluster-no-encryption";
+        ITool backup = trial.Start($"backup {scene.Nodes[0]} {folder} --cluster-continuous --cluster-snapshot-every 2s "
+            + $"--cluster-max-age 1s --cluster-min-snapshots 1 --cluster-upload-every 1s --cluster-upload {address}");
+        Ambient.Sleep(3000);
+        bucket.Fault = BucketFault.Unavailable;
+        int last = 0;
+        for (int i = 0; i < 20; i++, Ambient.Sleep(1000)) last = trial.Write();
+        Assert.InRange(Files.ListVisible(folder).Count(Files.FolderExists), 1, 4);
+        bucket.Fault = BucketFault.None;
+        backup.Terminate();
+        ImportScene.Finish(backup);
+        Assert.Equal(last, trial.Restore($"{address} --cluster-until latest"));
+    });
+
+    [Fact]
     public void The_plan_of_a_command_is_neither_lost_nor_brought_back()
     {
         using var world = new VirtualWorld(StorySeed.Of(1), log: null);

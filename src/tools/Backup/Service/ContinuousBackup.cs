@@ -36,7 +36,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     private readonly long? _everyMs = TimeText.DurationMsOf(request.SnapshotEvery ?? "24h");
     private readonly long? _ageMs = TimeText.DurationMsOf(request.MaxAge ?? "7d");
     private readonly SnapshotRequests _requests = new();
-    private volatile string? _trouble;
+    private volatile string? _trouble, _retentionObstacle;
     private volatile HistoryIndex? _published;
 
     /// <summary>Its directory.</summary>
@@ -50,6 +50,9 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
 
     /// <summary>Something that fails at present, or has ended it; null for nothing. Any thread may ask.</summary>
     public string? Trouble => _trouble;
+
+    /// <summary>Why the snapshot that is to replace old history cannot be read back, or null. Any thread may ask.</summary>
+    public string? RetentionObstacle => _retentionObstacle;
 
     /// <summary>Whether its run has ended with all of the backup in the bucket.</summary>
     public bool HasUploadedAll { get; private set; }
@@ -174,6 +177,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
                 _log.Print();
                 if (upload is not null) (_published, UploadCurrentAtMs) = (upload.Published, upload.CurrentAtMs);
                 _trouble = TroubleOf(duties);
+                _retentionObstacle = verification.Obstacle;
             }
         }
         finally

@@ -36,9 +36,15 @@ internal sealed class RetentionDuty(
     private bool IsDiskFull() => history.Folder.Spool?.LacksRoomFor(0) ?? BackupDisk.IsFull(history.Folder.Root);
 
     // Dropping deletes in both the directory and the bucket. A spool has given its files to the bucket.
-    private bool IsVerified(HistorySnapshot snapshot) =>
-        (upload is null || upload.Published?.SpanThatRestores(snapshot) is not null)
-        && verification.IsVerified(new StoredSnapshot(upload?.CopyId, snapshot, IsInFolder: history.Folder.Spool is null));
+    private bool IsVerified(HistorySnapshot snapshot)
+    {
+        var stored = new StoredSnapshot(upload?.CopyId, snapshot, IsInFolder: history.Folder.Spool is null);
+        if (upload is null) return verification.IsVerified(stored);
+        // A directory must not grow for as long as its bucket is down. The bucket keeps its old snapshot until it has a later one.
+        if (stored.IsInFolder && upload.Troubles.Any() && !verification.IsDamaged(stored))
+            return verification.IsVerified(stored with { CopyId = null });
+        return upload.Published?.SpanThatRestores(snapshot) is not null && verification.IsVerified(stored);
+    }
 
     private bool TryDelete(string part)
     {

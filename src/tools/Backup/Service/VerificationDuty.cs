@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Concurrent;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using Hexad.Bucket;
@@ -22,13 +23,32 @@ internal sealed class VerificationDuty(
 {
     private const int PollEveryMs = 250, WholeForMs = 600_000, DamagedForMs = 6 * 3_600_000, UnknownForMs = 30_000;
 
-    private readonly ConcurrentDictionary<StoredSnapshot, (bool IsWhole, long UntilMs)> _results = [];
+    // A duty that still waits has asked again within this time.
+    private const int ObstacleForMs = 2 * UploadDuty.IdleMs;
+
+    private readonly ConcurrentDictionary<StoredSnapshot, Result> _results = [];
     private volatile StoredSnapshot? _wanted;
+    private volatile Result? _obstacle;
+
+    private enum Verdict
+    {
+        Whole,
+        Damaged,
+        Unreadable,
+    }
+
+    /// <summary>The failure that has recently prevented a deletion, or null.</summary>
+    public string? Obstacle => _obstacle is { } last && Ambient.NowMs < last.UntilMs ? last.Failure : null;
+
+    /// <summary>Whether its last reading has found damage.</summary>
+    public bool IsDamaged(StoredSnapshot stored) => _results.GetValueOrDefault(stored)?.Verdict == Verdict.Damaged;
 
     /// <summary>Whether it has been read back whole. If that is unknown, reading begins, unless another is being read.</summary>
     public bool IsVerified(StoredSnapshot stored)
     {
-        if (_results.TryGetValue(stored, out (bool IsWhole, long UntilMs) result) && Ambient.NowMs < result.UntilMs) return result.IsWhole;
+        Result? result = _results.GetValueOrDefault(stored);
+        if (result?.Failure is not null) _obstacle = result with { UntilMs = Ambient.NowMs + ObstacleForMs };
+        if (result is not null && Ambient.NowMs < result.UntilMs) return result.Verdict == Verdict.Whole;
         Interlocked.CompareExchange(ref _wanted, stored, null);
         return false;
     }
@@ -36,17 +56,18 @@ internal sealed class VerificationDuty(
     protected override int Step()
     {
         if (_wanted is not { } stored) return PollEveryMs;
-        foreach (var expired in _results.Where(static it => it.Value.UntilMs <= Ambient.NowMs)) _results.TryRemove(expired);
+        foreach (var expired in _results.Where(it => it.Key != stored && it.Value.UntilMs <= Ambient.NowMs)) _results.TryRemove(expired);
         try
         {
             string? damage = DamageOf(stored);
             if (damage is not null) Report(stored, damage);
-            _results[stored] = (damage is null, Ambient.NowMs + (damage is null ? WholeForMs : DamagedForMs));
+            _results[stored] = damage is null ? new(Verdict.Whole, Ambient.NowMs + WholeForMs)
+                : new(Verdict.Damaged, Ambient.NowMs + DamagedForMs, damage);
         }
         catch (Exception e) when (e is OperationCanceledException || ReadBack.IsInconclusive(e))
         {
             Log.Note($"Old history stays until the snapshot after it can be read back. {e.Message}");
-            _results[stored] = (false, Ambient.NowMs + UnknownForMs);
+            _results[stored] = new(Verdict.Unreadable, Ambient.NowMs + UnknownForMs, e.GetBaseException().Message);
         }
 
         _wanted = null;
@@ -68,4 +89,6 @@ internal sealed class VerificationDuty(
         if (folder.ReadIndex().Spans is [.., { Snapshots: [.., var newest] }] && newest == stored.Snapshot)
             requests.Add($"after-damage-{newest.Start.Segment}");
     }
+
+    private sealed record Result(Verdict Verdict, long UntilMs, string? Failure = null);
 }

@@ -92,7 +92,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     private MachineReport Report()
     {
         var report = OwnReport.Measure(machine, duties.Failures);
-        return report with { Findings = [.. report.Findings, .. duties.CrashFindings(machine.Settings.Address)] };
+        return report with { Findings = [.. report.Findings, .. duties.CrashFindings(machine.Settings.Address), .. Backup.Findings()] };
     }
 
     private string[] AnswerRegion(string cluster, string services)

@@ -43,6 +43,17 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
 
     public Func<long> FollowedNumber { get; init; } = static () => 0;
 
+    /// <summary>For the machine's report. It is only a note, since a restore falls back on the snapshot that stays.</summary>
+    public IEnumerable<Finding> Findings()
+    {
+        if (writer()?.RetentionObstacle is not { } failure) yield break;
+        yield return Finding.Note(FindingCode.BackupNotPruned, machine.Settings.Address,
+            "The backup keeps history beyond its age, since a later snapshot cannot be read back.", failure,
+            "It grows until a whole snapshot has reached that age. To see what can be restored: "
+            + (CommandText.Verbs.ForMachine("backup", "--check", "--all") with { Machine = machine.Settings.Address })
+                .If(Precondition.Chosen));
+    }
+
     public string[] AnswerSnapshot(string name)
     {
         ContinuousBackup backup = writer() ?? throw new MachineException("The backup does not run. See 'hexad status'.");
