@@ -175,6 +175,20 @@ public sealed class CatchUpTests
         static int ValueIn(StoredFile file) => file.Bytes.AsSpan().IndexOf("balance"u8);
     });
 
+    [Theory, Trait("stage", "soak")]
+    [InlineData("recover --yes", "old")]
+    [InlineData(Recover, "new")]
+    public void A_restarted_survivor_outwaits_its_silent_standby(string command, string value) => Play(machines =>
+    {
+        Form(machines, SingleShard);
+        FormRegion(machines, West, $"create --standby-of {machines.Type(1, "token")}");
+        Ambient.Sleep(15_000);
+        for (int number = West; number < West + 3; number++) machines.Reboot(number);
+        LoseTheNewerCopies(machines);
+        Assert.Contains("Writes: accepted.", machines.Type(Survivor, command));
+        Assert.Equal(value, machines.Type(Survivor, "cli -e getset key:1 later"));
+    });
+
     private static string? TryAsApplication(SimulatedMachines machines, string command)
     {
         VirtualTool client = machines.Begin(Survivor, $"cli -e --no-auth-warning --user shop --pass shop {command}");

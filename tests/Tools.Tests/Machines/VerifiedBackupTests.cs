@@ -101,6 +101,51 @@ public sealed class VerifiedBackupTests
         Assert.True(Polling.Until(() => !Dumps(machines, Url).Contains(former), 120_000), "nothing is pruned");
     });
 
+    [Fact, Trait("stage", "soak")]
+    public void A_check_that_names_the_own_target_counts_too() => Play(static machines =>
+    {
+        Form(machines, Url);
+        machines.World.Buckets["backups"].GarblesDumps = true;
+        machines.Type(2, $"backup --check {Url}-other", exitCode: 1);
+        machines.Type(3, "status");
+        machines.Type(2, $"backup --check {Url}/", exitCode: 1);
+        Assert.Contains(Failed, machines.Type(3, "status --json", exitCode: 1));
+        Ambient.Sleep(20_000);
+        machines.World.Buckets["backups"].GarblesDumps = false;
+        machines.Type(2, $"backup --check {Url}");
+        machines.Type(3, "status");
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_check_that_keeps_failing_costs_one_snapshot_and_a_recovery_reports_it() => Play(static machines =>
+    {
+        Form(machines, Url);
+        machines.World.Buckets["backups"].GarblesDumps = true;
+        for (int i = 0; i < 3; i++)
+        {
+            machines.Type(2, "backup --check", exitCode: 1);
+            Ambient.Sleep(15_000);
+        }
+
+        string? coverage = (string?)VerbDocument.Of(machines, 3, "recover --yes").One("readiness")["backup"];
+        Assert.Equal((2, "check-failed"), (Dumps(machines, Url).Length, coverage));
+    });
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData(Url)]
+    [InlineData(Folder)]
+    public void A_check_before_deletion_that_finds_damage_is_a_note(string target) => Play(machines =>
+    {
+        Form(machines, target);
+        machines.Type(1, "backup --now");
+        DamageNewest(machines, target);
+        machines.Type(1, "backup --max-age 20s --prune-now");
+        Assert.True(Polling.Until(HasNote, 60_000, 5000), "there is no note");
+        Assert.True(Polling.Until(() => !HasNote(), 240_000, 20_000), "the note stays");
+
+        bool HasNote() => machines.Type(2, "status --wait 30 --json").Contains("backup-not-pruned");
+    });
+
     private static void Form(SimulatedMachines machines, string target)
     {
         TheftTests.FormSingleShard(machines);

@@ -15,6 +15,9 @@ internal sealed record FailedCheck(string Place, long UnixMs, long RetryCount, s
 
     private const int MaxReasonLength = 1000;
 
+    public string Outlook =>
+        RetryCount == 0 ? "The service takes a new snapshot, and checks it." : "A new snapshot has not helped, so mend that cause.";
+
     /// <summary>The failure that an entry has for a backup; null if it has none. Later releases may add lines.</summary>
     public static FailedCheck? Of(BackupAssignment? backup, string? text) =>
         text?.Split('\n').Select(static line => line.Split(' ', 2)).ToArray()
@@ -26,6 +29,7 @@ internal sealed record FailedCheck(string Place, long UnixMs, long RetryCount, s
 
     public Finding ToFinding(CommandText commands) =>
         Finding.Risk(FindingCode.BackupCheckFailed, "", $"The backup has failed its check at {TimeText.Of(UnixMs)}.", Reason,
-            (RetryCount == 0 ? "The service takes a new snapshot, and checks it." : "A new snapshot has not helped, so mend that cause.")
-            + " To check again: " + commands.ForMachine("backup", "--check").If(Precondition.Chosen));
+            RetryCount == 0 ? $"{Outlook} To check again: " + commands.ForMachine("backup", "--check").If(Precondition.Chosen)
+            : $"{Outlook} Then take another with '" + commands.ForMachine("backup", "--now").If(Precondition.Chosen)
+                + "', and check it: " + commands.ForMachine("backup", "--check").If(Precondition.Chosen));
 }

@@ -15,20 +15,16 @@ internal static class BackupChecks
     {
         if (line.Argument is not { } place) return CheckOwn(line, line.Value("--key-file"));
         ClusterLog log = line.Log(line.Commands);
-        return Rehearse(new RestoreRehearsal(log), place, RestoreVerb.AccessTo(place, line), log) is null ? 0 : 1;
+        int exitCode = Rehearse(new RestoreRehearsal(log), place, RestoreVerb.AccessTo(place, line), log) is null ? 0 : 1;
+        Reconcile(line, hasPassed: exitCode == 0);
+        return exitCode;
     }
 
-    /// <summary>With <c>--all</c>. Only the latest time decides what is stored, since no new snapshot mends older history.</summary>
+    /// <summary>With <c>--all</c>.</summary>
     public static int RunOnAll(CommandLine line)
     {
         int exitCode = BackupListing.CheckAll(line);
-        if (line.Argument is not null) return exitCode;
-        using NodeSession node = NodeSession.ToCluster(line.Machine);
-        BackupAssignment own = OwnBackup.Require(node);
-        string? earlier = node.Known(FailedCheck.Entry);
-        if ((exitCode == 0 && earlier is null) || !HasStoredKeys(line.Machine, line.Value("--key-file"))) return exitCode;
-        Store(line, node, own, earlier, () => OwnBackup.RehearsalOf(own, node, ClusterLog.Quiet(line.Commands))
-            .Check(own.Target, OwnBackup.AccessTo(own, line.Machine, line.Commands)));
+        Reconcile(line, hasPassed: exitCode == 0);
         return exitCode;
     }
 
@@ -40,6 +36,35 @@ internal static class BackupChecks
         if (BackupActions.TakeSnapshot(line) != 0 || CheckOwn(line, keyFile: null) != 0)
             throw new MachineException("The backup runs, but fails its check even with a new snapshot.");
     }
+
+    // A check with a place or with --all may have used the shell's login, or have failed on older history, which no new snapshot mends.
+    // So if it contradicts what the cluster has stored, the plain check decides.
+    private static void Reconcile(CommandLine line, bool hasPassed)
+    {
+        if (!line.Directory.Exists) return;
+        try
+        {
+            MachineDirectory machine = line.Machine;
+            using var node = NodeSession.ForVerb(machine, line.Argument is null ? NodeSession.AllNodesOf(machine) : machine.Nodes);
+            if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is not { IsOn: true } own || !Concerns(line, own)) return;
+            string? earlier = node.Known(FailedCheck.Entry);
+            if (hasPassed == (FailedCheck.Of(own, earlier) is null) || !HasStoredKeys(machine, line.Value("--key-file"))) return;
+            Store(line, node, own, earlier, () => OwnBackup.RehearsalOf(own, node, ClusterLog.Quiet(line.Commands))
+                .Check(own.Target, OwnBackup.AccessTo(own, machine, line.Commands)));
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            // A place can be checked without a cluster, and a pass leaves at most a finding that the service ends by itself.
+            if (!hasPassed) WarnUnstored(line, e);
+        }
+    }
+
+    private static bool Concerns(CommandLine line, BackupAssignment own) => line.Argument is not { } place
+        || (S3Store.IsAddress(place) ? BucketCopy.Split(place) is var (prefix, _) && prefix.TrimEnd('/') == own.Target
+            : own.Machine == line.Machine.Settings.Address && BackupTarget.Normalize(place) == own.Target);
+
+    private static void WarnUnstored(CommandLine line, Exception cause) =>
+        line.Warn($"The cluster has not stored the result of this check: {cause.Message}");
 
     private static int CheckOwn(CommandLine line, string? keyFile)
     {
@@ -106,13 +131,15 @@ internal static class BackupChecks
             // A standby's backup begins with its promotion.
             else if (!node.IsStandby())
             {
-                node.Facts.Update(FailedCheck.Entry, _ => new FailedCheck(own.Place, Ambient.UnixMs, RetryCount: 0, error.Line).Encode());
-                line.Print($"The service takes a new snapshot, and checks it. '{line.Typed("status")}' fails until a check passes.");
+                // An earlier failure stays, or each run of a scheduled check would add a snapshot.
+                var failure = new FailedCheck(own.Place, Ambient.UnixMs, RetryCount: 0, error.Line);
+                string? stored = node.Facts.Update(FailedCheck.Entry, text => FailedCheck.Of(own, text) is null ? failure.Encode() : text);
+                line.Print($"{(FailedCheck.Of(own, stored) ?? failure).Outlook} '{line.Typed("status")}' fails until a check passes.");
             }
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            line.Warn($"The cluster has not stored the result of this check: {e.Message}");
+            WarnUnstored(line, e);
         }
     }
 }

@@ -16,6 +16,9 @@ internal enum CoverageState
 
     /// <summary>It has no recent restore point in the cluster's present history.</summary>
     Behind,
+
+    /// <summary>See <see cref="FailedCheck"/>.</summary>
+    CheckFailed,
     Running,
 }
 
@@ -24,7 +27,7 @@ internal sealed record BackupCoverage(CoverageState State, string Text)
 {
     private const string NotCovered = "new writes are NOT backed up";
 
-    public static BackupCoverage Of(CommandLine line, ManagedState state, BackupAssignment? backup)
+    public static BackupCoverage Of(CommandLine line, ManagedState state, BackupAssignment? backup, FailedCheck? failure)
     {
         InfoFields info = state.Cluster.Nodes[0].Info;
         RegisteredReader[] current = [.. RegisteredReader.AllOf(info).Where(reader => reader.Stream == info["facts_stream"])];
@@ -43,6 +46,8 @@ internal sealed record BackupCoverage(CoverageState State, string Text)
             return new(CoverageState.Stopped, $"{NotCovered}. {problem.Problem} {problem.Remedy}");
         if (writer.IsFailing(DutyKind.Backup))
             return new(CoverageState.Stopped, $"{NotCovered}, since it fails on {backup.Machine}. For the cause: {line.Typed("status")}");
+        if (failure is not null)
+            return new(CoverageState.CheckFailed, $"{backup.Place} has FAILED its last check. For the cause: {line.Typed("status")}");
         return problem is null && backup.RestorableUntilMs(current) is { } untilMs
             ? new(CoverageState.Running, $"new writes go to {backup.Place}. Its latest restore point is {TimeText.Of(untilMs)}.")
             : new(CoverageState.Behind, $"{NotCovered} until {backup.Place} has caught up. To wait: {line.Typed("status --wait")}");

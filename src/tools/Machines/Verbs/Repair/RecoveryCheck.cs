@@ -25,6 +25,7 @@ internal static class RecoveryCheck
         ManagedState? state = null;
         List<Finding> obstacles = [];
         BackupAssignment? backup = null;
+        FailedCheck? failure = null;
         Polling.Until(HasSettled, SettleMs, PollEveryMs);
         if (state is null)
         {
@@ -39,7 +40,7 @@ internal static class RecoveryCheck
         line.Print(closed is not null ? $"Writes: refused, since this cluster is {(closed.IsSealed ? "sealed" : "a standby")}."
             : obstacles is [] ? "Writes: accepted." : "Writes: NOT accepted.");
         foreach (Finding found in obstacles) line.Warn($"{$"{found.Problem} {found.Reason}".TrimEnd()}\n    {found.Remedy}");
-        BackupCoverage coverage = BackupCoverage.Of(line, state, backup);
+        BackupCoverage coverage = BackupCoverage.Of(line, state, backup, failure);
         line.Print($"Backup: {coverage.Text}");
         line.Report.Add("readiness", ("accepts_writes", closed is null && obstacles is []), ("backup", Codes.Of(coverage.State)));
         line.Report.Findings = [.. line.Report.Findings ?? [], .. obstacles];
@@ -49,6 +50,7 @@ internal static class RecoveryCheck
             try
             {
                 backup = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
+                failure = FailedCheck.Of(backup, node.Known(FailedCheck.Entry));
                 state = Observe(line, node);
                 obstacles = [.. ObstaclesIn(state, line.Commands).Where(static found => found.Severity == Severity.Fault)];
             }
