@@ -24,7 +24,7 @@ public sealed class PausedRestoreTests
         Operation[] resumed =
         [
             begun.EndedWith(1), halfway.EndedWith(0), halfway.Aborted(), halfway.AskedToCancel().Pausing(PauseStage.All),
-            failed.AskedToCancel(), failed.Aborted(), failed.Dismissed(1),
+            failed.AskedToCancel(), failed.Aborted(), failed.Dismissed(1), (begun with { Stage = Operation.LoadingStage }).EndedWith(1),
         ];
         Assert.All(resumed, static it => Assert.Equal(PauseStage.None, Operation.PauseIn(it.Encode())));
     }
@@ -67,6 +67,19 @@ public sealed class PausedRestoreTests
         machines.Type(3, Regex.Match(machines.Type(3, "status", exitCode: 1), @"operations \w+ --cancel").Value);
         AssertExit(0, application);
         scene.AwaitFailure(3);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_restore_that_fails_before_its_first_write_resumes_applications() => Play(machines =>
+    {
+        RestoreScene scene = Flushed(machines);
+        scene.Call("set later 1");
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --merge --pattern key:* --yes", "hexad-conflict:*", skippedCount: 0);
+        scene.Call("config set maxmemory 1");
+        scene.Release();
+        Assert.Contains("Nothing was changed", AssertExit(1, verb));
+        scene.AwaitFailure(3);
+        Assert.DoesNotContain("clients-paused", machines.Type(3, "status --json", exitCode: 1));
     });
 
     [Fact, Trait("stage", "soak")]

@@ -30,6 +30,9 @@ public sealed record Operation(string Id, OperationKind Kind)
     /// <summary>The error of a work that has stopped on request.</summary>
     public const string Interrupted = "It was interrupted.";
 
+    /// <summary>The <see cref="Stage"/> of work that has changed nothing, but whose failure the operator must learn of.</summary>
+    public const string LoadingStage = "loading";
+
     private const string ArgumentPrefix = "argument.";
 
     public OperationState State { get; init; } = OperationState.Running;
@@ -202,7 +205,8 @@ public sealed record Operation(string Id, OperationKind Kind)
     {
         Invariant.That(IsActive);
         OperationState end = exitCode == 0 ? OperationState.Done : Stage == "" ? OperationState.Cancelled : OperationState.Failed;
-        return this with { State = end, ExitCode = exitCode, Pause = end == OperationState.Failed ? Pause : PauseStage.None };
+        bool isHalfway = end == OperationState.Failed && Stage != LoadingStage;
+        return this with { State = end, ExitCode = exitCode, Pause = isHalfway ? Pause : PauseStage.None };
     }
 
     /// <summary>Whether it needs a worker, and has not heard of one for long. The time counts only without a measured silence.</summary>

@@ -19,9 +19,6 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
 {
     private const int WatchEveryMs = 1000;
 
-    // An operator who has accepted the plan and left must learn that nothing was restored.
-    private const string Loading = "loading";
-
     private readonly RestoreOrder _order = order ?? RestoreOrder.In(context.Operation);
     private readonly ClusterLog _log = context.Log;
 
@@ -134,7 +131,9 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
         // The same command must stop at an existing key again.
         RestoreProgress progress = result.FoundExisting ? new() : RestoreOrder.ProgressIn(reached);
         context.Store(result.Outcome == RestoreOutcome.Whole ? "" : reached.Stage, RestoreOrder.ArgumentsOf(progress));
-        if (result.CouldNotBegin) context.Store(reached.Stage == "" ? Loading : reached.Stage, (RestoreOrder.CouldNotBegin, "yes"));
+        // An operator who has accepted the plan and left must learn that nothing was restored.
+        if (result.CouldNotBegin)
+            context.Store(reached.Stage == "" ? Operation.LoadingStage : reached.Stage, (RestoreOrder.CouldNotBegin, "yes"));
         if (result.FoundExisting) context.StoreCommand([.. reached.Command, "--merge"]);
     }
 
