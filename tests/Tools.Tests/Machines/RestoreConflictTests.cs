@@ -95,6 +95,46 @@ public sealed class RestoreConflictTests
     [Theory, Trait("stage", "soak")]
     [InlineData(false)]
     [InlineData(true)]
+    public void The_missing_lists_of_BullMQ_return_without_the_ids_of_later_jobs(bool isInterrupted) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isSharded: !isInterrupted, isBucket: false);
+        CallAll(scene, string.Concat(Enumerable.Range(1, 4).Select(static id => $"hset bull:q:{id} data old|"))
+            + "set bull:q:id 4|zadd bull:q:completed 1 1 3 3|lpush bull:q:wait 2 4"
+            + "|set bull:r:id 1|hset bull:r:1 data old|lpush bull:r:wait 1|flushall"
+            + "|set bull:q:id 2|hset bull:q:1 data new|hset bull:q:2 data new|zadd bull:q:delayed 1 1 2 2"
+            + "|set bull:r:id 1|hset bull:r:1 data new|lpush bull:r:wait 1");
+        string printed = isInterrupted ? MergeThroughCrash() : machines.Type(1, Merge);
+        Assert.Equal("3 4", CallAll(scene, "zrange bull:q:completed 0 -1|lrange bull:q:wait 0 -1"));
+        Assert.Equal("1 2 1", CallAll(scene, "zrange bull:q:delayed 0 -1|lrange bull:r:wait 0 -1"));
+        Assert.Contains("with 4 conflicts", printed);
+        if (!isInterrupted) Assert.Contains($"Restored {KeyCount + 4} keys", printed);
+
+        string MergeThroughCrash()
+        {
+            var verb = scene.BeginAndHold(Merge, "\nRENAMENX\r", skippedCount: 1);
+            scene.Worker.Abort();
+            scene.Release();
+            return AssertExit(0, verb);
+        }
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_repeated_merge_warns_and_does_not_copy_a_list_that_it_has_kept() => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        CallAll(scene, "lpush queue 1 2|flushall|lpush queue 3");
+        Assert.DoesNotContain("restored this data already", machines.Type(1, Merge));
+        scene.Call("rpop queue");
+        string printed = machines.Type(1, $"{Merge} --put-back tail");
+        Assert.Equal("1 2", CallAll(scene, "rpop queue 9"));
+        machines.Type(1, "conflicts --put-back tail");
+        Assert.Equal("0", scene.Call("llen queue"));
+        Assert.Matches("(?s)restored this data already.*with 0 conflicts", printed);
+    });
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData(false)]
+    [InlineData(true)]
     public void Elements_are_put_back_once_through_a_takeover_or_a_failover(bool losesMachine) => Play(machines =>
     {
         var scene = new RestoreScene(machines);

@@ -20,7 +20,7 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
 
     private readonly ConflictStore _store = new(request, attempt.Map, groups);
     private readonly List<Conflict> _conflicts = [];
-    private List<Conflict> _receipts = [];
+    private List<Conflict> _earlierLists = [];
     private long _openListCount;
 
     /// <summary>The end of the restore's last line.</summary>
@@ -29,6 +29,11 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
     /// <summary>It follows the last key.</summary>
     public PlanStep LastStep => new("conflicts", $"Keep the backup's version of each key that differs under {Conflict.Prefix}*"
         + (request.PutBack is { } end ? $", and put old elements back at the {end} of their lists" : ""), Settle);
+
+    /// <summary>The number of missing keys that it has restored in place of the import.</summary>
+    public long ReturnedCount => Queues.ReturnedCount;
+
+    private BullQueues Queues => field ??= new BullQueues(_store, _conflicts, log);
 
     private KeyImport Copies => field ??= new KeyImport(
         request with { KeepConflicts = false, OnlyMissing = false, Pipeline = ComparedAtOnce }, attempt.Map, log, attempt.Run)
@@ -39,13 +44,13 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
         Advance = static _ => { },
     };
 
-    /// <summary>Reads the receipts, if the attempt will write; false after an error, which is printed.</summary>
+    /// <summary>Reads what earlier restores have left, if the attempt will write; false after an error, which is printed.</summary>
     public bool Prepare()
     {
         if (!attempt.Phases.HasFlag(RestorePhases.Execution)) return true;
-        if (_store.Read() is not { } stored) return false;
-        _receipts = stored.Receipts;
-        return true;
+        if (_store.Read() is not { } stored || _store.CallOnCopies("TYPE", stored.Copies) is not { } types) return false;
+        _earlierLists = [.. stored.Receipts.Union(stored.Copies.Where((_, i) => types[i].Text == "list"))];
+        return Queues.FindQueues();
     }
 
     /// <summary>Runs an import for one database of a temporary server; false after an error, which is printed.</summary>
@@ -53,8 +58,8 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
     {
         List<byte[]> differing = [];
         import.OnDifference = differing.Add;
-        if (!source.InDatabase(database, () => LeaveOutReturnedLists(import, source, database)) || !import.Run(source, [database], state))
-            return false;
+        if (!source.InDatabase(database, () => LeaveOutEarlierLists(import, source, database) && SetAsideStates(import, source, database))
+            || !import.Run(source, [database], state)) return false;
         differing.RemoveAll(static key => OpenKeyMove.Owns(key) || Conflict.Parse(0, Conflict.TextOf(key)) is not null);
         if (differing.Count == 0) return true;
         return Copies.Prepare() && source.InDatabase(database, () => differing.DistinctBy(static key => Conflict.TextOf(key))
@@ -76,15 +81,22 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
 
     private void Enter() => attempt.Enter(RestoreStage.Keys);
 
-    // Clients may have emptied such a list since, so that it is missing again.
-    private bool LeaveOutReturnedLists(KeyImport import, ClusterNode source, int database)
+    // Clients may have emptied such a list since, so that it is missing again. Its elements are in its copy, or have been put back.
+    private bool LeaveOutEarlierLists(KeyImport import, ClusterNode source, int database)
     {
-        List<Conflict> receipts = _receipts.FindAll(it => it.Database == database && import.IsWanted(Conflict.BytesOf(it.Key)));
-        if (ValueDigests.Of(source, [.. receipts.Select(static it => Conflict.BytesOf(it.Key))]) is not { } digests) return false;
-        List<Conflict> returned = [.. receipts.Where((it, i) => it.Version == Conflict.VersionOf(digests[i].Text))];
-        if (returned.Count > 0) log.Line($"{returned.Count} lists have got their old elements back before, and are not copied again.");
-        _conflicts.AddRange(returned);
-        return source.CallAll(returned.ConvertAll(static it => Conflict.Command("UNLINK", it.Key))) is not null;
+        List<Conflict> lists = _earlierLists.FindAll(it => it.Database == database && import.IsWanted(Conflict.BytesOf(it.Key)));
+        if (ValueDigests.Of(source, [.. lists.Select(static it => Conflict.BytesOf(it.Key))]) is not { } digests) return false;
+        List<Conflict> same = [.. lists.Where((it, i) => it.Version == Conflict.VersionOf(digests[i].Text))];
+        if (same.Count > 0) log.Line($"{same.Count} lists have been kept as conflicts or put back before, and are not copied again.");
+        _conflicts.AddRange(same);
+        return source.CallAll(same.ConvertAll(static it => Conflict.Command("UNLINK", it.Key))) is not null;
+    }
+
+    private bool SetAsideStates(KeyImport import, ClusterNode source, int database)
+    {
+        if (Queues.MissingStates(source, database) is not { } missing) return false;
+        byte[][] wanted = [.. missing.Where(key => import.IsWanted(key))];
+        return wanted.Length == 0 || (Copies.Prepare() && Keep(source, database, wanted));
     }
 
     // Of keys whose payloads differ, those whose values do. Another deadline alone is no conflict.
@@ -121,20 +133,27 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
         if (ValueDigests.Of(source, keys) is not { } digests) return false;
         List<Conflict> found = [.. keys.Select((key, i) => Conflict.Of(database, key, digests[i].Text, groups))];
         _conflicts.AddRange(found);
-        _openListCount += digests.Count(static it => it.Type == "list");
         return source.CallAll(found.ConvertAll(static it => Conflict.Command("RENAME", it.Key, it.Copy))) is not null
-            && Copies.Transfer(source, database, sendsParts: true, [.. found.Select(static it => Conflict.BytesOf(it.Copy))]);
+            && Copies.Transfer(source, database, sendsParts: true, [.. found.Select(static it => Conflict.BytesOf(it.Copy))])
+            && source.CallAll(found.ConvertAll(static it => Conflict.Command("UNLINK", it.Copy))) is not null;
     }
 
     private bool Settle()
     {
         Enter();
-        var queues = new BullQueues(_store, _conflicts, log);
-        if (!queues.RaiseCounters()) return false;
-        if (request.PutBack is null) return true;
-        var lists = new ListPutBack(request, _store, queues, log) { BeforeBatch = Enter };
-        if (!lists.Run(_conflicts)) return false;
-        log.Line($"{lists.Summary}.");
+        if (!Queues.RaiseCounters() || !Queues.ReturnMissingStates()) return false;
+        if (request.PutBack is not null)
+        {
+            var lists = new ListPutBack(request, _store, Queues, log) { BeforeBatch = Enter };
+            if (!lists.Run(_conflicts)) return false;
+            log.Line($"{lists.Summary}.");
+        }
+
+        // The report counts what the command conflicts will list.
+        if (_store.CallOnCopies("TYPE", _conflicts) is not { } types) return false;
+        HashSet<Conflict> resolved = [.. _conflicts.Where((_, i) => types[i].Text == "none")];
+        _conflicts.RemoveAll(resolved.Contains);
+        _openListCount = types.Count(static type => type.Text == "list");
         return true;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class ConflictStore(ClusterRequest request, ClusterMap map, KeyG
     public (List<Conflict> Copies, List<Conflict> Receipts)? Read()
     {
         HashSet<Conflict> copies = [], receipts = [];
-        return request.ScanChosenKeys(map, $"{Conflict.Prefix}*", Take) ? (InOrder(copies), InOrder(receipts)) : null;
+        return Scan($"{Conflict.Prefix}*", Take) ? (InOrder(copies), InOrder(receipts)) : null;
 
         void Take(SourceKey key)
         {
@@ -27,6 +27,9 @@ internal sealed class ConflictStore(ClusterRequest request, ClusterMap map, KeyG
         static List<Conflict> InOrder(HashSet<Conflict> all) => [.. all.OrderBy(static it => it.Database)
             .ThenBy(static it => it.Key, StringComparer.Ordinal).ThenBy(static it => it.Version, StringComparer.Ordinal)];
     }
+
+    /// <inheritdoc cref="ChosenDatabases.ScanChosenKeys"/>
+    public bool Scan(string pattern, Action<SourceKey> take) => request.ScanChosenKeys(map, pattern, take);
 
     public SlotIndex SlotOf(string key) => groups.SlotOf(Conflict.BytesOf(key));
 

@@ -21,6 +21,7 @@ internal sealed class KeyRestoreReport(
     {
         bool expectsExisting = request.OnlyMissing || request.OnlyRegrouped;
         (string path, long count) = (source.Path, import.KeyCount - import.ParkedCount - (expectsExisting ? KeptCount : 0));
+        count += conflicts?.ReturnedCount ?? 0;
         if (!expectsExisting) TransferCommands.WarnOfKeptKeys(KeptCount, log);
         else log.Line($"{KeptCount} keys were in the cluster already, and keep their values.");
         if (conflicts is null && import.DifferingCount > 0) WarnOfDifferences();

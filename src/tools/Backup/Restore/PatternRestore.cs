@@ -31,7 +31,7 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     private int _fileCount;
     private IScratchFolder? _folder;
 
-    public long WrittenCount => Import.KeyCount - Import.KeptCount;
+    public long WrittenCount => Import.KeyCount - Import.KeptCount + (Conflicts?.ReturnedCount ?? 0);
 
     private KeyList Equal => field ??= new KeyList(NewFile);
 

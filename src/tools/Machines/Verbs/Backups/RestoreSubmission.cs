@@ -85,6 +85,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private Operation? Propose(ClusterRequest request, RestoreSource source)
     {
         RestoreOrder order = Typed with { Position = source.Position, Chain = request.Bucket.Chain };
+        ConfirmRepetition(order);
         Operation fresh = new OperationRun(line, node, _log).New(OperationKind.Restore, ArgumentsFor(order));
         List<Operation> continued = RestoreOrder.Unfinished(node).FindAll(stored => Continues(order, stored));
         // One that was to do more keeps its own record, and so its finding.
@@ -120,6 +121,19 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         wanted = order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
         // A signature would let a client pass the terminal's source on to a service.
         return wanted.Place == OperationPlace.Terminal ? wanted : wanted.SignedBy(line.Machine);
+    }
+
+    // A queue that workers have emptied since looks like one that has never come back.
+    private void ConfirmRepetition(RestoreOrder order)
+    {
+        if (!options.KeepConflicts || node.KnownOperations().FindLast(HasSameKeys) is not { } earlier) return;
+        string warning = $"The {earlier.Title} has restored this data already. Jobs that have run since can come back, and run again. "
+            + $"To deal with its conflicts only: {line.Typed("conflicts")}";
+        if (line.Has("--dry-run")) line.Warn(warning);
+        else Consent.Require(line, [warning]);
+
+        bool HasSameKeys(Operation stored) => stored is { Kind: OperationKind.Restore, State: OperationState.Done }
+            && RestoreOrder.In(stored) is { Options.OnlyDefinitions: false } done && (order.Includes(done) || done.Includes(order));
     }
 
     // Shows the plan, and returns the options as the answers leave them; null after an error or a refusal.
