@@ -32,6 +32,8 @@ public sealed class RecoveryLimitTests
         Assert.Equal("1", machines.Type(3, "cli -e incr count"));
         machines.Type(3, "cli -e acl setuser shop off");
         Assert.Contains(Accepted, machines.Type(3, "recover --yes"));
+        machines.Type(3, "cli -e -p 6380 cluster facts pause 60000");
+        Assert.Contains("Applications are paused", machines.Type(3, "recover --yes"));
 
         Configure(machines, 3, "rename-command config \"\"");
         Assert.Contains(PrintedFinding.AllIn(machines.Type(3, "status --json", exitCode: 1)),
@@ -63,7 +65,7 @@ public sealed class RecoveryLimitTests
     [InlineData(Sharded)]
     public void A_flush_is_undone_and_the_cluster_rebuilt_at_all_limits(string create) => Play(machines =>
     {
-        const string Restore = "restore --before-flush --only-missing";
+        const string Restore = "restore --before-flush --merge";
         FormStrictly(machines, 1, create);
         string bucket = MeantRestoreTests.NewBucket(machines);
         machines.Type(1, $"backup {bucket}");
@@ -101,7 +103,7 @@ public sealed class RecoveryLimitTests
         Assert.Contains($"hexad backup {bucket}", machines.Type(4, "switch --dry-run"));
         Exhaust(machines, 1);
         Exhaust(machines, 4);
-        // The standby has yet to hear that its source has no more room either.
+        // The standby asks for the limit of its source only every few seconds.
         Ambient.Sleep(5000);
         string output = machines.Type(4, "switch --yes");
         Assert.All(["has no backup", Refused, "maxmemory", "Backup: none"], text => Assert.Contains(text, output));
@@ -147,7 +149,7 @@ public sealed class RecoveryLimitTests
     // Uses up the memory and the connections of each node of a region.
     private static void Exhaust(SimulatedMachines machines, int first)
     {
-        machines.Type(first, "cli -e config set maxmemory 1");
+        machines.Type(first, "cli -e config set maxmemory 10kb");
         int nodeCount = machines.FileOn(first, "node-2/node.conf") is null ? 1 : 2;
         var nodes = Enumerable.Range(first, 3)
             .SelectMany(number => Enumerable.Range(6380, nodeCount).Select(port => new Endpoint(machines[number].Address, port)));

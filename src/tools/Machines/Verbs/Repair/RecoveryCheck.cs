@@ -69,6 +69,8 @@ internal static class RecoveryCheck
         ObservedNode[] primaries = [.. state.Cluster.Nodes.Where(static node => node.Serves)];
         if (Layout.SlotCount - primaries.Sum(static node => node.Self.Slots.Count) is > 0 and int count)
             yield return Finding.Fault(FindingCode.NoPrimary, "", $"{count} slots have no primary that responds.", "", SeeStatus(commands));
+        if (state.Cluster.Nodes.Any(static node => node.Info[OperationStatus.PauseField] == "1"))
+            yield return Finding.Fault(FindingCode.ClientsPaused, "", "Applications are paused by an operation.", "", SeeStatus(commands));
         Finding[] full =
         [
             .. from node in primaries
