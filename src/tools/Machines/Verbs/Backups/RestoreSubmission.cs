@@ -113,6 +113,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             // The end of the former order must not cover this one, whichever clock is ahead.
             OrderedUnixMs = Math.Max(Ambient.UnixMs, RestoreOrder.In(former ?? fresh).OrderedUnixMs + 1),
         };
+        if (!order.FitsInRecord) _log.Note("*** This plan has too many keys for the service, so keep this terminal open until the end.");
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
         string[] command = [line.Verb, .. ArgumentsFor(order)];
         Operation wanted = (former ?? fresh) with { Command = command, Owner = fresh.Owner, Place = ChoosePlace(order) };
