@@ -88,8 +88,8 @@ internal sealed class Contents
     /// <summary>Whether the contents prove that an effect has taken place, which they never do for a deletion.</summary>
     public bool Shows(Effect effect) => effect.Value is not null && ValueOf(effect.Key, effect.Cell) == effect.Value;
 
-    /// <summary>Says how this copy differs from its original; null if it does not.</summary>
-    public string? DifferenceFrom(Contents original)
+    /// <summary>Says how this copy differs from its original; null if it does not. Keys of later generations do not count.</summary>
+    public string? DifferenceFrom(Contents original, int lastGeneration = int.MaxValue)
     {
         foreach ((string name, string[] expected) in original._exact)
         {
@@ -99,6 +99,7 @@ internal sealed class Contents
                 return $"has '{found.ElementAtOrDefault(same)}' in {name}, in place of '{expected.ElementAtOrDefault(same)}'";
         }
 
-        return _exact.Keys.Except(original._exact.Keys).FirstOrDefault() is { } extra ? $"also has {extra}" : null;
+        IEnumerable<string> later = Cells.Keys.Where(key => key.Generation > lastGeneration).Select(static key => key.Name);
+        return _exact.Keys.Except(original._exact.Keys).Except(later).FirstOrDefault() is { } extra ? $"also has {extra}" : null;
     }
 }

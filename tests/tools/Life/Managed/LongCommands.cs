@@ -95,11 +95,12 @@ internal sealed class LongRestore(ManagedLife life, Contents before, long before
 
     protected override Server Terminal => ManagedRestores.ServerFor(Life);
 
-    protected override string Text => $"restore --until {beforeMs} --only-missing";
+    protected override string Text => $"restore --until {beforeMs} --merge";
 
     public static void Around(ManagedLife life, Action<LongCommand> play) => ManagedRestores.Undoing(life, (before, beforeMs) =>
     {
         life.Insist(life.Source.Balancer, "FLUSHALL");
+        life.Writers.Resume();
         play(new LongRestore(life, before, beforeMs));
     });
 
@@ -113,7 +114,8 @@ internal sealed class LongRestore(ManagedLife life, Contents before, long before
     public override void CheckAbandoned()
     {
         Life.Mend();
-        int count = Contents.Of(Life, Life.Source.Balancer).Cells.Count;
+        Life.Writers.Stop();
+        int count = Contents.Of(Life, Life.Source.Balancer).Cells.Keys.Count(before.Cells.ContainsKey);
         ClusterLife.Require(count == 0 || count >= before.Cells.Count, Rule.NoFalseOk,
             $"status says OK after a restore of {count} of {before.Cells.Count} keys");
     }

@@ -83,9 +83,13 @@ internal static class ManagedOperations
         new(StandbyBuckets.RevokeStandbyLogin, Features.Backup | Features.Standby),
         new(ManagedRestores.RestoreDeletedKey, Features.Backup),
         new(ManagedRestores.RestoreAfterFlush, Features.Backup),
+        new(ManagedRestores.RestoreUsedQueue, Features.Backup),
+        new(ManagedRestores.RestoreExactly, Features.Backup),
         new(ManagedRestores.RestoreOneDatabase, Features.Backup),
         new(ManagedRestores.RestoreListedTime, Features.Backup),
         new(ManagedRestores.JoinDuringRestore, Features.Backup),
+        new(Disasters.RecoverLastServer, Features.Backup),
+        new(Disasters.PromoteAfterDisaster, Features.Standby),
         new(Rebuilds.RehearseTotalLoss, Features.Backup),
         .. Interruptions.Operations,
     ];

@@ -7,7 +7,10 @@ using Hexad.Control;
 
 namespace Hexad.Life;
 
-/// <summary>Accidents that <c>hexad restore</c> undoes. Afterwards the cluster has exactly the data of before.</summary>
+/// <summary>
+/// Accidents that <c>hexad restore</c> undoes while the application writes new keys. Afterwards the cluster has exactly the data of
+/// before, and all that was written since.
+/// </summary>
 internal static class ManagedRestores
 {
     private const int SlowRestoreMs = 20_000, WritingMs = 8000, TinyPartBytes = 32 << 10;
@@ -18,13 +21,49 @@ internal static class ManagedRestores
         Key key = life.Dice.Of<Key>([.. before.Cells.Keys.OrderBy(static key => key.Name, StringComparer.Ordinal)]);
         using var caller = new Caller(life, Role.Application) { Database = key.Database };
         life.Tell($"DEL {key}: {caller.Call(life.Source.Balancer, "DEL", key.Name).Text}");
-        Restore(life, $"--until {beforeMs} {life.Dice.Of($"--pattern {key}", "--only-missing")}");
+        Restore(life, $"--until {beforeMs} {life.Dice.Of($"--pattern {key}", "--only-missing", "--merge")}");
     });
 
-    public static void RestoreAfterFlush(ManagedLife life) => Undoing(life, (_, beforeMs) =>
+    public static void RestoreAfterFlush(ManagedLife life) => Undoing(life, (before, beforeMs) =>
     {
         life.Insist(life.Source.Balancer, "FLUSHALL");
-        Restore(life, $"{life.Dice.Of("--before-flush", $"--until {beforeMs}")} --only-missing");
+        using IDisposable reader = PartialStateReader.Start(life, before);
+        Restore(life, $"{life.Dice.Of("--before-flush", $"--until {beforeMs}")} --merge");
+    });
+
+    /// <summary>A producer pushes to its queue between the flush and the restore. Each job must be there once, and in order.</summary>
+    public static void RestoreUsedQueue(ManagedLife life)
+    {
+        const string Queue = "backlog";
+        life.ComeToRest();
+        life.Ledger.Admit(Queue);
+        life.Insist(life.Source.Balancer, "LPUSH", Queue, "1", "2");
+        Undoing(life, (_, _) =>
+        {
+            life.Insist(life.Source.Balancer, "FLUSHALL");
+            life.Insist(life.Source.Balancer, "LPUSH", Queue, "3");
+            bool putsBackLater = life.Dice.OneIn(2);
+            Restore(life, $"--before-flush --merge{(putsBackLater ? "" : " --put-back tail")}");
+            if (putsBackLater) life.Operator.Achieve(life.Source, "conflicts --put-back tail --yes");
+        });
+        string jobs = string.Join(' ', Caller.Words(life.Insist(life.Source.Balancer, "LRANGE", Queue, "0", "-1")));
+        ClusterLife.Require(jobs == "3 2 1", Rule.NoLoss, $"after the restore, the queue has the jobs '{jobs}'");
+        life.Insist(life.Source.Balancer, "DEL", Queue);
+    }
+
+    /// <summary>The operator takes back all that the application has written since a time.</summary>
+    public static void RestoreExactly(ManagedLife life) => Undoing(life, (_, beforeMs) =>
+    {
+        life.Writers.Resume();
+        int unwanted = life.Writers.Generation;
+        Ambient.Sleep(WritingMs);
+        life.Writers.Stop();
+        Restore(life, $"--until {beforeMs} --exact --yes");
+        life.ForgiveLoss(beforeMs);
+        life.Writers.Stop();
+        life.ComeToRest();
+        Key? later = Contents.Of(life, life.Source.Balancer).Cells.Keys.FirstOrDefault(key => key.Generation == unwanted);
+        ClusterLife.Require(later is null, Rule.NoFalseOk, $"an exact restore has left the later key {later}");
     });
 
     /// <summary>The application deletes a key of another database after the flush, which must not return.</summary>
@@ -40,7 +79,7 @@ internal static class ManagedRestores
             working.Call(life.Source.Balancer, "DEL", "job"),
         ];
         foreach (Reply reply in replies) ClusterLife.Require(!reply.IsError, Rule.NoFalseOk, $"a cluster at rest replies: {reply.Text}");
-        Restore(life, $"--before-flush --database {database} --only-missing");
+        Restore(life, $"--before-flush --database {database} --merge");
         ManagedLife.AwaitRepair(() =>
             working.Call(life.Source.Balancer, "EXISTS", "job") is { IsError: false, Integer: 0 } ? null : "a finished job has returned");
     });
@@ -62,7 +101,7 @@ internal static class ManagedRestores
             ClusterLife.Require(fault is null, Rule.NoFalseOk, $"a restore to a listed time {fault}");
             life.Insist(life.Source.Balancer, "FLUSHALL");
             life.Insist(life.Source.Balancer, "FUNCTION", "FLUSH");
-            Restore(life, $"--until {beforeMs} --only-missing");
+            Restore(life, $"--until {beforeMs} --merge");
         });
     }
 
@@ -75,7 +114,9 @@ internal static class ManagedRestores
         Undoing(life, (_, beforeMs) =>
         {
             life.Insist(region.Balancer, "FLUSHALL");
-            VirtualTool restore = BeginSlowly(life, $"restore --until {beforeMs}", static request => request.Contains("DUMP-SCAN"));
+            life.Writers.Resume();
+            VirtualTool restore =
+                BeginSlowly(life, $"restore --until {beforeMs} --merge", static request => request.Contains("DUMP-SCAN"));
             ClusterLife.Require(!restore.HasEnded, Rule.NoDeadEnd, $"the restore ends before it copies keys: {restore.Output}");
             life.Count(ManagedEvent.CommandsOverlapped);
             MachineChanges.Enter(life, region.Add());
@@ -116,16 +157,24 @@ internal static class ManagedRestores
         Contents before = Contents.Of(life, life.Source.Balancer);
         Ambient.Sleep(2 * (int)life.Ledger.ClockErrorMs);
         Ambient.SetVariable(PartVariable, life.IsSingleShard ? $"{TinyPartBytes}" : null);
-        accident(before, Ambient.UnixMs - life.Ledger.ClockErrorMs);
+        int generation = life.Writers.Generation;
+        using (life.Outages.Allow(Impact.Outage)) accident(before, Ambient.UnixMs - life.Ledger.ClockErrorMs);
         Ambient.SetVariable(PartVariable, null);
         life.ComeToRest();
-        string? difference = Contents.Of(life, life.Source.Balancer).DifferenceFrom(before);
+        life.Writers.Stop();
+        DeleteConflicts(life);
+        Contents after = Contents.Of(life, life.Source.Balancer);
+        string? difference = after.DifferenceFrom(before, generation) ?? life.Ledger.Judge(after);
         ClusterLife.Require(difference is null, Rule.NoFalseOk, $"after the restore, the cluster {difference}");
         life.Count(life.Source.Backup!.IsBucket ? ManagedEvent.RestoredFromBucket : ManagedEvent.RestoredFromDirectory);
     }
 
+    /// <summary>The writers use the same sessions before and after an accident. The ledger misses any other key that ends here.</summary>
+    public static void DeleteConflicts(ManagedLife life) => life.Operator.Achieve(life.Source, "conflicts --delete --yes");
+
     private static void Restore(ManagedLife life, string options)
     {
+        life.Writers.Resume();
         if (life.Episode.HasFaults)
         {
             life.Count(ManagedEvent.RestoredUnderFault);

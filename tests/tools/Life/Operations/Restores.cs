@@ -46,6 +46,7 @@ internal static class Restores
     {
         long beforeMs = BeginAccident(life);
         life.Operator.Insist(life.Source, "FLUSHALL");
+        life.Writers.Resume();
         Ambient.Sleep(life.Dice.Between(100, 3000));
         Restore(life, $"{life.Dice.Of("--cluster-before-flush", $"--cluster-until {beforeMs}")} --cluster-only-missing");
     }
