@@ -54,4 +54,6 @@ public enum NodeConditions : uint
     Inheriting = 1 << 20,
     /// <summary>The calls of applications on data wait for the end of an <see cref="ApplicationPause"/>.</summary>
     ApplicationsPaused = 1 << 21,
+    /// <summary>The node has started, and does not know yet whether a standby was promoted meanwhile.</summary>
+    Returning = 1 << 22,
 }
