@@ -42,7 +42,7 @@ internal static class Disasters
         RequireWritable(life, life.Operator.Achieve(region, "recover --catch-up --yes"));
         while (region.Members.Length < ClusterGoal.FewestMachines) MachineChanges.Enter(life, region.Add());
         foreach (Server server in lost) MachineChanges.DeclareLost(life, server);
-        if (life.Standby is { } standby) life.Operator.Achieve(() => standby.Any, () => $"standby {standby.Any} --replace --yes");
+        RenewStandby(life);
         life.RequireRefused(region.Members, RevokedUser, RevokedUser);
         ManagedRestores.DeleteConflicts(life);
     }
@@ -71,8 +71,15 @@ internal static class Disasters
         outage.Dispose();
         ManagedLife.AwaitRepair(() => life.Call(source.Balancer, "CLUSTER", "STANDBY", "STATUS").Find("state")?.Text == "sealed" ? null
             : "the fence does not reach the former source");
-        life.Operator.Achieve(() => source.Any, () => $"standby {source.Any} --replace --yes");
+        RenewStandby(life);
         if (life.Has(Features.Backup)) life.RequireRefused(standby.Members, RevokedUser, RevokedUser);
+    }
+
+    /// <summary>After the source has begun a new history, readers start anew, and a standby needs a new copy.</summary>
+    public static void RenewStandby(ManagedLife life)
+    {
+        life.Episode.Note(Events.HistoryEnded);
+        if (life.Standby is { } standby) life.Operator.Achieve(() => standby.Any, () => $"standby {standby.Any} --replace --yes");
     }
 
     private static void Prepare(ManagedLife life)
@@ -83,7 +90,6 @@ internal static class Disasters
         Ambient.Sleep(NoticeMs);
         life.Mend();
         life.Outages.Allow(Impact.Outage);
-        life.Episode.Note(Events.HistoryEnded);
     }
 
     // Returns a time until which the bucket has all writes. Users are saved on a schedule of their own.

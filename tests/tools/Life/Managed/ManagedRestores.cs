@@ -60,6 +60,7 @@ internal static class ManagedRestores
         life.Writers.Stop();
         Restore(life, $"--until {beforeMs} --exact --yes");
         life.ForgiveLoss(beforeMs);
+        Disasters.RenewStandby(life);
         life.Writers.Stop();
         life.ComeToRest();
         Key? later = Contents.Of(life, life.Source.Balancer).Cells.Keys.FirstOrDefault(key => key.Generation == unwanted);
