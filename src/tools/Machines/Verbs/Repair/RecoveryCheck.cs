@@ -76,7 +76,7 @@ internal static class RecoveryCheck
             .. from node in primaries
                where node.WriteError.Split(' ')[0] == "OOM"
                select Finding.Fault(FindingCode.MemoryFull, node.Address, $"{node.Address} has reached maxmemory.", "",
-                   "Delete keys, or raise that limit. " + SeeStatus(commands)),
+                   "Raise that limit if the machines have the memory. " + SeeStatus(commands)),
         ];
         foreach (Finding found in full.Concat(new WriteFindings(state, full, commands).All())) yield return found;
     }
