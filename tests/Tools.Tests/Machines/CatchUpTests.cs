@@ -63,7 +63,8 @@ public sealed class CatchUpTests
         Assert.Contains("caught up with the backup", machines.Type(West, "promote --catch-up --yes"));
         AssertNewer(machines, West);
         Start(machines, 1, 2, 3);
-        Assert.Matches("(?s)\"expired\" # expired.*has 1 changes", machines.Type(1, "standby --list-lost"));
+        string lost = machines.Type(1, "standby --list-lost");
+        Assert.False(lost.Contains("\"count\""), lost);
     });
 
     [Fact, Trait("stage", "soak")]
@@ -152,10 +153,8 @@ public sealed class CatchUpTests
         AssertNewer(machines, Survivor);
     });
 
-    [Theory, Trait("stage", "soak")]
-    [InlineData(2)]
-    [InlineData(Survivor)]
-    public void Mend_does_not_advise_the_copy_that_was_off(int damaged) => Play(machines =>
+    [Fact, Trait("stage", "soak")]
+    public void Mend_does_not_advise_an_in_sync_copy_that_lacks_writes() => Play(static machines =>
     {
         FormRegion(machines, 1, "create");
         Call(machines, "set key balance");
@@ -163,14 +162,14 @@ public sealed class CatchUpTests
         Call(machines, "set later 1");
         Ambient.Sleep(2000);
         machines.Reboot(Survivor);
-        Ambient.Sleep(60_000);
         Call(machines, "set missed 1");
         machines.Reboot(1);
         machines.Reboot(2);
-        StoredFile file = StoredFile.AllOn(machines[damaged].Disk).Single(static it => it.Path.EndsWith(".aof") && ValueIn(it) >= 0);
+        StoredFile file = StoredFile.AllOn(machines[2].Disk).Single(static it => it.Path.EndsWith(".aof") && ValueIn(it) >= 0);
         file.Flip(8 * ValueIn(file));
         Start(machines, 2, Survivor);
-        Assert.Contains("--from 10.1.0.2:6380", machines.Type(damaged, "mend node-1 --load-anyway"));
+        string advice = machines.Type(2, "mend node-1 --load-anyway");
+        Assert.True(Regex.IsMatch(advice, "(?s)stopped: hexad recover --from 10.1.0.2.*10.1.0.3:6380 is not damaged, but lacks"), advice);
 
         static int ValueIn(StoredFile file) => file.Bytes.AsSpan().IndexOf("balance"u8);
     });

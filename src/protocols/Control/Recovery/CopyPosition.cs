@@ -28,10 +28,12 @@ public sealed record CopyPosition(SlotSet Slots, long Era, long Complete, long W
         return positions.FindAll(static position => position.Slots.Count > 0);
     }
 
-    public static CopyPosition Of(ObservedNode member)
+    public static CopyPosition Of(ObservedNode member) => Of(member.ShardSlots, member.Info);
+
+    public static CopyPosition Of(SlotSet slots, InfoFields info)
     {
-        var mark = new InfoFields(member.Info["changes_last_mark"]?.Replace(',', '\n').Replace('=', ':') ?? "");
-        return new(member.ShardSlots, mark.Number("era") ?? 0, mark.Number("closed") ?? 0, mark.Number("written") ?? 0);
+        var mark = new InfoFields(info["changes_last_mark"]?.Replace(',', '\n').Replace('=', ':') ?? "");
+        return new(slots, mark.Number("era") ?? 0, mark.Number("closed") ?? 0, mark.Number("written") ?? 0);
     }
 
     /// <summary>That of a standby, in the history of its source.</summary>

@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using System.Linq;
 using Hexad.ClusterTool;
@@ -13,6 +14,27 @@ public sealed class NewerBackup(HistoryFolder history)
     /// <summary>The last stamp that it can restore in each era.</summary>
     public (long Era, long Stamp)[] Ends =>
         [.. _index.Covering.GroupBy(static span => span.Era).Select(static era => (era.Key, era.Max(static span => span.Last)))];
+
+    /// <summary>Opens a directory or a bucket for an action. Returns null, or why it cannot be read.</summary>
+    public static ClusterError? Use(string place, BucketOptions bucket, CommandText commands, Action<NewerBackup> action)
+    {
+        ClusterLog log = ClusterLog.Quiet(commands);
+        var transfer = new TransferCommands(new ClusterRequest { Command = "", Bucket = bucket }, log);
+        return Procedures.Run(log, () => transfer.Read(place, Open) == 0);
+
+        int Open(string path, BackupFiles files)
+        {
+            try
+            {
+                action(new NewerBackup(new HistoryFolder(path, files)));
+                return 0;
+            }
+            catch (InvalidDataException e)
+            {
+                return log.Fail(e.Message);
+            }
+        }
+    }
 
     /// <summary>The last users of an era as lines of ACL LIST, and when the cluster had them; null if it has none.</summary>
     public (string[] Lines, long UnixMs)? UsersOf(long era)

@@ -1,5 +1,4 @@
 using System;
-using System.IO;
 using System.Linq;
 using Hexad.Backup;
 using Hexad.Bucket;
@@ -43,22 +42,10 @@ internal sealed record DataSource(SourceKind Kind, string Name, string Locator)
     /// <exception cref="MachineException">It cannot be read.</exception>
     public T ReadBackup<T>(Func<BucketOptions> access, CommandText commands, Func<NewerBackup, T> read)
     {
-        ClusterLog log = ClusterLog.Quiet(commands);
-        var request = new ClusterRequest { Command = "", Bucket = IsBucket ? access() with { Chain = Locator } : new() };
+        BucketOptions bucket = IsBucket ? access() with { Chain = Locator } : new();
         T result = default!;
-        int exitCode = new TransferCommands(request, log).Read(Name, (path, files) =>
-        {
-            try
-            {
-                result = read(new NewerBackup(new HistoryFolder(path, files)));
-                return 0;
-            }
-            catch (InvalidDataException e)
-            {
-                return log.Fail(e.Message);
-            }
-        });
-        return exitCode == 0 ? result : throw new MachineException(log.Report.ErrorLine.Trim());
+        ClusterError? error = NewerBackup.Use(Name, bucket, commands, backup => result = read(backup));
+        return error is null ? result : throw new MachineException(error.Line);
     }
 
     /// <summary>A node of a region that reaches all its shards, and their role.</summary>

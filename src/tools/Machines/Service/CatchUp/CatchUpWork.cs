@@ -80,7 +80,7 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
         {
             context.RequireOwnership();
             if (RestoreCheckpoint.ViewsOf(node) is []) continue;
-            ClusterMap? map = ClusterMap.LoadLiving(node.Node, ClusterLog.Quiet(), _machine.Login);
+            ClusterMap? map = ClusterMap.Load(node.Node, _machine.Login, out _, dialsFailed: false);
             if (map is not null && !map.Owners().Contains(null)) return map;
             map?.Dispose();
         }
@@ -90,13 +90,11 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
 
     private int CopyKeys(NodeSession node)
     {
-        int errorCount = _log.Errors;
         for (int attempt = 1; ; attempt++)
         {
             using ClusterMap map = AwaitShards(node);
             if (Await(Ambient.Start(() => TryCopy(map)))) return 0;
             if (attempt == MaxAttempts || !map.Nodes.Any(static it => it.IsInterrupted)) return 1;
-            _log.Report.Errors.RemoveRange(errorCount, _log.Errors - errorCount);
             _log.Step(">>> The catch-up continues when all shards serve...");
             Ambient.Sleep(attempt * PollMs);
         }

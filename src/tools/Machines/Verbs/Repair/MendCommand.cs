@@ -107,29 +107,34 @@ internal static class MendCommand
         if (!Polling.Until(() => copy.Ordered is null, TakeMs, PollEveryMs))
             throw new MachineException($"The service has yet to restart {names[index]}. See its log.");
         AwaitLoad(line, index);
-        Endpoint? good = GoodCopyBeside(machine, machine.Nodes[index], mending);
-        AdvisedCommand recovery = MendAdvice.RecoveryFrom($"{good ?? machine.Nodes[index]}", line.Commands);
+        (Endpoint? good, bool isBehind) = GoodCopyBeside(machine, machine.Nodes[index]);
+        AdvisedCommand recovery = MendAdvice.RecoveryFrom($"{(good is null || isBehind ? machine.Nodes[index] : good)}", line.Commands);
         line.Print($"{names[index]} runs. If its shard stays stopped: {recovery}");
-        if (good is not null) line.Print($"That goes on with {good}, whose copy is in sync and not damaged.");
+        if (isBehind)
+        {
+            line.Print($"Its values may be wrong. The copy of {good} is not damaged, but lacks later writes. To go on with that one, "
+                + $"as when a backup has those writes: {MendAdvice.RecoveryFrom($"{good}", line.Commands)}");
+        }
+        else if (good is not null) line.Print($"That goes on with {good}, whose copy is in sync and not damaged.");
         else if (mending == Mending.StartEmpty)
             line.Print("Stop the clients before that, until you have run the 'hexad restore' that it prints.");
         return 0;
     }
 
     // Where a majority commits, a shard stays stopped with one good copy. Going on with the mended node would replace that copy.
-    private static Endpoint? GoodCopyBeside(MachineDirectory machine, Endpoint mended, Mending mending)
+    private static (Endpoint? Node, bool IsBehind) GoodCopyBeside(MachineDirectory machine, Endpoint mended)
     {
-        var members = QuickCalls
-            .Ask(machine, NodeSession.AllNodesOf(machine).Append(mended), AnswerMs, ["INFO", "durability"], ["CLUSTER", "MYID"])
-            .Select(static it => (Node: it.Key, Id: it.Value[1].Text, Record: DurabilityStatus.Of(new InfoFields(it.Value[0].Text))))
-            .ToList();
-        if (members.Find(it => it.Node == mended).Record is not { } own) return null;
-        return members.Where(it => it.Node != mended && it.Record is { SparesOne: true, IsLifeInSync: true } other
-                && other.Shard == own.Shard && (mending == Mending.StartEmpty || !IsLeftBehind(it.Id, other)))
-            .OrderBy(static it => it.Record!.Data).Select(static it => it.Node).LastOrDefault();
-
-        // A member that was off has not heard of its own removal, and still counts itself as in sync.
-        bool IsLeftBehind(string id, DurabilityStatus other) => own.Term.CompareTo(other.Term) >= 0 && !own.InSync.Contains(id);
+        Dictionary<Endpoint, InfoFields> members = QuickCalls
+            .Ask(machine, NodeSession.AllNodesOf(machine).Append(mended), AnswerMs, ["INFO", "durability", "changes"])
+            .ToDictionary(static it => it.Key, static it => new InfoFields(it.Value[0].Text));
+        if (!members.Remove(mended, out InfoFields? own) || DurabilityStatus.Of(own)?.Shard is not { } shard) return default;
+        Endpoint? good = members
+            .Where(it => DurabilityStatus.Of(it.Value) is { SparesOne: true, IsLifeInSync: true } other && other.Shard == shard)
+            .OrderBy(static it => DurabilityStatus.Of(it.Value)!.Data).Select(static it => it.Key).LastOrDefault();
+        if (good is null) return default;
+        // A majority commits without one member, so that one can be in sync and still lack acknowledged writes.
+        (CopyPosition loaded, CopyPosition intact) = (CopyPosition.Of(new(), own), CopyPosition.Of(new(), members[good]));
+        return (good, loaded.Era == intact.Era && loaded.Written > intact.Written);
     }
 
     private static void AwaitLoad(CommandLine line, int index)
