@@ -51,15 +51,26 @@ public sealed class PausedRestoreTests
         if (!losesMachine) machines.Type(3, "status --wait");
     });
 
-    [Theory, Trait("stage", "soak"), InlineData(false), InlineData(true)]
-    public void A_restore_that_stops_halfway_is_a_fault_whose_command_resumes_applications(bool losesTerminal) => Play(machines =>
+    [Fact, Trait("stage", "soak")]
+    public void The_service_ends_the_pause_of_a_lost_terminal() => Play(machines =>
     {
         RestoreScene scene = Flushed(machines);
-        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients{(losesTerminal ? " --in-terminal" : "")}");
-        if (losesTerminal) verb.Kill();
-        else scene.SetAll("other");
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients --in-terminal");
+        VirtualTool application = BeginWaiting(machines);
+        verb.Kill();
         scene.Release();
-        if (!losesTerminal) Assert.Contains("Applications stay paused", AssertExit(1, verb));
+        AssertExit(0, application);
+        Assert.Contains("applications have been resumed", machines.Type(3, "status", exitCode: 1));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_restore_that_stops_halfway_is_a_fault_whose_command_resumes_applications() => Play(machines =>
+    {
+        RestoreScene scene = Flushed(machines);
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients");
+        scene.SetAll("other");
+        scene.Release();
+        Assert.Contains("Applications stay paused", AssertExit(1, verb));
         scene.AwaitFailure(3);
 
         VirtualTool application = BeginWaiting(machines);

@@ -29,6 +29,7 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
 
     // By id: when this runner has first seen the end. The time in the record is that of another clock.
     private Dictionary<string, long> _endedAtMs = [];
+    private readonly HeartbeatWatch _terminals = new();
     private volatile TaskCompletionSource _woken = new();
 
     public Duty Duty => new("operations", PauseMs: 1, Run) { Resources = this };
@@ -47,6 +48,9 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
 
     private static bool NeedsService(Operation operation) =>
         operation is { IsActive: true, Place: not OperationPlace.Terminal } && OperationWorks.Of(operation.Kind) is not null;
+
+    private static bool PausesFromTerminal(Operation operation) =>
+        operation is { IsActive: true, Place: OperationPlace.Terminal, Pause: not PauseStage.None };
 
     private bool HasExpired(Operation operation) => operation.HasEnded && Ambient.NowMs - EndedAtMs(operation) > KeepEndedMs;
 
@@ -98,6 +102,7 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
         catch (Exception e) when (e is MachineException or FactsException)
         {
             // No worker can report then, so this time is not its silence. Other duties report the nodes.
+            _terminals.Reset();
             return [];
         }
     }
@@ -107,11 +112,20 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
     {
         List<Operation> known = Operation.AllIn(_node.Facts.ReadCopy(Operation.EntryPrefix));
         _endedAtMs = known.Where(static it => it.HasEnded).ToDictionary(static it => it.Id, EndedAtMs);
-        if (!isWoken && !known.Exists(it => NeedsService(it) || HasExpired(it))) return [];
+        if (!isWoken && !known.Exists(it => NeedsService(it) || PausesFromTerminal(it) || HasExpired(it))) return [];
         Dictionary<string, string> entries = _node.Facts.Read(Operation.EntryPrefix);
-        List<Operation> operations = Operation.AllIn(entries);
+        List<Operation> operations = _node.OperationsIn(entries);
+        foreach (Operation pausing in operations.Where(PausesFromTerminal)) ResumeClientsIfAbandoned(pausing, entries[pausing.Entry]);
         foreach (Operation expired in operations.Where(HasExpired)) _node.Facts.TrySet(expired.Entry, entries[expired.Entry], null);
         return [.. operations.Where(NeedsService).Select(it => new RecordedAssignment(it, entries[it.Entry]))];
+    }
+
+    // No service can finish that work, and a lost terminal must not keep applications out for good. The operation stays a finding.
+    private void ResumeClientsIfAbandoned(Operation operation, string stored)
+    {
+        if (_terminals.IsInDoubt(operation) || !_terminals.NeedsOperator(operation)) return;
+        Operation ended = operation.AskedToCancel().Aborted() with { Error = "Its terminal was lost, and applications have been resumed." };
+        _node.Facts.TrySet(operation.Entry, stored, ended.Encode());
     }
 
     // Other machines come first. The hung process exits when it wakes up.

@@ -118,6 +118,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         string[] command = [line.Verb, .. ArgumentsFor(order)];
         Operation wanted = (former ?? fresh) with { Command = command, Owner = fresh.Owner, Place = ChoosePlace(order) };
         wanted = order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
+        if (order.PausesClients && wanted.Place == OperationPlace.Terminal) _log.Note(PauseChoice.RiskOfTerminal);
         // A signature would let a client pass the terminal's source on to a service.
         return wanted.Place == OperationPlace.Terminal ? wanted : wanted.SignedBy(line.Machine);
     }

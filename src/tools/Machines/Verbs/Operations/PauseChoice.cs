@@ -14,6 +14,8 @@ internal sealed class PauseChoice(CommandLine line, NodeSession node, ClusterLog
 
     private const string Risk = "*** Applications that are running see partial data until the restore ends, and workers can lose jobs.";
 
+    public const string RiskOfTerminal = "*** Keep this terminal open. If it closes, applications are resumed with partial data.";
+
     /// <summary>For the end of a verb: names the operations that still pause applications, and how to end that.</summary>
     public static void WarnIfStillPaused(CommandLine line, NodeSession node)
     {
