@@ -122,15 +122,7 @@ public sealed class CatchUpTests
     {
         Form(machines, SingleShard);
         LoseTheNewerCopies(machines);
-        VirtualTool verb = machines.Begin(Survivor, Recover);
-        verb.BeforeSend = (_, request) =>
-        {
-            if (!Encoding.Latin1.GetString(request).Contains("\nAMEND\r")) return;
-            verb.SetPaused(true);
-            verb.Wait(() => !verb.IsPaused, -1);
-        };
-        Assert.True(Polling.Until(() => verb.IsPaused, 120_000), verb.Output);
-        verb.Kill();
+        KillRecoverBefore(machines, "AMEND");
         Ambient.Sleep(3000);
         VirtualTool client = machines.Begin(Survivor, "cli --no-auth-warning --user shop --pass shop incr count");
         Assert.Matches("(?s)has not begun.*hexad recover --catch-up", machines.Type(Survivor, "status", exitCode: 1));
@@ -187,6 +179,106 @@ public sealed class CatchUpTests
         Assert.Contains("Writes: accepted.", machines.Type(Survivor, command));
         Assert.Equal(value, machines.Type(Survivor, "cli -e getset key:1 later"));
     });
+
+    [Fact, Trait("stage", "soak")]
+    public void Revocations_come_before_the_keys_and_later_changes_of_users_stay() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        Call(machines, "config set min-replicas-to-write 1");
+        LoseTheNewerCopies(machines);
+        machines.Type(Survivor, Recover, exitCode: 1);
+        string meanwhile = UsersOfSurvivor(machines);
+        ReplaceUser(machines);
+        machines.Type(Survivor, "cli -e config set min-replicas-to-write 0");
+        machines.Type(Survivor, Recover);
+        Assert.Equal(("default hexad hired shop", "default hexad hired store"), (meanwhile, UsersOfSurvivor(machines)));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void Later_changes_of_users_also_stay_if_the_source_was_unreadable_until_then() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        LoseTheNewerCopies(machines);
+        KillRecoverBefore(machines, "AMEND");
+        machines.World.Buckets["backups"].Fault = BucketFault.Unavailable;
+        machines.Type(Survivor, Recover, exitCode: 1);
+        ReplaceUser(machines);
+        machines.World.Buckets["backups"].Fault = BucketFault.None;
+        string output = machines.Type(Survivor, Recover);
+        Assert.Equal("default former hexad store", UsersOfSurvivor(machines));
+        Assert.Matches("and stay: .*former", output);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void The_order_of_a_dead_command_does_not_undo_writes_that_the_survivor_has_got_since() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        LoseTheNewerCopies(machines);
+        KillRecoverBefore(machines, "TAKEOVER");
+        machines.World.Buckets["backups"].Fault = BucketFault.Unavailable;
+        Start(machines, 1, 2);
+        Call(machines, "set key:1 latest");
+        Ambient.Sleep(2000);
+        machines.Reboot(1);
+        machines.Reboot(2);
+        Ambient.Sleep(20_000);
+        machines.World.Buckets["backups"].Fault = BucketFault.None;
+        machines.Type(Survivor, Recover);
+        Assert.Equal("latest", TryAsApplication(machines, "get key:1"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_cancellation_before_the_first_stage_lets_clients_in() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        LoseTheNewerCopies(machines);
+        var paused = PausedWorker.Begin(machines, Survivor, Recover, static request => request.Contains("clients-paused"));
+        VirtualTool cancel = machines.Begin(Survivor, $"operations {paused.Worker.Arguments[1].Split(':')[1]} --cancel");
+        Ambient.Sleep(1000);
+        paused.Resume();
+        AssertExit(0, cancel);
+        Assert.Contains("facts_clients_paused:0", machines.Type(Survivor, "cli -p 6380 info facts"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void Promote_names_a_source_that_it_does_not_follow_and_needs_no_records_of_another_region() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        machines.Type(West, "cli -e -p 6380 cluster standby stop");
+        Ambient.Sleep(10_000);
+        string plan = machines.Type(West, "promote --dry-run");
+        machines.Reboot(1);
+        machines.Reboot(2);
+        Ambient.Sleep(20_000);
+        VirtualTool verb = machines.Begin(Survivor, "promote west --catch-up --yes");
+        bool hasAskedForRecords = false;
+        verb.BeforeSend = (_, request) => hasAskedForRecords |= verb.Output.Contains("[OK]")
+            && Regex.IsMatch(Encoding.Latin1.GetString(request), $@"\nGET\r\n\S+\r\n{Control.Operation.EntryPrefix}\r");
+        AssertExit(0, verb);
+        Assert.Equal((true, false), (plan.Contains("may have newer data"), hasAskedForRecords));
+    });
+
+    private static void KillRecoverBefore(SimulatedMachines machines, string argument)
+    {
+        VirtualTool verb = machines.Begin(Survivor, Recover);
+        verb.BeforeSend = (_, request) =>
+        {
+            if (!Encoding.Latin1.GetString(request).Contains($"\n{argument}\r")) return;
+            verb.SetPaused(true);
+            verb.Wait(() => !verb.IsPaused, -1);
+        };
+        Assert.True(Polling.Until(() => verb.IsPaused, 120_000), verb.Output);
+        verb.Kill();
+    }
+
+    private static void ReplaceUser(SimulatedMachines machines)
+    {
+        machines.Type(Survivor, "cli -e acl deluser shop");
+        machines.Type(Survivor, "cli -e acl setuser store on >store");
+    }
+
+    private static string UsersOfSurvivor(SimulatedMachines machines) =>
+        string.Join(' ', machines.Type(Survivor, "cli -e acl users").Split('\n').Order());
 
     private static string? TryAsApplication(SimulatedMachines machines, string command)
     {

@@ -13,6 +13,9 @@ namespace Hexad.Machines;
 /// <param name="Stamp">The end of the newest.</param>
 internal sealed record CatchUpOrder(OperationKind Kind, CopyPosition Copy, IReadOnlyList<DataSource> Sources, long Stamp)
 {
+    /// <summary>The argument with a digest of the users at the start of the work. It is removed when they have caught up.</summary>
+    public const string UsersDigestName = "users-digest";
+
     private const string Argument = "order", SourcePrefix = "source.";
 
     /// <summary>The cluster has all changes of users up to this time.</summary>

@@ -32,7 +32,8 @@ internal static class OperationSignature
 
     private static string Sign(Operation operation, string key)
     {
-        var signed = operation.Arguments.RemoveRange([Argument, .. OperatorShell.Arguments, .. RestoreOrder.ProgressNames]);
+        var signed = operation.Arguments.RemoveRange(
+            [Argument, .. OperatorShell.Arguments, .. RestoreOrder.ProgressNames, CatchUpOrder.UsersDigestName]);
         string arguments = EntryFields.Encode([.. signed.Select(static it => (it.Key, (object?)it.Value))]);
         string heading = EntryFields.Encode(("id", operation.Id), ("command", string.Join('\0', operation.Command)));
         byte[] message = Encoding.UTF8.GetBytes($"operation {operation.Kind}\n{heading}\n{arguments}");

@@ -1,6 +1,7 @@
 // no stage ─▶ keys ─▶ users ─▶ done
 //
 // The first stage is stored when the record has taken the pause over from the nodes. Each stage can be repeated.
+// The users are also tried before the keys, so that revocations hold during a long copy, and after one that fails.
 
 using System;
 using System.Linq;
@@ -37,14 +38,16 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
         try
         {
             TakeOverPause(node);
+            if (context.Operation.Stage == KeysStage) TryCopyUsers(node);
             if (context.Operation.Stage == KeysStage && ManagerGuard.HoldSlots(node.Node, Request, _log, () => CopyKeys(node)) != 0)
                 return 1;
             context.Store(UsersStage);
             NoteResult(node);
-            new NewerUsers(_machine, _order, access, _log).CopyTo(node, RequirePermission);
+            CopyUsers(node);
         }
         catch (OperationCanceledException) when (context.Cancellation.IsCancellationRequested)
         {
+            if (context.Operation.Stage == "") PendingCatchUp.End(_machine, NodeSession.AllNodesOf(_machine));
             return 1;
         }
 
@@ -59,7 +62,7 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
         ClientPausing.Begin(context);
         using ClusterMap map = AwaitShards(node);
         bool isUntouched = hasBegun || IsAtOrderedPosition(PrimariesOf(map));
-        if (isUntouched && !hasBegun) context.Store(KeysStage);
+        if (isUntouched && !hasBegun) context.Store(KeysStage, (CatchUpOrder.UsersDigestName, NewerUsers.DigestAt(node)));
         PendingCatchUp.End(_machine, map.Nodes.Select(static it => it.Endpoint));
         if (!isUntouched) throw Divergence();
     }
@@ -86,6 +89,25 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
         }
 
         throw new MachineException("The catch-up needs all shards, and one does not serve.");
+    }
+
+    private void TryCopyUsers(NodeSession node)
+    {
+        try
+        {
+            CopyUsers(node);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            _log.Warn($"*** The users are still the older ones, and are tried again after the keys: {e.Message}");
+        }
+    }
+
+    private void CopyUsers(NodeSession node)
+    {
+        if (context.Operation[CatchUpOrder.UsersDigestName] is not { } digest) return;
+        new NewerUsers(_machine, _order, access, _log).CopyTo(node, digest, RequirePermission);
+        context.Store(context.Operation.Stage, (CatchUpOrder.UsersDigestName, null));
     }
 
     private int CopyKeys(NodeSession node)

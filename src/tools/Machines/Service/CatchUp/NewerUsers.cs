@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -16,7 +18,10 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
     // Above the time between two rounds of a standby's UserFollower.
     private const int StandbyDelayMs = 10_000;
 
-    public void CopyTo(NodeSession node, Action beforeWrite)
+    public static string DigestAt(NodeSession node) => DigestOf(UserBaseline.UsersIn(node.Call("ACL", "LIST")));
+
+    /// <summary>Takes the result of <see cref="DigestAt"/> from the start of the catch-up.</summary>
+    public void CopyTo(NodeSession node, string firstDigest, Action beforeWrite)
     {
         // A promoted region keeps what was changed in it alone, as it did while it followed.
         Dictionary<string, ListedUser> own = UserBaseline.UsersIn(node.Call("ACL", "LIST"));
@@ -30,7 +35,9 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
         Dictionary<string, ListedUser> theirs = UserBaseline.ByName(lines);
         string[] differing = [.. before.Keys.Union(theirs.Keys).Where(it => before.GetValueOrDefault(it) != theirs.GetValueOrDefault(it))];
         if (differing is []) return;
-        if (unixMs <= order.UsersUnixMs || unixMs <= TheftRecord.Of(machine)?.EndUnixMs)
+        // A recovery has no baseline that could tell the operator's later changes from those of the source.
+        bool haveChanged = order.Kind == OperationKind.Recovery && DigestOf(own) != firstDigest;
+        if (haveChanged || unixMs <= order.UsersUnixMs || unixMs <= TheftRecord.Of(machine)?.EndUnixMs)
         {
             log.Warn($"*** These users differ in the source, but may be older there, and stay: {string.Join(", ", differing)}.");
             return;
@@ -39,6 +46,12 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
         beforeWrite();
         List<string> changed = new UserFollower(machine.Settings.Cluster, node).Apply(before, theirs, lines);
         if (changed.Count > 0) log.Line($"These users are now as they were at {log.Commands.Time(unixMs)}: {string.Join(", ", changed)}.");
+    }
+
+    private static string DigestOf(Dictionary<string, ListedUser> users)
+    {
+        string lines = string.Join('\n', users.Values.Select(static user => user.Line).Order(StringComparer.Ordinal));
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(lines)));
     }
 
     private static UserBaseline? BaselineOf(NodeSession node) => UserBaseline.Parse(node.Facts.Get(UserBaseline.Entry));

@@ -96,6 +96,7 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         string[] key = line.Value(KeyFile.Name) is { } file ? [KeyFile.Name, Path.GetFullPath(file)] : [];
         Operation fresh = run.New(kind, [Flag.Name, .. key]);
         Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = PlaceOf(order) };
+        if (wanted.Place == OperationPlace.Terminal) _log.Note(PauseChoice.RiskOfTerminal);
         try
         {
             if (run.Run(order.StoreIn(wanted).SignedBy(line.Machine)) == 0) return 0;

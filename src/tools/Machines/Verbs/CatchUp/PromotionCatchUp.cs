@@ -19,11 +19,17 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles)
     {
         if (roles.StatusOf(roles.Subject) is not { IsStandby: true } status) return;
         KnownRegion? source = roles.SourceOf(roles.Subject);
-        if (source is not null && roles.StatusOf(source) is { IsStandby: false } && status is { LagMs: { } lagMs, NeedsOperator: false })
+        if (source is not null && roles.StatusOf(source) is { IsStandby: false })
         {
-            line.Print($"The newest data is in the region {source.Name}, {StandbyText.Seconds(lagMs)} ahead, and this standby still "
-                + $"follows it. To lose no write: {line.Typed($"switch {roles.LabelOf(roles.Subject)}")}");
-            return;
+            if (status is { LagMs: { } lagMs, NeedsOperator: false })
+            {
+                line.Print($"The newest data is in the region {source.Name}, {StandbyText.Seconds(lagMs)} ahead, and this standby still "
+                    + $"follows it. To lose no write: {line.Typed($"switch {roles.LabelOf(roles.Subject)}")}");
+                return;
+            }
+
+            line.Print($"*** The region {source.Name} answers and may have newer data, but this standby does not follow it now. "
+                + "No catch-up takes data from it.");
         }
 
         SourceSurvey survey = _offer.NewSurvey();
@@ -45,8 +51,10 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles)
     /// <inheritdoc cref="CatchUpOffer.Finish"/>
     public int Finish(int exitCode)
     {
+        // This machine's region may have stopped, and its records are not those of the promoted one.
+        if (!IsOwnRegion) return exitCode;
         // The source may have returned for a moment, and sent more than the backup has.
-        if (exitCode == 0 && IsOwnRegion && !line.Has(ToolCall.DryRun.Name)
+        if (exitCode == 0 && !line.Has(ToolCall.DryRun.Name)
             && PendingCatchUp.On(line.Machine) is { Kind: OperationKind.Promotion } pending
             && !CopyPosition.Of(DataSource.Of(roles.Subject).AskRegion(line.Machine).Status).IsWithin(pending.Copy.Era, pending.Stamp))
         {

@@ -28,8 +28,7 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
     /// <summary>Precedes the orders of a round.</summary>
     public void BeforeOrders(RecoveryPlan plan, IReadOnlyList<ObservedNode> nodes)
     {
-        if (PendingCatchUp.On(line.Machine) is { } pending && !PendingCatchUp.IsPausing(line.Machine, PrimariesOf(nodes, pending)))
-            GiveUp(pending, nodes);
+        if (PendingCatchUp.On(line.Machine) is { } pending && !StillHolds(pending, plan, nodes)) GiveUp(pending, nodes);
         // Lost slots get their orders last, when the era that has their keys has ended.
         _taken = CopiesIn(plan.Incidents, nodes);
         if (Compare(_taken, nodes) is { } order) PendingCatchUp.Begin(line.Machine, order, EndpointsOf(nodes));
@@ -47,9 +46,15 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
             && PendingCatchUp.IsPausing(line.Machine, EndpointsOf(nodes))) (_taken, _era) = ([pending.Copy], pending.Copy.Era);
     }
 
+    // A paused replica still gets the writes of a primary that has returned.
+    private bool StillHolds(CatchUpOrder pending, RecoveryPlan plan, IReadOnlyList<ObservedNode> nodes) =>
+        PendingCatchUp.IsPausing(line.Machine, PrimariesOf(nodes, pending))
+        && CopyPosition.AllIn(plan.Incidents, nodes, pending.Copy.Era)
+            .TrueForAll(copy => !copy.Slots.Overlaps(pending.Copy.Slots.Bits) || copy.IsWithin(pending.Copy.Era, pending.Stamp));
+
     private void GiveUp(CatchUpOrder pending, IReadOnlyList<ObservedNode> nodes)
     {
-        line.Warn($"The pause for an earlier catch-up has ended, so clients may have written. {pending.LateAdvice(line.Commands)}");
+        line.Warn($"An earlier catch-up is given up, since clients may have written. {pending.LateAdvice(line.Commands)}");
         PendingCatchUp.End(line.Machine, EndpointsOf(nodes));
         _taken = [];
     }
