@@ -116,7 +116,7 @@ internal sealed class SwitchWork : IDisposable
             if (isReady) return true;
             if (Ambient.NowMs >= deadlineMs)
             {
-                _log.Bad($"[ERR] {_standby}: The standby has the stamp {standby.Stamp}, and waits for {lastStamp}");
+                _log.Bad(new ClusterError($"{_standby}: The standby has the stamp {standby.Stamp}, and waits for {lastStamp}"));
                 return false;
             }
 
