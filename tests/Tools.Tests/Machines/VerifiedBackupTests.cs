@@ -27,6 +27,7 @@ public sealed class VerifiedBackupTests
         machines.Type(3, "status --wait 30");
         Assert.Equal(2, Dumps(machines, target).Length);
         Assert.Contains("[OK] 3 keys", machines.Type(2, "backup --check"));
+        Assert.Matches("(?s)some have failed a check.*may not be restorable", machines.Type(1, "backup --list"));
 
         DamageNewest(machines, target);
         machines.Type(2, "backup --check", exitCode: 1);
@@ -144,6 +145,25 @@ public sealed class VerifiedBackupTests
         Assert.True(Polling.Until(() => !HasNote(), 240_000, 20_000), "the note stays");
 
         bool HasNote() => machines.Type(2, "status --wait 30 --json").Contains("backup-not-pruned");
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void The_list_marks_the_times_of_a_failed_check_until_all_history_has_passed() => Play(static machines =>
+    {
+        Form(machines, Folder);
+        string dump = Dumps(machines, Folder).Single();
+        byte[] whole = [.. machines[1].Disk.Peek(dump)!];
+        machines.Type(1, "cli flushall");
+        DamageNewest(machines, Folder);
+        machines.Type(1, "backup --check", exitCode: 1);
+        machines.Type(3, "status --wait 30");
+        Assert.Matches("(?s)may not be restorable.*flushall.*failed a check", machines.Type(1, "backup --list"));
+        machines.Type(1, "backup --check --all", exitCode: 1);
+        Assert.DoesNotContain("can restore", machines.Type(1, "backup --list"));
+
+        machines[1].Disk.Place(dump, whole);
+        machines.Type(1, "backup --check --all");
+        Assert.Contains("can restore these times", machines.Type(1, "backup --list"));
     });
 
     private static void Form(SimulatedMachines machines, string target)

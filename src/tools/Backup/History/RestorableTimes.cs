@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 
 using Hexad.Bucket;
@@ -15,6 +16,9 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
 {
     private const int ListedFlushCount = 20;
 
+    /// <summary>When rehearsals of the latest time have failed, and why. The times of their snapshots get a warning.</summary>
+    public IReadOnlyList<(long UnixMs, string Reason)> FailedChecks { get; init; } = [];
+
     /// <summary>Lists a directory or a bucket, and returns the exit code.</summary>
     public int Run(string place) =>
         S3Store.IsAddress(place) ? BucketFiles.Use(place, request.Bucket, log, Run) : Run(place, BackupFiles.OnDisk);
@@ -28,11 +32,14 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
             if (files is BucketFiles bucket) bucket.ForgetLostFiles();
             using BackupHold hold = history.Hold();
             HistoryIndex index = history.ReadIndex();
+            List<Doubt> doubts = [.. DoubtsIn(history, index).DistinctBy(static it => it.Snapshot)];
             index = index.Without([.. index.Spans.SelectMany(span => span.Snapshots.TakeWhile(it => LacksFile(history, span, it)))]);
             if (!index.Covering.Any()) return log.Fail($"{path} covers no time.");
-            log.Line($"{path} can restore these times:");
+            doubts.RemoveAll(it => index.SpanThatRestores(it.Snapshot) is null);
+            log.Line(doubts is [] ? $"{path} can restore these times:" : $"{path} has these times, but some have failed a check:");
             ShowTimes(index);
-            ShowFlushes(history, index);
+            ShowDoubts(doubts);
+            ShowFlushes(history, index, doubts);
             if (files is BucketFiles { NoteOfOthers: { } note }) log.Line(note);
             return log.Errors > 0 ? 1 : 0;
         }
@@ -40,6 +47,28 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
         {
             return log.Fail(e.Message);
         }
+    }
+
+    private IEnumerable<Doubt> DoubtsIn(HistoryFolder history, HistoryIndex index)
+    {
+        foreach ((long unixMs, string reason) in FailedChecks)
+        {
+            List<HistorySnapshot> earlier = [.. index.Covering.SelectMany(static span => span.Snapshots).Where(it => it.Stamp <= unixMs)];
+            // Another snapshot may have been taken during the check.
+            HistorySnapshot? read =
+                earlier.FindLast(it => reason.Contains(Path.GetFileName(history.FolderOf(it)), StringComparison.Ordinal))
+                ?? earlier.LastOrDefault();
+            if (read is null || index.SpanThatRestores(read) is not { } span) continue;
+            long? next = span.Snapshots.FirstOrDefault(it => it.Stamp > read.Stamp)?.Stamp;
+            yield return new Doubt(read, Math.Min(span.Last, (next ?? long.MaxValue) - 1), reason);
+        }
+    }
+
+    private void ShowDoubts(List<Doubt> doubts)
+    {
+        foreach ((HistorySnapshot snapshot, long last, string reason) in doubts)
+            log.Warn($"*** The times from {TimeText.Of(snapshot.Stamp + 1)} to {TimeText.Of(last + 1)} may not be restorable: {reason}");
+        if (doubts.Count > 0) log.Line($"To check them again: {log.Commands.ForMachine("backup", "--check", "--all")}");
     }
 
     private bool LacksFile(HistoryFolder history, HistorySpan span, HistorySnapshot snapshot)
@@ -80,7 +109,7 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
         log.Report.Add("range", ("from_unix_ms", first + 1), ("to_unix_ms", last + 1), ("ending", Codes.Of(ending)));
     }
 
-    private void ShowFlushes(HistoryFolder history, HistoryIndex index)
+    private void ShowFlushes(HistoryFolder history, HistoryIndex index, List<Doubt> doubts)
     {
         List<Flush> flushes =
         [
@@ -98,8 +127,15 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
         foreach (Flush flush in flushes.TakeLast(ListedFlushCount))
         {
             string undo = restoreWith(advice.OptionsToUndo(flush));
-            log.Line($"  {TimeText.Of(flush.Stamp)}  {FlushAdvice.Describe(flush)}\n    {undo}");
+            string caveat = doubts.Exists(it => it.Covers(flush.Stamp - 1)) ? " (in the times that have failed a check)" : "";
+            log.Line($"  {TimeText.Of(flush.Stamp)}  {FlushAdvice.Describe(flush)}{caveat}\n    {undo}");
             log.Report.Add("flush", ("unix_ms", flush.Stamp), ("database", flush.Database), ("slots", flush.Slots.Count), ("undo", undo));
         }
+    }
+
+    // A restore still succeeds if the cause has passed, or if an earlier snapshot can replace a damaged one.
+    private sealed record Doubt(HistorySnapshot Snapshot, long Last, string Reason)
+    {
+        public bool Covers(long stamp) => Snapshot.Stamp <= stamp && stamp <= Last;
     }
 }

@@ -43,6 +43,8 @@ internal sealed class RecheckDuty(MachineDirectory machine, BackupDuty backup, B
         FailedCheck? next = result is ["1", var error, ..] ? new(failure.Place, Ambient.UnixMs, failure.RetryCount + 1, error) : null;
         // A check that has ended meanwhile has the newer result.
         _node.Facts.TrySet(FailedCheck.Entry, text, next?.Encode());
+        // Further retries read the same snapshot.
+        if (next is { RetryCount: 1 }) PastFailures.Add(_node, next);
         context.Log(next is null ? "The backup passes its check again." : $"The backup still fails its check: {next.Reason}");
     }
 }

@@ -24,6 +24,7 @@ internal static class BackupChecks
     public static int RunOnAll(CommandLine line)
     {
         int exitCode = BackupListing.CheckAll(line);
+        if (exitCode == 0 && line.Argument is null) ForgetPastFailures(line);
         Reconcile(line, hasPassed: exitCode == 0);
         return exitCode;
     }
@@ -56,6 +57,19 @@ internal static class BackupChecks
         {
             // A place can be checked without a cluster, and a pass leaves at most a finding that the service ends by itself.
             if (!hasPassed) WarnUnstored(line, e);
+        }
+    }
+
+    private static void ForgetPastFailures(CommandLine line)
+    {
+        try
+        {
+            using NodeSession node = NodeSession.ToCluster(line.Machine);
+            if (node.Known(PastFailures.Entry) is { } text) node.Facts.TrySet(PastFailures.Entry, text, null);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            WarnUnstored(line, e);
         }
     }
 
@@ -134,6 +148,7 @@ internal static class BackupChecks
                 // An earlier failure stays, or each run of a scheduled check would add a snapshot.
                 var failure = new FailedCheck(own.Place, Ambient.UnixMs, RetryCount: 0, error.Line);
                 string? stored = node.Facts.Update(FailedCheck.Entry, text => FailedCheck.Of(own, text) is null ? failure.Encode() : text);
+                if (stored == failure.Encode()) PastFailures.Add(node, failure);
                 line.Print($"{(FailedCheck.Of(own, stored) ?? failure).Outlook} '{line.Typed("status")}' fails until a check passes.");
             }
         }

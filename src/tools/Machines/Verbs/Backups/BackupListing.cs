@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 
 using Hexad.Backup;
 using Hexad.Client;
@@ -11,26 +12,31 @@ internal static class BackupListing
 {
     public static int Run(CommandLine line)
     {
-        string place = line.Argument ?? OwnTarget(line);
+        (string place, FailedCheck[] failures) = Find(line);
         var request = new ClusterRequest { Command = "backup-check", Bucket = RestoreVerb.AccessTo(place, line) };
         List<string> restore = ["restore"];
         if (line.Argument is not null) restore.Add(Invocation.Word(place));
         if (line.Value("--key-file") is { } keyFile) restore.AddRange("--key-file", Invocation.Word(keyFile));
         if (line.Has(BucketSetup.InstanceRole.Name)) restore.Add(BucketSetup.InstanceRole.Name);
         ClusterLog log = line.Log(line.Commands);
-        return new RestorableTimes(request, log, options => line.Typed($"{string.Join(' ', restore)} {options}")).Run(place);
+        return new RestorableTimes(request, log, options => line.Typed($"{string.Join(' ', restore)} {options}"))
+        {
+            FailedChecks = [.. failures.Select(static it => (it.UnixMs, it.Reason))],
+        }.Run(place);
     }
 
     public static int CheckAll(CommandLine line)
     {
-        string place = line.Argument ?? OwnTarget(line);
+        string place = Find(line).Place;
         var request = new ClusterRequest { Command = "backup-check", Bucket = RestoreVerb.AccessTo(place, line), Rehearses = true };
         return new TransferCommands(request, line.Log(line.Commands)).CheckBackup(place);
     }
 
-    private static string OwnTarget(CommandLine line)
+    private static (string Place, FailedCheck[] Failures) Find(CommandLine line)
     {
+        if (line.Argument is { } place) return (place, []);
         using NodeSession node = NodeSession.ToCluster(line.Machine);
-        return RestoreVerb.OwnBackup(line, node).Target;
+        BackupAssignment own = RestoreVerb.OwnBackup(line, node);
+        return (own.Target, [.. PastFailures.Of(own, node.Known(PastFailures.Entry))]);
     }
 }
