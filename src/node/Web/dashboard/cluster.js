@@ -50,8 +50,8 @@ export function take(status) {
   Object.assign(cluster, { at, nodes, isHealthy, hasKeyBrowser, isCluster: isHealthy !== undefined, lostBecause: undefined });
   cluster.doctor = status.doctor;
   cluster.standbyCauses = new Map(Object.entries(status.standbyCauses ?? {}));
-  cluster.findings = findingsIn(status);
   arrange();
+  cluster.findings = findingsIn(status, cluster.shards.flat().map(node => node.figures));
   noteHandOver();
 }
 

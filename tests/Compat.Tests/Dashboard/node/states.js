@@ -146,7 +146,10 @@ exports.states = async (browser, { open, address, picture }) => {
   await page.locator('#moves .good', { hasText: 'done' }).waitFor();
   assert.ok(await page.locator('#nodes + #reshard').isVisible());
   assert.ok(await page.locator('#upkeep').isHidden());
-  await reach(loseMachine, 'The cluster is up, with 1 problem', 'warn', 'risk');
+  await reach(all => { all[1].report.figures.facts_clients_paused = '1'; }, 'The cluster is up, with 2 problems', 'bad', 'risk');
+  assert.deepEqual(await problems(), ['Applications are paused by an operation.', 'Problem 0.']);
+  await reach(loseMachine, 'The cluster is up, with 2 problems', 'warn', 'risk');
+  assert.deepEqual(await problems(), ['Problem 0.', 'The restore <b>1 (failed) is unfinished.']);
   assert.deepEqual(await page.locator('.machine').allTextContents(), ['Machine <b>0no node answers', 'Machine <b>13 nodes']);
   assert.match(await page.locator('#node-rows tr').last().textContent(), /^10.0.0.1:6380spare/);
   assert.equal(await page.locator('#repair').textContent(), 'Working: Copy <b>shard 1');
