@@ -109,6 +109,16 @@ public sealed class PausedRestoreTests
         }
     });
 
+    [Fact, Trait("stage", "soak")]
+    public void A_restore_that_is_stopped_says_that_applications_see_partial_data() => Play(machines =>
+    {
+        RestoreScene scene = Flushed(machines);
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients");
+        machines.Type(3, Regex.Match(machines.Type(3, "status", exitCode: 1), @"operations \w+ --cancel").Value + " --force");
+        scene.Release();
+        Assert.Contains("no longer paused. They see partial data", AssertExit(1, verb));
+    });
+
     private static RestoreScene Flushed(SimulatedMachines machines, bool isSharded = false)
     {
         var scene = new RestoreScene(machines, isSharded);

@@ -210,8 +210,7 @@ public sealed record Operation(string Id, OperationKind Kind)
     }
 
     /// <summary>Whether it needs a worker, and has not heard of one for long. The time counts only without a measured silence.</summary>
-    public bool IsAbandoned(long unixMs) =>
-        IsActive && RenewedUnixMs > 0 && (MeasuredSilenceMs ?? unixMs - RenewedUnixMs) > AbandonedAfterMs;
+    public bool IsAbandoned(long unixMs) => IsSilentFor(AbandonedAfterMs, unixMs);
 
     public bool NeedsOperator(long unixMs) => State is OperationState.Failed or OperationState.Unknown || IsAbandoned(unixMs);
 
@@ -231,4 +230,7 @@ public sealed record Operation(string Id, OperationKind Kind)
         HasEnded ? this : AskedToCancel() with { State = OperationState.Cancelled, Attempt = Attempt + 1, RenewedUnixMs = unixMs };
 
     public bool IsRepeatedBy(Operation other) => !HasEnded && Kind == other.Kind && Command.SequenceEqual(other.Command);
+
+    internal bool IsSilentFor(int limitMs, long unixMs) =>
+        IsActive && RenewedUnixMs > 0 && (MeasuredSilenceMs ?? unixMs - RenewedUnixMs) > limitMs;
 }

@@ -13,6 +13,9 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
     /// <summary>The field of INFO that is 1 while a node pauses applications.</summary>
     public const string PauseField = "facts_clients_paused";
 
+    /// <summary>The address of the machine that prints the advice, if known. Its directory means nothing on another one.</summary>
+    public string? PrintedOn { get; init; }
+
     public string State => Operation.IsAbandoned(UnixMs) ? "abandoned" : Codes.Of(Operation.State);
 
     /// <summary>Such as <c>restore 5f3a9c01 on 10.0.0.1: running, 1200 keys</c>.</summary>
@@ -22,16 +25,31 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
     /// <summary>For a command that conflicts with it.</summary>
     public string Warning => Operation.NeedsOperator(UnixMs)
         ? $"The {Operation.Title} is unfinished, and does not go on by itself."
+        : AwaitsOwner ? $"The {Operation.Title} waits for that machine."
         : $"The {Operation.Title} is under way.";
 
     public (string, object?)[] Result =>
     [
         ("kind", "operation"), ("operation", Codes.Of(Operation.Kind)), ("id", OrNull(Operation.Id)), ("state", State),
-        ("stage", OrNull(Operation.Stage)), ("machine", OrNull(Operation.Owner)), ("progress", OrNull(Operation.Progress)),
+        ("stage", OrNull(Operation.Stage)), ("machine", OrNull(Operation.Owner)), ("progress", OrNull(Progress)),
         ("error", OrNull(Operation.Error)), ("holds_up", HeldUp.Select(Codes.Of)),
     ];
 
-    private string Detail => Operation.Progress == "" ? Operation.Stage : Operation.Progress;
+    private string Detail => Operation.Progress == "" ? Operation.Stage : Progress;
+
+    // The record keeps the figures of the last heartbeat, such as "95%, 19 of 20 keys, 1 s left".
+    private string Progress => Operation.Progress.Split(", ") switch
+    {
+        [[.., '%'], ..] when Operation.State == OperationState.Done => "",
+        [.. var reached, var time] when !IsAdvancing && time.EndsWith(" left", StringComparison.Ordinal) => string.Join(", ", reached),
+        _ => Operation.Progress,
+    };
+
+    private bool IsSilent => Operation.IsSilentFor(Operation.SilenceMs, UnixMs);
+
+    private bool IsAdvancing => Operation.IsActive && !IsSilent;
+
+    private bool AwaitsOwner => Operation.Place == OperationPlace.OneMachine && IsSilent;
 
     private string ResumingVerb => Operation.Kind switch
     {
@@ -56,8 +74,9 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
         {
             // Until a restore ends, keys are missing.
             Severity severity = Operation.Kind == OperationKind.Restore ? Severity.Risk : Severity.Note;
-            return new Finding(severity, FindingCode.OperationRunning, Operation.Id, Warning, "",
-                "To wait for it: " + commands.ForMachine(Verb, Operation.Id).If(Precondition.Chosen));
+            return new Finding(severity, FindingCode.OperationRunning, Operation.Id, Warning, AwaitsOwner ? Cause() : "",
+                AwaitsOwner ? WayWithoutOwner(commands)
+                : "To wait for it: " + commands.ForMachine(Verb, Operation.Id).If(Precondition.Chosen));
         }
 
         Remedy dismiss = "To leave things as they are: " + commands.ForMachine(Verb, Operation.Id, "--dismiss").If(Precondition.Chosen);
@@ -92,6 +111,14 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
             .If(Precondition.Chosen);
         return Operation.Place == OperationPlace.AnyMachine
             ? "To go on: " + again + "\n    "
-            : $"To go on, on {Operation.Owner}: " + (again with { Machine = Operation.Owner }) + "\n    ";
+            : $"To go on, on {Operation.Owner}: " + OnOwner(again) + "\n    ";
     }
+
+    private Remedy WayWithoutOwner(CommandText commands) =>
+        $"To go on, bring {Operation.Owner} back, and run there: "
+        + OnOwner(commands.ForMachine("service", "start").If(Precondition.Chosen))
+        + "\n    To end it halfway: " + commands.ForMachine(Verb, Operation.Id, "--cancel", "--force").If(Precondition.Chosen);
+
+    private AdvisedCommand OnOwner(AdvisedCommand command) =>
+        command with { Machine = Operation.Owner, Frame = PrintedOn == Operation.Owner ? command.Frame : CommandText.Verbs.MachineFrame };
 }

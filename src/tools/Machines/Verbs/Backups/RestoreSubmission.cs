@@ -209,7 +209,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         }
         finally
         {
-            PauseChoice.WarnIfStillPaused(line, node);
+            PauseChoice.WarnIfStillPaused(line, node, RestoreOrder.In(wanted).PausesClients ? wanted : null);
         }
 
         // A run without a record may have left it.

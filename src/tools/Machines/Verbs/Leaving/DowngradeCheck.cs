@@ -31,7 +31,7 @@ internal sealed class DowngradeCheck(MachineDirectory machine, CommandText comma
             return "The cluster has not listed its operations. Repeat this check in a few seconds.";
         if (Conflicts.Refusing(observation.Unfinished, OperationKind.Downgrade) is not { } operation) return null;
         return $"Release {RecentOptions.LastRelease} would neither continue nor report the {operation.Title}. "
-            + new OperationStatus(operation, Ambient.UnixMs).ToFinding(commands)?.Remedy.Text;
+            + new OperationStatus(operation, Ambient.UnixMs) { PrintedOn = machine.Settings.Address }.ToFinding(commands)?.Remedy.Text;
     }
 
     private string? ObstacleInCluster()

@@ -68,8 +68,8 @@ internal static class OperationsVerb
         operation = watch.Follow(operation);
         if (operation.State == OperationState.Done) throw new MachineException($"The {operation.Title} has been completed.");
         if (!operation.IsActive) EndedOrders.Add(line.Machine, operation);
-        if (operation.State == OperationState.Failed)
-            line.Print($"{new OperationStatus(operation, Ambient.UnixMs).ToFinding(line.Commands)!.Remedy}");
+        var status = new OperationStatus(operation, Ambient.UnixMs) { PrintedOn = line.Machine.Settings.Address };
+        if (operation.State == OperationState.Failed) line.Print($"{status.ToFinding(line.Commands)!.Remedy}");
         return operation.IsActive ? watch.Conclude(operation) : Show(line, [operation]);
     }
 

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Backup;
@@ -17,11 +18,19 @@ internal sealed class PauseChoice(CommandLine line, NodeSession node, ClusterLog
     public const string RiskOfTerminal = "*** Keep this terminal open. If it closes, applications are resumed with partial data.";
 
     /// <summary>For the end of a verb: names the operations that still pause applications, and how to end that.</summary>
-    public static void WarnIfStillPaused(CommandLine line, NodeSession node)
+    /// <remarks>If the verb's own operation, <paramref name="pausing"/>, has lost its pause halfway, it prints that too.</remarks>
+    public static void WarnIfStillPaused(CommandLine line, NodeSession node, Operation? pausing = null)
     {
         try
         {
-            foreach (Operation operation in node.KnownOperations().Where(static it => it.Pause != PauseStage.None))
+            List<Operation> known = node.KnownOperations();
+            if (pausing is not null && known.TrueForAll(static it => it.Pause == PauseStage.None)
+                && known.Exists(it => it.IsRepeatedBy(pausing) && it.Stage is not ("" or Operation.LoadingStage)))
+            {
+                line.Warn("Applications are no longer paused. They see partial data until you finish the restore.");
+            }
+
+            foreach (Operation operation in known.Where(static it => it.Pause != PauseStage.None))
             {
                 line.Warn($"Applications stay paused until the {operation.Title} is complete. "
                     + $"To resume them with the data as it is: {OperationStatus.CancelOf(operation, line.Commands)}");

@@ -93,6 +93,7 @@ internal static class StatusCommand
             ofCluster = import.Amend(ofCluster);
             List<OperationStatus> operations =
                 Listed(OperationObservation.Known(machine, node, report.State.Cluster).With(regions?.SharedOperations ?? []));
+            operations = operations.ConvertAll(it => it with { PrintedOn = address });
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToFinding(commands)).OfType<Finding>());
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToPauseFinding(commands)).OfType<Finding>());
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
