@@ -45,18 +45,18 @@ public sealed class ClusterMap : IDisposable
 
     /// <summary>The same without waiting for the nodes that count as failed, so <see cref="Absences"/> lacks them.</summary>
     public static ClusterMap? LoadLiving(Endpoint endpoint, ClusterLog log, Credentials credentials) =>
-        From(ClusterNode.LoadAny(endpoint, log, credentials), log, credentials, dialsFailed: false);
+        From(ClusterNode.LoadAny(endpoint, log, credentials), log, credentials, skips: static view => view.IsGone);
 
     /// <summary>The same for nodes without a log. The result is null exactly if there is an error.</summary>
-    public static ClusterMap? Load(Endpoint endpoint, Credentials credentials, out ClusterError? error, bool dialsFailed = true)
+    public static ClusterMap? Load(Endpoint endpoint, Credentials credentials, out ClusterError? error, Predicate<NodeView>? skips = null)
     {
-        ClusterMap? map = From(NodeLoader.LoadAny(endpoint, credentials, out error), log: null, credentials, dialsFailed);
+        ClusterMap? map = From(NodeLoader.LoadAny(endpoint, credentials, out error), log: null, credentials, skips);
         if (map is null) error ??= new ClusterError("A node that has just been promoted does not answer.", FailureCode.ReplyLost);
         return map;
     }
 
     /// <summary>The same from a loaded node, which the map then owns; null without one.</summary>
-    public static ClusterMap? From(ClusterNode? start, ClusterLog? log, Credentials credentials, bool dialsFailed = true)
+    public static ClusterMap? From(ClusterNode? start, ClusterLog? log, Credentials credentials, Predicate<NodeView>? skips = null)
     {
         if (start is null) return null;
         var map = new ClusterMap(credentials);
@@ -82,7 +82,7 @@ public sealed class ClusterMap : IDisposable
         map.CountReplicas(log);
         return map;
 
-        ClusterNode? Dial(NodeView view) => view.Host.Length == 0 || view.Port == 0 || (view.IsGone && !dialsFailed)
+        ClusterNode? Dial(NodeView view) => view.Host.Length == 0 || view.Port == 0 || skips?.Invoke(view) == true
             ? null : ClusterNode.Dial(new Endpoint(view.Host, view.Port), log, credentials);
     }
 

@@ -55,7 +55,7 @@ internal sealed class KeyMoveTakeover(Credentials credentials, CommandText comma
     private Outcome? Attempt(Endpoint leader)
     {
         var request = new ClusterRequest { Command = "key-groups", Credentials = credentials, MoveKeys = true, TimeoutMs = _timeoutMs };
-        using ClusterMap? map = ClusterMap.Load(leader, credentials, out ClusterError? error, dialsFailed: false);
+        using ClusterMap? map = ClusterMap.Load(leader, credentials, out ClusterError? error, skips: static view => view.IsGone);
         if (map is null) return new Outcome(error);
         GroupState?[] states = [.. map.Nodes.Select(GroupState.Of)];
         if (states.Any(ManagedKeyMove.HasLiveMover)) return null;

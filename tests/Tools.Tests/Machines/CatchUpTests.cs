@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -76,6 +77,14 @@ public sealed class CatchUpTests
         Assert.Equal("old", machines.Type(Survivor, "cli get key:1"));
         machines.Type(Survivor, $"{advice} --yes");
         Assert.Equal("new", machines.Type(Survivor, "cli get added"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void Paused_clients_do_not_wait_for_connections_to_the_lost_machines() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        LoseTheNewerCopies(machines);
+        Assert.Equal([machines[Survivor].Address], HostsDialedByWorker(machines, Recover));
     });
 
     [Fact, Trait("stage", "soak")]
@@ -257,6 +266,20 @@ public sealed class CatchUpTests
         AssertExit(0, verb);
         Assert.Equal((true, false), (plan.Contains("may have newer data"), hasAskedForRecords));
     });
+
+    private static HashSet<string> HostsDialedByWorker(SimulatedMachines machines, string command)
+    {
+        HashSet<string> hosts = [];
+        machines.World.HexadStarted += tool =>
+        {
+            if (tool.Arguments is not ["service", var verb, ..] || !OperationWorker.IsVerb(verb)) return;
+            tool.BeforeConnect = endpoint => hosts.Add(endpoint.Host);
+        };
+        machines.Type(Survivor, command);
+        // It also connects to the servers that load its dumps.
+        hosts.IntersectWith(Enumerable.Range(1, Survivor).Select(number => machines[number].Address));
+        return hosts;
+    }
 
     private static void KillRecoverBefore(SimulatedMachines machines, string argument)
     {

@@ -27,7 +27,7 @@ public sealed class NewerStandby(Endpoint member, ClusterRequest request, Cluste
 
     private bool Fetch(string folder, long era, long stamp, List<BackupDump> dumps)
     {
-        using ClusterMap? map = ClusterMap.Load(member, log, request.Credentials);
+        using ClusterMap? map = ClusterMap.LoadLiving(member, log, request.Credentials);
         if (map is null) return false;
         if (map.Owners().Contains(null)) return Refuse("A shard of the standby does not respond.");
         foreach (ClusterNode primary in map.Owners().OfType<ClusterNode>().Distinct())

@@ -212,7 +212,7 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
 
     private bool Connect(Endpoint cluster)
     {
-        ClusterMap? map = _map = ClusterMap.Load(cluster, planLog, request.Credentials);
+        ClusterMap? map = _map = ClusterMap.LoadLiving(cluster, planLog, request.Credentials);
         if (map is null || !new ClusterCheck(map, planLog, request).CanTakeKeys(quiet: true))
         {
             _isUnavailable = map is null || !StandbyGuard.RefusesWrites(StandbyGuard.Witness(map));

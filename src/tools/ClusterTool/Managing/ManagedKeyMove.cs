@@ -21,7 +21,7 @@ internal static class ManagedKeyMove
         {
             long startMs = Ambient.NowMs;
             using ClusterMap? map = members.Prepend(managed)
-                .Select(member => ClusterMap.Load(member, credentials, out _, dialsFailed: false))
+                .Select(member => ClusterMap.Load(member, credentials, out _, skips: static view => view.IsGone))
                 .FirstOrDefault(static loaded => loaded is not null);
             GroupState?[] states = [.. map?.Nodes.Select(GroupState.Of) ?? []];
             if (map is not null && states.All(static state => state is { Move: null }))

@@ -55,6 +55,8 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     /// <summary>Runs on the thread that is about to send these bytes.</summary>
     public Action<Endpoint, byte[]>? BeforeSend { get; set; }
 
+    public Action<Endpoint>? BeforeConnect { get; set; }
+
     /// <summary>Runs on the thread that is about to sync this path.</summary>
     public Action<string>? BeforeSync { get; set; }
 
@@ -185,6 +187,7 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
         if (endpoint.SocketPath is { } path)
             endpoint = Resources.OfType<VirtualScratchFolder>().First(folder => folder.SocketPath == path).Endpoint;
         TlsRequest? tls = options.Tls is null ? null : new TlsRequest(IdentityOf(options.Tls), options.ReplyTimeoutMs);
+        BeforeConnect?.Invoke(endpoint);
         return new VirtualTransport(this, endpoint, options, tls);
     }
 

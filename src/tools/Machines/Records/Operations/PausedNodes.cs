@@ -12,6 +12,9 @@ internal sealed class PausedNodes(MachineDirectory machine, NodeSession node)
 {
     private const int AnswerMs = 3000;
 
+    /// <summary>The survivors of a recovery may be too few to declare a failure, and can only suspect the lost nodes.</summary>
+    public static bool IsLost(NodeView view) => view.IsGone || (view.Has("fail?") && view.Slots.Count == 0);
+
     /// <summary>Why the cluster cannot pause applications, or null.</summary>
     public string? WhyUnable() => WhyUnable(QuickCalls.Ask(machine, Living(), AnswerMs, ["INFO", "facts"]));
 
@@ -35,10 +38,9 @@ internal sealed class PausedNodes(MachineDirectory machine, NodeSession node)
         .Where(static it => InfoText.Field(it.Value[0].Text, OperationStatus.PauseField) is null)
         .Select(static it => $"The machine {it.Key.Host} runs release 0.7.0 or older, which cannot pause applications.").FirstOrDefault();
 
-    // The survivors of a recovery may be too few to declare a failure, and can only suspect the lost nodes.
     private Endpoint[] Living() =>
     [
-        .. node.Views().Where(static view => !view.IsGone && !(view.Has("fail?") && view.Slots.Count == 0))
+        .. node.Views().Where(static view => !IsLost(view))
             .Select(view => view.IsMyself ? node.Node : new Endpoint(view.Host, view.Port)),
     ];
 }

@@ -83,7 +83,7 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
         {
             context.RequireOwnership();
             if (RestoreCheckpoint.ViewsOf(node) is []) continue;
-            ClusterMap? map = ClusterMap.Load(node.Node, _machine.Login, out _, dialsFailed: false);
+            ClusterMap? map = ClusterMap.Load(node.Node, _machine.Login, out _, skips: PausedNodes.IsLost);
             if (map is not null && !map.Owners().Contains(null)) return map;
             map?.Dispose();
         }
