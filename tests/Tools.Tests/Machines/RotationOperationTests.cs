@@ -152,7 +152,7 @@ public sealed class RotationOperationTests
     ];
 
     // Pauses the worker on the first machine when the second has stored this number of rounds.
-    private static PausedWorker BeginUntil(SimulatedMachines machines, string command, int rounds)
+    internal static PausedWorker BeginUntil(SimulatedMachines machines, string command, int rounds)
     {
         HashSet<string> states = [];
         return PausedWorker.Begin(machines, 1, command, _ =>

@@ -44,6 +44,12 @@ internal sealed class UserPasswords(LocalNodes nodes, Func<bool>? mayGoOn = null
         }
     }
 
+    /// <summary>Adds a password that is already in use elsewhere. A node that refuses the old login has newer users.</summary>
+    public void AddMissed(SecretEntry coming)
+    {
+        foreach (Endpoint node in nodes.Running().Where(nodes.Answers)) Add(node, coming.Name, coming.Used);
+    }
+
     /// <summary>Follows a round of release 0.6.0, whose machines expect the new password to be accepted after the first.</summary>
     public void FollowUnsealed(SecretEntry before, SecretEntry after)
     {

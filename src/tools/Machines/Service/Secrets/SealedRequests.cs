@@ -73,6 +73,7 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
         {
             if (Interlocked.Increment(ref _waitingMergeCount) > MaxWaitingMerges)
                 throw new MachineException($"{Address} is still storing earlier changes of its secrets.");
+            if (SetupMarks.IsPending(machine) && machine.Settings.StandbyOf.Length > 0) KeepLogin(store.Read().Merge(received));
             Ledger merged = store.Update(ledger =>
             {
                 // It may have been revoked since the message was opened.
@@ -85,6 +86,15 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
         {
             Interlocked.Decrement(ref _waitingMergeCount);
         }
+    }
+
+    // No rotation reaches a standby before it has registered with its source, so none has changed its shared users. Those override the
+    // files, and can only be changed while the files still have the old password. The users of the source replace them afterwards.
+    private void KeepLogin(Ledger coming)
+    {
+        if (coming.Find(MachineSecrets.NodePassword) is not { } password || password.Used == machine.FindSecret(password.Name)) return;
+        using var nodes = new LocalNodes(machine);
+        new UserPasswords(nodes).AddMissed(password);
     }
 
     private string[] ChangeUsers(SecretVersion claim, SecretEntry coming)

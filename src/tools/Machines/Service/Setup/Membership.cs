@@ -89,7 +89,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            _state = _failures.Fail(e.Message);
+            _state = _failures.Fail(_cluster is null ? OutdatedInvitation.WithAdvice(machine, e.Message) : e.Message);
             throw;
         }
     }

@@ -8,6 +8,8 @@ namespace Hexad.Machines;
 /// <summary><c>hexad rotate</c> chooses the rounds for the <see cref="RotationWork"/>, and prints what the clients need.</summary>
 internal static class RotateCommand
 {
+    private const int MaxClaims = 5, ClaimPauseMs = 1000;
+
     public static readonly MachineCommand Command = new("rotate", "password|authority|secrets", """
         Replaces a secret on all machines, also those of a second region.
         The service does the work, and goes on if this command or its machine is lost.
@@ -37,10 +39,8 @@ internal static class RotateCommand
         using var regions = new Regions(machine);
         using var node = NodeSession.ToCluster(machine);
         if (line.Has("--forget-other-regions")) Regions.Forget(node.Call);
-        AwaitEarlierRotations(line, node);
 
-        var change = new SecretChange(machine, regions.AllServices);
-        change.Begin();
+        SecretChange change = BeginInTurn(line, node, regions);
         string[] arguments = line.Has("--finish") ? [name, "--finish"] : [name];
         AuditLog.Write(machine, $"began 'rotate {string.Join(' ', arguments)}'");
         string[] names = name == "secrets" ? Rotation.Internal : [name];
@@ -67,10 +67,29 @@ internal static class RotateCommand
         return 0;
     }
 
-    private static void AwaitEarlierRotations(CommandLine line, NodeSession node)
+    // Commands that begin together see no record of each other. The one whose claim is overtaken has changed no secret, and looks again.
+    private static SecretChange BeginInTurn(CommandLine line, NodeSession node, Regions regions)
+    {
+        string? password = line.Machine.FindSecret(MachineSecrets.Password);
+        for (int claims = 1; ; claims++)
+        {
+            AwaitEarlierRotations(line, node, password);
+            var change = new SecretChange(line.Machine, regions.AllServices);
+            try
+            {
+                change.Begin();
+                return change;
+            }
+            catch (MachineException e) when (e.Message == Ledger.Overtaken && claims < MaxClaims)
+            {
+                Ambient.Sleep(ClaimPauseMs);
+            }
+        }
+    }
+
+    private static void AwaitEarlierRotations(CommandLine line, NodeSession node, string? before)
     {
         const string Password = MachineSecrets.Password;
-        string? before = line.Machine.FindSecret(Password);
         EarlierOperations.Await(line, node, OperationKind.Rotation);
         bool isNew = line.Machine.FindSecret(Password) != before && Rotation.HasBegun(line.Machine, Password);
         if (isNew && line.Argument == Password && line.Has("--finish"))
