@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Security.Cryptography;
-using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -18,7 +16,7 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
     // Above the time between two rounds of a standby's UserFollower.
     private const int StandbyDelayMs = 10_000;
 
-    public static string DigestAt(NodeSession node) => DigestOf(UserBaseline.UsersIn(node.Call("ACL", "LIST")));
+    public static string DigestAt(NodeSession node) => UserDigest.Of(UserBaseline.UsersIn(node.Call("ACL", "LIST")));
 
     /// <summary>Takes the result of <see cref="DigestAt"/> from the start of the catch-up.</summary>
     public void CopyTo(NodeSession node, string firstDigest, Action beforeWrite)
@@ -36,22 +34,20 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
         string[] differing = [.. before.Keys.Union(theirs.Keys).Where(it => before.GetValueOrDefault(it) != theirs.GetValueOrDefault(it))];
         if (differing is []) return;
         // A recovery has no baseline that could tell the operator's later changes from those of the source.
-        bool haveChanged = order.Kind == OperationKind.Recovery && DigestOf(own) != firstDigest;
-        if (haveChanged || unixMs <= order.UsersUnixMs || unixMs <= TheftRecord.Of(machine)?.EndUnixMs)
+        string[] staying = unixMs <= order.UsersUnixMs || unixMs <= TheftRecord.Of(machine)?.EndUnixMs ? differing
+            : order.Kind == OperationKind.Recovery ? UserDigest.ChangedAmong(differing, firstDigest, UserDigest.Of(own)) : [];
+        if (staying is not [])
+            log.Warn($"*** These users differ in the source, but may be older there, and stay: {string.Join(", ", staying)}.");
+        if (staying.Length == differing.Length) return;
+        foreach (string name in staying)
         {
-            log.Warn($"*** These users differ in the source, but may be older there, and stay: {string.Join(", ", differing)}.");
-            return;
+            before.Remove(name);
+            theirs.Remove(name);
         }
 
         beforeWrite();
         List<string> changed = new UserFollower(machine.Settings.Cluster, node).Apply(before, theirs, lines);
         if (changed.Count > 0) log.Line($"These users are now as they were at {log.Commands.Time(unixMs)}: {string.Join(", ", changed)}.");
-    }
-
-    private static string DigestOf(Dictionary<string, ListedUser> users)
-    {
-        string lines = string.Join('\n', users.Values.Select(static user => user.Line).Order(StringComparer.Ordinal));
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(lines)));
     }
 
     private static UserBaseline? BaselineOf(NodeSession node) => UserBaseline.Parse(node.Facts.Get(UserBaseline.Entry));
