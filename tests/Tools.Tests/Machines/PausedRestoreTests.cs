@@ -51,11 +51,11 @@ public sealed class PausedRestoreTests
         if (!losesMachine) machines.Type(3, "status --wait");
     });
 
-    [Fact, Trait("stage", "soak")]
-    public void The_service_ends_the_pause_of_a_lost_terminal() => Play(machines =>
+    [Theory, Trait("stage", "soak"), InlineData("stage keys"), InlineData("RESTORE\r\n$6\r\nkey:")]
+    public void The_service_ends_the_pause_of_a_lost_terminal(string request) => Play(machines =>
     {
         RestoreScene scene = Flushed(machines);
-        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients --in-terminal");
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients --in-terminal", request, 0);
         VirtualTool application = BeginWaiting(machines);
         verb.Kill();
         scene.Release();

@@ -124,7 +124,11 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
     private void ResumeClientsIfAbandoned(Operation operation, string stored)
     {
         if (_terminals.IsInDoubt(operation) || !_terminals.NeedsOperator(operation)) return;
-        Operation ended = operation.AskedToCancel().Aborted() with { Error = "Its terminal was lost, and applications have been resumed." };
+        Operation ended = operation.AskedToCancel().Aborted() with
+        {
+            State = OperationState.Failed,
+            Error = "Its terminal was lost, and applications have been resumed.",
+        };
         _node.Facts.TrySet(operation.Entry, stored, ended.Encode());
     }
 

@@ -102,7 +102,9 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
             if (run.Run(order.StoreIn(wanted).SignedBy(line.Machine)) == 0) return 0;
             // A limit that refuses the writes of clients also refuses those of a catch-up.
             RecoveryCheck.Run(line);
-            line.Print($"To finish the catch-up: {line.Typed(string.Join(' ', wanted.Command.Select(Invocation.Word)))}");
+            line.Print(former is { Stage: not "", Pause: PauseStage.None }
+                ? $"Afterwards, to forget this catch-up: {line.Typed($"{OperationStatus.Verb} {former.Id} --dismiss")}"
+                : $"To finish the catch-up: {line.Typed(string.Join(' ', wanted.Command.Select(Invocation.Word)))}");
             return 1;
         }
         finally
