@@ -100,7 +100,7 @@ internal static class StatusCommand
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets];
             IEnumerable<string> ofOperations = operations.Select(static it => $"Work:     {it.Summary}");
             var observation = new Observation([.. report.Overview(), .. import.Overview, .. ofOperations, ""], findings,
-                report.MayShowHandover)
+                report.MayShowHandover || report.MayShowElection(findings))
             {
                 Results = report.Results().Concat(import.Results).Concat(operations.Select(static it => it.Result)),
                 FollowsLongCommand = report.FollowsLongCommand,

@@ -123,6 +123,10 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
     }
 
+    /// <summary>Whether a shard seems to lack its primary although all nodes answer, which they do at different moments.</summary>
+    public bool MayShowElection(List<Finding> findings) =>
+        !Cluster.Missing.Any() && findings.Exists(static found => found.Code == FindingCode.NoPrimary);
+
     // The primary of a single shard closes its connections then, also the one on which it is observed.
     private bool MayHaveHandedOver(NodeView missing) =>
         Cluster.IsSingleShard && Services.GetValueOrDefault(missing.Host) is { Answers: true };
