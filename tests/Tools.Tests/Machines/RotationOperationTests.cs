@@ -106,7 +106,7 @@ public sealed class RotationOperationTests
     });
 
     [Fact, Trait("stage", "soak")]
-    public void A_signal_puts_no_unprinted_password_in_use() => Play(static machines =>
+    public void After_a_signal_the_old_password_works_and_a_repetition_prints_the_new_one() => Play(static machines =>
     {
         OperationFaults.Form(machines, SingleShard);
         string old = Assert.Single(Accepted(machines, 2, Password));
@@ -114,8 +114,9 @@ public sealed class RotationOperationTests
         paused.Terminal.Terminate();
         paused.Resume();
         Assert.True(paused.Terminal.WaitForExit(60_000));
-        string used = Accepted(machines, 2, Password)[0];
-        Assert.True(used == old || paused.Terminal.Output.Contains(used), paused.Terminal.Output);
+        Assert.Contains(old, Accepted(machines, 2, Password));
+        string repeated = machines.Type(1, "rotate password");
+        Assert.Contains(Assert.Single(Accepted(machines, 2, Password), password => password != old), repeated);
     });
 
     [Fact, Trait("stage", "soak")]
