@@ -148,7 +148,7 @@ public sealed class CatchUpTests
         Call(machines, "config set min-replicas-to-write 1");
         LoseTheNewerCopies(machines);
         Assert.Contains("min-replicas-to-write 0", machines.Type(Survivor, Recover, exitCode: 1));
-        Assert.Contains("To go on: hexad recover --catch-up", machines.Type(Survivor, "status", exitCode: 1));
+        Assert.Matches("(?s)because of min-replicas.*To go on: hexad recover --catch-up", machines.Type(Survivor, "status", exitCode: 1));
         machines.Type(Survivor, "cli -e config set min-replicas-to-write 0");
         machines.Type(Survivor, Recover);
         AssertNewer(machines, Survivor);
@@ -214,8 +214,8 @@ public sealed class CatchUpTests
         ReplaceUser(machines);
         machines.World.Buckets["backups"].Fault = BucketFault.None;
         string output = machines.Type(Survivor, Recover);
-        Assert.Equal("default former hexad store", UsersOfSurvivor(machines));
-        Assert.Matches("and stay: .*former", output);
+        Assert.Equal("default hexad hired store", UsersOfSurvivor(machines));
+        Assert.Matches("and stay: .*shop", output);
     });
 
     [Fact, Trait("stage", "soak")]

@@ -17,7 +17,7 @@ namespace Hexad.Machines;
 internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> access)
 {
     private const string KeysStage = "keys", UsersStage = "users";
-    private const int MaxAttempts = 10, ServeMs = 60_000, PollMs = 1000;
+    private const int MaxAttempts = 10, AttemptsOfFailover = 2, ServeMs = 60_000, PollMs = 1000;
 
     private readonly CatchUpOrder _order = CatchUpOrder.In(context.Operation);
     private readonly MachineDirectory _machine = context.Machine;
@@ -115,11 +115,22 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
         for (int attempt = 1; ; attempt++)
         {
             using ClusterMap map = AwaitShards(node);
+            if (attempt > AttemptsOfFailover) RequireReplicas(map, node);
             if (Await(Ambient.Start(() => TryCopy(map)))) return 0;
             if (attempt == MaxAttempts || !map.Nodes.Any(static it => it.IsInterrupted)) return 1;
             _log.Step(">>> The catch-up continues when all shards serve...");
             Ambient.Sleep(attempt * PollMs);
         }
+    }
+
+    // Only the operator can end this refusal, and applications wait meanwhile.
+    private void RequireReplicas(ClusterMap map, NodeSession node)
+    {
+        const string Option = "min-replicas-to-write";
+        long? needed = InfoFields.NumberIn(node.Call("CONFIG", "GET", Option).Find(Option)?.Text ?? "");
+        if (!PrimariesOf(map).Any(it => it.Observe().Info.Number("min_slaves_good_slaves") < needed)) return;
+        throw new MachineException($"The catch-up cannot write, because of {Option}. Replace a lost machine, "
+            + $"or accept fewer copies for now: {_log.Commands.Program("cli")} config set {Option} 0");
     }
 
     // A download does not notice a cancellation. It ends with the process, and no write can follow it.
