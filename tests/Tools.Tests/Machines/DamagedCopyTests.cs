@@ -68,6 +68,16 @@ public sealed class DamagedCopyTests
         scene.AssertWhole();
     });
 
+    [Fact, Trait("stage", "soak")]
+    public void When_both_copies_are_damaged_the_advised_recovery_catches_up_from_the_backup() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        machines.Type(1, "backup /backup");
+        foreach (PrintedCommand command in DamageBoth(machines, scene, Data, 0).TakeWhile(static it => it.Verb != "restore"))
+            scene.Follow(command);
+        scene.AssertWhole();
+    });
+
     [Theory]
     [InlineData(Data, 0, false)]
     [InlineData(Records, 16383, true, Traits = ["stage", "soak"])]
@@ -77,7 +87,8 @@ public sealed class DamagedCopyTests
         var scene = new TroubleScene(machines);
         machines.Type(1, $"backup {(isBucket ? MeantRestoreTests.NewBucket(machines) : "/backup")}");
         PrintedCommand[] advice = DamageBoth(machines, scene, file, slot);
-        string printed = string.Concat(advice.TakeWhile(static command => command.Verb != "restore").Select(it => scene.Follow(it)));
+        string printed = string.Concat(advice.TakeWhile(static command => command.Verb != "restore")
+            .Select(it => scene.Follow(it with { Arguments = [.. it.Arguments.Where(static word => word != "--catch-up")] })));
         // The operator is slow, so the backup goes on with the empty shard.
         Ambient.Sleep(20_000);
         PrintedCommand restore = AwaitLossAlone(machines).Commands[0];
