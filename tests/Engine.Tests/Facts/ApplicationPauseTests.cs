@@ -92,12 +92,15 @@ public sealed class ApplicationPauseTests
     public void A_pause_of_one_node_ends_by_itself()
     {
         Form(shards: 1);
-        foreach (string bad in (string[])["", " -1", " soon", " 1 2"])
+        foreach (string bad in (string[])[" -1", " soon", " 1 2"])
             Assert.StartsWith("-ERR syntax", _region.Ask(_region[0], $"CLUSTER FACTS PAUSE{bad}"));
+        Assert.Equal(":0\r\n", _region.Ask(_region[0], "CLUSTER FACTS PAUSE"));
         Assert.Equal(Ok, _region.Ask(_region[0], "CLUSTER FACTS PAUSE 5000"));
+        Assert.Equal(":1\r\n", _region.Ask(_region[0], "CLUSTER FACTS PAUSE"));
         NetClient writer = Begin(1, "SET b 1");
         AssertWaiting(writer);
         Assert.Equal(Ok, _region.Read(writer));
+        Assert.Equal(":0\r\n", _region.Ask(_region[0], "CLUSTER FACTS PAUSE"));
     }
 
     private void Form(int shards) => _region = new Region(new NodeNet(), 7001, shards, change: static options =>
