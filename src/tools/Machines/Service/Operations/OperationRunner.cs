@@ -31,6 +31,7 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
     private Dictionary<string, long> _endedAtMs = [];
     private readonly HeartbeatWatch _terminals = new();
     private volatile TaskCompletionSource _woken = new();
+    private bool _hasRun;
 
     public Duty Duty => new("operations", PauseMs: 1, Run) { Resources = this };
 
@@ -58,6 +59,9 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
 
     private void Run(DutyContext context)
     {
+        // After a power failure, another machine may have finished the work whose files are here.
+        if (!_hasRun) ClearFolder(context);
+        _hasRun = true;
         using CancellationTokenRegistration stop = context.Stopping.Register(Wake);
         bool isWoken = Ambient.Wait(_woken.Task, PauseMs);
         if (context.Stopping.IsCancellationRequested) return;

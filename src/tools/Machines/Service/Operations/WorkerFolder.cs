@@ -20,7 +20,9 @@ internal static class WorkerFolder
     /// <summary>Deletes the files that killed workers have left. None may be running.</summary>
     public static void Clear(MachineDirectory machine)
     {
-        if (Files.FolderExists(PathOf(machine))) Array.ForEach(Files.ListFiles(PathOf(machine)), Files.Delete);
+        if (!Files.FolderExists(PathOf(machine))) return;
+        Array.ForEach(Files.ListFiles(PathOf(machine)), Files.Delete);
+        Array.ForEach(Files.ListFolders(PathOf(machine)), static folder => Files.DeleteFolder(folder, recursive: true));
     }
 
     private static string PathOf(MachineDirectory machine) => machine.PathOf("tmp");
