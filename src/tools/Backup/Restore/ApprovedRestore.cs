@@ -91,6 +91,7 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
                 RestoreResult result = attempt.Conclude(areStepsDone: false) with
                 {
                     Error = planError,
+                    WasInterrupted = attempt.WasInterrupted,
                     CouldNotBegin = !MayHaveWritten && !attempt.WasInterrupted && !source.HasFailedReplay,
                 };
                 return HasWritten ? result with { Outcome = RestoreOutcome.Partial } : result;

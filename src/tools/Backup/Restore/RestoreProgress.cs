@@ -55,6 +55,9 @@ public readonly record struct RestoreResult(RestoreOutcome Outcome, int ExitCode
     /// <summary>Whether it has failed before any write although the cluster served, as when this process cannot load the files.</summary>
     public bool CouldNotBegin { get; init; }
 
+    /// <summary>Whether it has given up waiting until all shards serve.</summary>
+    public bool WasInterrupted { get; init; }
+
     /// <summary>Why it has failed, unless that has been printed.</summary>
     public ClusterError? Error { get; init; }
 }

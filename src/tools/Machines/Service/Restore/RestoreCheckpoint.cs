@@ -15,6 +15,7 @@ internal sealed class RestoreCheckpoint(OperationContext context, RestoreOrder o
     private const int StoreEveryMs = 1000;
 
     private (RestoreStage? Stage, long AtMs) _stored;
+    private bool _hasWarned;
 
     private bool IsLate => context.Operation.PausedMs > LateMs && context.Operation.Pause != PauseStage.All;
 
@@ -43,6 +44,13 @@ internal sealed class RestoreCheckpoint(OperationContext context, RestoreOrder o
         // The plan compares the backup with the cluster, which must not change afterwards.
         if (order.PausesClients) ClientPausing.Begin(context);
         RestoreProgress stored = RestoreOrder.ProgressIn(context.Operation);
+        if (stored.HasBegun && !order.PausesClients && !order.Options.OnlyDefinitions && !_hasWarned)
+        {
+            _hasWarned = true;
+            context.Log.Warn("*** The restore reads its files from the beginning again. Restored keys that clients have deleted "
+                + "meanwhile come back, so jobs can run twice.");
+        }
+
         return IsLate ? stored with { HadKeys = null } : stored;
     }
 

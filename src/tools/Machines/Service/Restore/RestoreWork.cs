@@ -25,7 +25,20 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
     private RestoreCheckpoint Checkpoint => field ??= new RestoreCheckpoint(context, _order);
 
     /// <summary>Restores from the cluster's own backup, with this machine's key and login.</summary>
-    public static int Run(OperationContext context) => new RestoreWork(context).RunFromOwnBackup();
+    public static int Run(OperationContext context)
+    {
+        context.Operation.RequireSignature(context.Machine);
+        try
+        {
+            return new RestoreWork(context).RunFromOwnBackup();
+        }
+        catch (Exception e) when (MachineException.IsExpected(e) && e is not MachineException { Code: ErrorCode.NotConfirmed })
+        {
+            // The terminal may have closed, and without a stage nothing would report the error.
+            if (context.Operation.Stage == "" && !context.Cancellation.IsCancellationRequested) context.Store(Operation.LoadingStage);
+            throw;
+        }
+    }
 
     /// <summary>Restores from files that the verb has opened.</summary>
     public int Run(ClusterRequest request, RestoreSource source, PlannedChanges planned) =>
@@ -50,7 +63,6 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
 
     private int RunFromOwnBackup()
     {
-        context.Operation.RequireSignature(context.Machine);
         // A client may have stored a copy of an old record.
         if (Ambient.UnixMs - _order.OrderedUnixMs > EndedOrders.LifetimeMs)
             throw new MachineException("The restore was ordered more than a day ago, so it does not go on by itself.");
@@ -132,8 +144,9 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
         RestoreProgress progress = result.FoundExisting ? new() : RestoreOrder.ProgressIn(reached);
         context.Store(result.Outcome == RestoreOutcome.Whole ? "" : reached.Stage, RestoreOrder.ArgumentsOf(progress));
         // An operator who has accepted the plan and left must learn that nothing was restored.
-        if (result.CouldNotBegin)
-            context.Store(reached.Stage == "" ? Operation.LoadingStage : reached.Stage, (RestoreOrder.CouldNotBegin, "yes"));
+        string reported = reached.Stage == "" ? Operation.LoadingStage : reached.Stage;
+        if (result.CouldNotBegin) context.Store(reported, (RestoreOrder.CouldNotBegin, "yes"));
+        else if (result.WasInterrupted && context.Operation.Place != OperationPlace.Terminal) context.Store(reported);
         if (result.FoundExisting) context.StoreCommand([.. reached.Command, "--merge"]);
     }
 
