@@ -95,6 +95,10 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     public long? EstimateMs(List<BackupDump> dumps) =>
         DatabasesOf(dumps) is null ? null : dumps.Sum(dump => _prepared[dump].Contents.Estimate.DurationMs);
 
+    /// <summary>Follows that, and returns what the largest possible number of conflicts adds to it.</summary>
+    public long EstimateConflictsMs(List<BackupDump> dumps) => !request.KeepConflicts ? 0 : RestoreEstimate.DurationOfConflictsMs(
+        Math.Min(dumps.Sum(dump => _prepared[dump].Contents.KeyCount), map.Masters.Sum(master => request.CountChosenKeys(master))));
+
     /// <summary>Loads the dumps, and asks now about changes that fail in their replay; false after an error or a refusal.</summary>
     public bool ConfirmReplay(List<BackupDump> dumps) =>
         DatabasesOf(dumps) is not null && dumps.TrueForAll(dump => AcceptsReplay(dump, _prepared[dump].Contents));

@@ -120,6 +120,9 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
     /// <summary>How long the copy will take. It loads the dumps to measure that; null after an error, which is printed.</summary>
     public long? EstimateMs() => Loader.EstimateMs(source.Dumps);
 
+    /// <inheritdoc cref="DumpLoader.EstimateConflictsMs"/>
+    public long EstimateConflictsMs() => Loader.EstimateConflictsMs(source.Dumps);
+
     /// <summary>Begins a proposal with a step that the operation carries out itself.</summary>
     public void Announce(string action, string text) => _plan = _plan! with { Steps = [new Step(action, text), .. _plan.Steps] };
 

@@ -72,10 +72,12 @@ internal sealed class PauseChoice(CommandLine line, NodeSession node, ClusterLog
             : Consent.Ask(line, $"Pause them for {duration}? Otherwise it restores while they run. (type 'yes' to pause): ") == "yes";
     }
 
-    private static string? DurationOf(RestoreAttempt attempt) => (attempt.EstimateMs() + ClientPausing.RecordingMs) switch
+    private static string? DurationOf(RestoreAttempt attempt)
     {
-        null => null,
-        < 120_000 and long ms => $"about {(ms / 1000) + 1} seconds",
-        long ms => $"about {(ms / 60_000) + 1} minutes",
-    };
+        if (attempt.EstimateMs() + ClientPausing.RecordingMs is not { } ms) return null;
+        long conflictsMs = attempt.EstimateConflictsMs();
+        return conflictsMs < ms / 2 ? TextOf(ms) : $"{TextOf(ms)}, or {TextOf(ms + conflictsMs)} if all existing keys are conflicts";
+
+        static string TextOf(long ms) => ms < 120_000 ? $"about {(ms / 1000) + 1} seconds" : $"about {(ms / 60_000) + 1} minutes";
+    }
 }
