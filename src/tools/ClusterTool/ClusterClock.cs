@@ -8,7 +8,7 @@ public sealed class ClusterClock(ClusterNode node)
     // The node has read its clock before this machine, so the estimate is never ahead.
     private readonly long _offsetMs = UnixMsOf(node) - Ambient.NowMs;
 
-    internal long UnixMs => Ambient.NowMs + _offsetMs;
+    public long UnixMs => Ambient.NowMs + _offsetMs;
 
     /// <summary>Takes a reply of PEXPIRETIME.</summary>
     public bool HasPassed(long deadlineMs) => deadlineMs >= 0 && deadlineMs <= UnixMs;

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Text.RegularExpressions;
+using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Core;
@@ -166,6 +167,84 @@ public sealed class RestoreConflictTests
         machines.Type(1, "conflicts --put-back tail --pattern p:used --allow-duplicates");
         Assert.Equal("4 3 3 2 1 text", CallAll(scene, "lrange p:used 0 -1|get p:typed"));
     });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_list_that_was_put_back_returns_after_another_mistake() => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        CallAll(scene, "rpush pool 1 2|flushall|rpush pool x");
+        machines.Type(1, $"{Merge} --put-back tail");
+        CallAll(scene, "del pool|rpush pool x");
+        string repeated = machines.Type(1, Merge);
+        machines.Type(1, "conflicts --delete --pattern pool");
+        machines.Type(1, $"{Merge} --put-back tail");
+        Assert.Equal("x 1 2", CallAll(scene, "lpop pool|lrange pool 0 -1"));
+
+        string later = $"{RestoreOfNow()} --merge --put-back tail";
+        scene.Call("del pool");
+        machines.Type(1, later);
+        Assert.Equal("1 2", CallAll(scene, "lpop pool|lrange pool 0 -1"));
+        Assert.Contains("It has old elements already", machines.Type(1, later));
+        Assert.Contains("'conflicts' with --delete and --pattern", repeated);
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void An_exact_restore_deletes_a_later_value_whose_saved_one_expires_meanwhile() => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        CallAll(scene, "set small old px 40000|setrange large 1500000 old|pexpire large 40000");
+        string exact = $"{RestoreOfNow()} --exact --yes";
+        scene.Call("mset small later large later added 1");
+        var verb = scene.BeginAndHold(exact, RestoreStage.Deletions);
+        Ambient.Sleep(40_000);
+        scene.Release();
+        Assert.Contains("2 keys have expired", AssertExit(0, verb));
+        Assert.Equal("0", scene.Call("exists small large added"));
+    });
+
+    [Theory, Trait("stage", "soak")]
+    [InlineData("allkeys-lru", true)]
+    [InlineData("allkeys-lru", false)]
+    [InlineData("noeviction", true)]
+    public void A_merge_that_does_not_fit_keeps_all_later_keys(string policy, bool areConflicts) => Play(machines =>
+    {
+        const int Count = 8;
+        // Large values travel alone, so the comparison has room, and only the copies lack it.
+        int bytes = areConflicts ? 1_500_000 : 500_000;
+        var scene = new RestoreScene(machines, isBucket: false);
+        CallAll(scene, $"config set rdbcompression no|{Fill("old", "old")}|flushall|{Fill(areConflicts ? "old" : "new", "new")}");
+        long usedBytes = InfoText.Number(scene.Call("info memory"), "used_memory");
+        scene.Call($"config set maxmemory {usedBytes + (3 * bytes)} maxmemory-policy {policy}");
+        string printed = machines.Type(1, Merge, exitCode: 1);
+        Assert.Equal(0, InfoText.Number(scene.Call("info stats"), "evicted_keys"));
+        Assert.Contains("Raise maxmemory", printed);
+        if (areConflicts) machines.Type(1, $"{Regex.Match(printed, "hexad (conflicts --delete)").Groups[1].Value} --yes");
+        scene.Call($"config set maxmemory {4 * usedBytes}");
+        Assert.Contains($"with {(areConflicts ? Count : 0)} conflicts", machines.Type(1, Merge));
+        Assert.Equal(areConflicts ? "new" : "old", scene.Call("getrange old:0 -3 -1"));
+
+        string Fill(string prefix, string value) =>
+            string.Join('|', Enumerable.Range(0, Count).Select(i => $"setrange {prefix}:{i} {bytes} {value}"));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void The_plan_of_a_merge_allows_for_the_time_of_conflicts() => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        scene.Call($"mset {string.Join(' ', Enumerable.Range(0, 7000).Select(static i => $"{i} old"))}");
+        Assert.Matches(@"about \d+ seconds, or about \d+ seconds if all", machines.Type(1, $"{RestoreOfNow()} --merge --dry-run"));
+        scene.Call("flushall");
+        Assert.DoesNotContain("if all", machines.Type(1, $"{Merge} --dry-run"));
+    });
+
+    // The clocks of the machines differ a little.
+    private static string RestoreOfNow()
+    {
+        Ambient.Sleep(1000);
+        string restore = $"restore --until {Ambient.UnixMs}";
+        Ambient.Sleep(1000);
+        return restore;
+    }
 
     private static string CallAll(RestoreScene scene, string commands) =>
         string.Join(' ', Array.ConvertAll(commands.Split('|'), scene.Call)).Replace('\n', ' ');

@@ -93,7 +93,7 @@ internal sealed class BullQueues(ConflictStore store, List<Conflict> conflicts, 
         if (type is not ("list" or "zset") || present.Integer > 0 || store.SlotOf(state.Copy) != store.SlotOf(state.Key)) return true;
         if (ReusedIds(state, type) is not { } reused) return false;
         // Without a receipt, the next attempt would take the shortened value for a conflict.
-        if (reused.Count > 0 && store.Call(database, ["SET", state.Receipt, "renamed"]) is null) return false;
+        if (reused.Count > 0 && !store.StoreReceipt(state)) return false;
         if (!Remove(state, type, reused) || store.Call(database, ["EXISTS", state.Copy]) is not [var left]) return false;
         if (left.Integer == 0) return true;
         if (store.Call(database, ["RENAMENX", state.Copy, state.Key]) is not [var renamed]) return false;

@@ -1,7 +1,7 @@
 // The names under which a cluster keeps the backup's version of a key (decision 230).
 //
 //   the copy      hexad-conflict:VERSION:{KEY}           or  …:{TAG}:KEY  if the key cannot be a hash tag
-//   its receipt   hexad-conflict:VERSION-put-back:{KEY}      exists from before the first element of a list is put back
+//   its receipt   hexad-conflict:VERSION-put-back:{KEY}      has the time at which a list began to be put back
 //
 // Both are in the key's slot and database, so a flush, a failover or a move of the slot treats all three alike.
 

@@ -11,7 +11,10 @@ namespace Hexad.Backup;
 /// The part of a restore that keeps both versions of a key. A key that the cluster has with another value is renamed in the temporary
 /// server, and then copied like any other. Each attempt finds all conflicts anew, and those of an earlier one have their copies already.
 /// </summary>
-internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt attempt, KeyGroups groups, ClusterLog log)
+/// <remarks>
+/// <paramref name="dataUnixMs"/> is the time of the restored data, if it is known. An older receipt belongs to an earlier mistake.
+/// </remarks>
+internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt attempt, KeyGroups groups, long? dataUnixMs, ClusterLog log)
 {
     private const int ComparedAtOnce = 100, ExampleCount = 5;
 
@@ -21,6 +24,7 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
     private readonly ConflictStore _store = new(request, attempt.Map, groups);
     private readonly List<Conflict> _conflicts = [];
     private List<Conflict> _earlierLists = [];
+    private HashSet<Conflict> _finishedLists = [];
     private long _openListCount;
 
     /// <summary>The end of the restore's last line.</summary>
@@ -33,6 +37,9 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
     /// <summary>The number of missing keys that it has restored in place of the import.</summary>
     public long ReturnedCount => Queues.ReturnedCount;
 
+    /// <summary>Whether a copy has found no room.</summary>
+    public bool IsOutOfMemory => Copies.IsOutOfMemory;
+
     private BullQueues Queues => field ??= new BullQueues(_store, _conflicts, log);
 
     private KeyImport Copies => field ??= new KeyImport(
@@ -40,6 +47,7 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
     {
         KeepsExisting = true,
         IsOfDump = true,
+        AvoidsEviction = !request.AllowEviction,
         BeforeBatch = Enter,
         Advance = static _ => { },
     };
@@ -49,7 +57,9 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
     {
         if (!attempt.Phases.HasFlag(RestorePhases.Execution)) return true;
         if (_store.Read() is not { } stored || _store.CallOnCopies("TYPE", stored.Copies) is not { } types) return false;
-        _earlierLists = [.. stored.Receipts.Union(stored.Copies.Where((_, i) => types[i].Text == "list"))];
+        if (_store.PutBackBefore(dataUnixMs, stored.Receipts) is not { } outdated) return false;
+        _finishedLists = [.. stored.Receipts.Except(outdated).Except(stored.Copies)];
+        _earlierLists = [.. stored.Receipts.Except(outdated).Union(stored.Copies.Where((_, i) => types[i].Text == "list"))];
         return Queues.FindQueues();
     }
 
@@ -79,6 +89,14 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
         if (request.PutBack is null && _openListCount > 0) log.Warn($"*** {ConflictsCommand.OfferFor(_openListCount, address, log)}");
     }
 
+    /// <summary>For a restore that has filled the cluster, which may then refuse the writes of applications.</summary>
+    public void WarnOfMemory()
+    {
+        if (_conflicts.Count == 0) return;
+        log.Warn("*** The backup's versions of conflicting keys use memory. If you give this restore up, this frees it:\n"
+            + log.Commands.Tool($"conflicts {attempt.Map.Nodes[0].Address} {log.Option("delete")}"));
+    }
+
     private void Enter() => attempt.Enter(RestoreStage.Keys);
 
     // Clients may have emptied such a list since, so that it is missing again. Its elements are in its copy, or have been put back.
@@ -88,6 +106,12 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
         if (ValueDigests.Of(source, [.. lists.Select(static it => Conflict.BytesOf(it.Key))]) is not { } digests) return false;
         List<Conflict> same = [.. lists.Where((it, i) => it.Version == Conflict.VersionOf(digests[i].Text))];
         if (same.Count > 0) log.Line($"{same.Count} lists have been kept as conflicts or put back before, and are not copied again.");
+        if (same.Find(_finishedLists.Contains) is { } finished)
+        {
+            log.Warn($"*** If a list such as {finished.QuotedKey} has been lost once more, run 'conflicts' with {log.Option("delete")} and "
+                + $"{log.Option("pattern")} for it, and repeat this restore.");
+        }
+
         _conflicts.AddRange(same);
         return source.CallAll(same.ConvertAll(static it => Conflict.Command("UNLINK", it.Key))) is not null;
     }
@@ -141,6 +165,7 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
     private bool Settle()
     {
         Enter();
+        if (_store.PutBackBefore(dataUnixMs, _conflicts) is not { } outdated || !_store.DeleteReceipts(outdated)) return false;
         if (!Queues.RaiseCounters() || !Queues.ReturnMissingStates()) return false;
         if (request.PutBack is not null)
         {

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Backup;
@@ -11,6 +12,8 @@ namespace Hexad.Backup;
 internal sealed class ConflictStore(ClusterRequest request, ClusterMap map, KeyGroups groups)
 {
     private readonly ClusterNode?[] _owners = map.Owners();
+
+    private ClusterClock Clock => field ??= new ClusterClock(map.Nodes[0]);
 
     /// <summary>Scans the chosen databases.</summary>
     public (List<Conflict> Copies, List<Conflict> Receipts)? Read()
@@ -56,4 +59,14 @@ internal sealed class ConflictStore(ClusterRequest request, ClusterMap map, KeyG
     /// <summary>Sends one command for the copy of each conflict.</summary>
     public Reply[]? CallOnCopies(string command, IEnumerable<Conflict> conflicts) =>
         Call([.. conflicts.Select(it => (it.Database, (string[])[command, it.Copy]))]);
+
+    public bool StoreReceipt(Conflict conflict) => Call(conflict.Database, ["SET", conflict.Receipt, $"{Clock.UnixMs}"]) is not null;
+
+    /// <summary>Those whose receipts are older than a time.</summary>
+    public List<Conflict>? PutBackBefore(long? unixMs, List<Conflict> conflicts) => unixMs is null ? []
+        : Call(conflicts.ConvertAll(static it => (it.Database, (string[])["GET", it.Receipt]))) is not { } times ? null
+        : [.. conflicts.Where((_, i) => !times[i].IsNull && InfoFields.NumberIn(times[i].Text) < unixMs)];
+
+    public bool DeleteReceipts(List<Conflict> conflicts) =>
+        Call(conflicts.ConvertAll(static it => (it.Database, (string[])["UNLINK", it.Receipt]))) is not null;
 }

@@ -51,8 +51,7 @@ internal sealed class ListPutBack(ClusterRequest request, ConflictStore store, B
             if (overlaps) return Refuse(list, $"It has old elements already. 'conflicts' with {log.Option("allow-duplicates")} adds all.");
         }
 
-        return store.Call(list.Database, ["SET", list.Receipt, request.PutBack!]) is not null
-            && Move(list, type.Text == "none" && deadline.Integer > 0 ? deadline.Integer : null);
+        return store.StoreReceipt(list) && Move(list, type.Text == "none" && deadline.Integer > 0 ? deadline.Integer : null);
     }
 
     // A list that was never deleted, or has been restored before, keeps one of its ends until clients have taken all old elements.

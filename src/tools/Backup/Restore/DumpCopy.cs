@@ -84,7 +84,7 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
         ForEach(page, key =>
         {
             count++;
-            if (IsLarge(key) || !import.IsWanted(key.Name) || import.HasExpired(key.DeadlineMs)) return;
+            if (IsLarge(key) || !import.IsWanted(key.Name) || import.HasExpired(key.Name, key.DeadlineMs)) return;
             ClusterNode owner = import.OwnerOf(key.Name);
             if (!_next.TryGetValue(owner, out RestoreBatch? batch)) _next[owner] = batch = new RestoreBatch(replaces);
             batch.Add(key);
@@ -97,6 +97,7 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
     private bool Send()
     {
         import.BeforeBatch?.Invoke();
+        if (!_next.All(it => it.Value.Count == 0 || import.HasRoom(it.Key, it.Value.Bytes.Length))) return false;
         (_sent, _next) = (_next, _sent);
         foreach ((ClusterNode target, RestoreBatch batch) in _sent.Where(static it => it.Value.Count > 0))
         {

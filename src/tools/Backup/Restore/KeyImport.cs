@@ -22,6 +22,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     private static readonly byte[] Replace = "REPLACE"u8.ToArray(), Absolute = "ABSTTL"u8.ToArray();
     private readonly ClusterNode?[] _owners = map.Owners();
     private readonly List<byte[]> _differing = [];
+    private readonly HashSet<ClusterNode> _neverEvicting = [];
     private ClusterClock? _clock;
     private KeyGroups _groups = KeyGroups.None;
 
@@ -78,6 +79,12 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>Takes each of them.</summary>
     internal Action<byte[]>? OnDifference { get; set; }
 
+    /// <summary>Takes each key that is left out because it has expired.</summary>
+    internal Action<byte[]>? OnExpiration { get; set; }
+
+    /// <summary>Whether the transfer stops, as if the cluster were full, before a primary would evict keys for it.</summary>
+    internal bool AvoidsEviction { get; init; }
+
     /// <summary>If it is set, the transfer stops when a node that gets keys evicts. The caller prints that error.</summary>
     internal Evictions? StopsAt { get; init; }
 
@@ -122,7 +129,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>The RESTORE for a key with a reply of PEXPIRETIME or PTTL; null if it has expired.</summary>
     private byte[][]? CommandFor(byte[] key, long expiryMs, byte[] payload)
     {
-        if (HasExpired(expiryMs)) return null;
+        if (HasExpired(key, expiryMs)) return null;
         byte[][] command = expiryMs < 0 ? [Restore, key, Forever, payload]
             : IsOfDump ? [Restore, key, .. Words($"{expiryMs}"), payload, Absolute] : [Restore, key, .. Words($"{expiryMs}"), payload];
         return request.Replace ? [.. command, Replace] : command;
@@ -146,11 +153,27 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     }
 
     /// <summary>Also counts such a key. To RESTORE, 0 would mean that it never expires.</summary>
-    internal bool HasExpired(long expiryMs)
+    internal bool HasExpired(ReadOnlySpan<byte> key, long expiryMs)
     {
-        bool hasExpired = expiryMs is 0 or -2 || _clock?.HasPassed(expiryMs) == true;
-        if (hasExpired) ExpiredCount++;
-        return hasExpired;
+        if (expiryMs is not (0 or -2) && _clock?.HasPassed(expiryMs) != true) return false;
+        ExpiredCount++;
+        OnExpiration?.Invoke(key.ToArray());
+        return true;
+    }
+
+    /// <summary>Whether values of this size may be sent; false after an error, which is printed.</summary>
+    internal bool HasRoom(ClusterNode target, long bytes)
+    {
+        if (!AvoidsEviction || _neverEvicting.Contains(target)) return true;
+        if (!target.Ask(out Reply memory, "INFO", "memory")) return false;
+        long limitBytes = InfoText.Number(memory.Text, "maxmemory");
+        long usedBytes = InfoText.Number(memory.Text, "used_memory") - InfoText.Number(memory.Text, "mem_not_counted_for_evict");
+        if (limitBytes == 0 || InfoText.Field(memory.Text, "maxmemory_policy") == "noeviction") return _neverEvicting.Add(target);
+        // For a moment, the node has both the requests and their values.
+        if (usedBytes + (2 * bytes) <= limitBytes) return true;
+        IsOutOfMemory = true;
+        log.Bad($"Node {target.Address} is close to its maxmemory, and would evict keys that may be newer than the backup.");
+        return false;
     }
 
     private bool WarnOfSplitRules(ClusterNode source)
@@ -172,14 +195,17 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     private bool Transfer(Route route, IEnumerable<(byte[] Key, long Bytes)> values)
     {
         ILookup<bool, (byte[] Key, long Bytes)> byIsLarge = values.ToLookup(static value => value.Bytes > ValueParts.WholeBytes);
-        foreach (byte[][] batch in byIsLarge[false].Select(static value => value.Key).Chunk(Math.Max(1, request.Pipeline)))
+        foreach ((byte[] Key, long Bytes)[] some in byIsLarge[false].Chunk(Math.Max(1, request.Pipeline)))
         {
+            byte[][] batch = Array.ConvertAll(some, static value => value.Key);
+            if (!HasRoom(route.Target, some.Sum(static value => value.Bytes))) return false;
             if (!(Moves ? Move(route, batch) : Copy(route, batch)) || Evicts(route)) return false;
             Advance(batch.Length);
         }
 
         foreach ((byte[] key, long bytes) in byIsLarge[true])
         {
+            if (!HasRoom(route.Target, bytes)) return false;
             // A payload can be larger than its value in memory.
             bool isDone = !Moves ? Copy(route, [key])
                 : bytes > ValueParts.LimitOf(route.Target) / 2 ? CopyAndDelete(route, key) : Move(route, [key]);
@@ -241,7 +267,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         bool mayMigrate = keys.Length == 1 && route.SendsParts && request.Credentials.Tls is null;
         if (source.CallAll(questions, error => mayMigrate && error.StartsWith("ERR "u8)) is not { } values) return false;
         if (values.Exists(static value => value.IsError))
-            return (!values[1].IsError && HasExpired(values[1].Integer)) || Migrate(route, keys);
+            return (!values[1].IsError && HasExpired(keys[0], values[1].Integer)) || Migrate(route, keys);
         // The key may have expired before either question.
         List<byte[][]> commands = [.. keys.Zip(values.Chunk(2)).Where(static it => !it.Second[0].IsNull)
             .Select(it => CommandFor(it.First, it.Second[1].Integer, it.Second[0].Bytes)).OfType<byte[][]>()];

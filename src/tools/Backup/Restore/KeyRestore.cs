@@ -25,6 +25,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
     {
         KeepsExisting = Resumes || request.OnlyMissing || request.OnlyRegrouped,
         IsOfDump = true,
+        AvoidsEviction = request is { KeepConflicts: true, AllowEviction: false },
         BeforeBatch = () => attempt.Enter(RestoreStage.Keys),
     };
 
@@ -34,7 +35,8 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
 
     private RestoredLosses Losses => field ??= new RestoredLosses(request, log, _groups);
 
-    private ConflictKeeper? Conflicts => field ??= request.KeepConflicts ? new ConflictKeeper(request, attempt, _groups, log) : null;
+    private ConflictKeeper? Conflicts =>
+        field ??= request.KeepConflicts ? new ConflictKeeper(request, attempt, _groups, source.Replay?.Stamp, log) : null;
 
     public Plan? MakePlan()
     {
@@ -65,7 +67,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
     {
         long evicted = attempt.CountEvictions();
         var report = new KeyRestoreReport(request, source, attempt, Import, log);
-        if (!areStepsDone) return report.OfFailure(evicted);
+        if (!areStepsDone) return report.OfFailure(evicted, Conflicts);
         Marker.Delete();
         if (request is { OnlyMissing: false, OnlySlots: null, Databases: null }) OpenKeyMove.CloseKeys(_map, log);
         OpenKeyMove.Warn(_map, log);
@@ -166,8 +168,17 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         else if (part.Index == 0) Import.Advance = new Progress(log, "keys of this file", part.DumpKeyCount).Advance;
         attempt.Enter(RestoreStage.Keys);
         bool isDefined = dump.HasDefinitions ? Definitions.TakeFrom(part.Server) : SearchDefinitions.DropFrom(part.Server);
-        return isDefined && (Conflicts is null ? Import.Run(part.Server, part.Databases, Marker)
+        return isDefined && (request.Exact ? part.Databases.TrueForAll(database => CopyExactly(part.Server, database))
+            : Conflicts is null ? Import.Run(part.Server, part.Databases, Marker)
             : part.Databases.TrueForAll(database => Conflicts.Copy(Import, part.Server, database, Marker)));
+    }
+
+    // A key that has expired since the later keys were deleted overwrites nothing, so the cluster may still have a later value.
+    private bool CopyExactly(ClusterNode server, int database)
+    {
+        List<SourceKey> expired = [];
+        Import.OnExpiration = key => expired.Add(new SourceKey(database, key));
+        return Import.Run(server, [database], Marker) && LaterKeys.Delete(expired, attempt, _groups);
     }
 
     private Func<ReadOnlySpan<byte>, bool> Selection(KeyGroups saved)

@@ -51,10 +51,12 @@ internal sealed class KeyRestoreReport(
         return attempt.Finish($"Restored {count} keys from {path}{conflicts?.Summary}", isEmpty: count == 0);
     }
 
-    public RestoreResult OfFailure(long evicted)
+    public RestoreResult OfFailure(long evicted, ConflictKeeper? conflicts)
     {
+        bool isFull = import.IsOutOfMemory || conflicts?.IsOutOfMemory == true;
+        if (isFull) conflicts?.WarnOfMemory();
         if (import.FoundExisting) ReportExistingKey();
-        if (!import.FoundExisting && (import.KeyCount > 0 || import.IsOutOfMemory)) ReportPart(evicted);
+        if (!import.FoundExisting && (import.KeyCount > 0 || isFull)) ReportPart(evicted, isFull);
         else attempt.AdviseAfterLoss();
         // After any other error, it is unknown what has become of the last batch.
         bool isRefused = (import.FoundExisting || import.IsOutOfMemory) && !attempt.WasInterrupted && import.KeyCount == import.KeptCount;
@@ -68,13 +70,13 @@ internal sealed class KeyRestoreReport(
             + $"After the loss of a shard, also name its slots with {log.Option("only-slots")}, so that other shards do not get deleted "
             + $"keys back. {log.Option("replace")} overwrites such keys, and so undoes all writes to them since the backup.");
 
-    private void ReportPart(long evicted)
+    private void ReportPart(long evicted, bool isFull)
     {
         long count = import.KeyCount - import.ParkedCount - KeptCount;
         log.Report.Results.Add([("keys", count)]);
         log.Bad($"[ERR] The restore is partial: {count} keys have arrived"
             + (evicted > 0 ? $", and the cluster has evicted {evicted} keys meanwhile. " : ". ")
-            + (import.IsOutOfMemory ? $"{import.MemoryAdvice}." : "Mend the error above.")
+            + (isFull ? $"{import.MemoryAdvice}." : "Mend the error above.")
             + $" Then this copies the rest:\n{attempt.Advice.SameKeysWith(ContinuingOption)}{attempt.Advice.PutBack}"
             + (request.WithSettings ? $" {log.Option("with-settings")}" : ""));
     }

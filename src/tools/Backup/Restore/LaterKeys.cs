@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
@@ -16,10 +17,10 @@ internal sealed class LaterKeys(ClusterRequest request, RestoreSource source, Re
     private const int ExampleCount = 5, DeletedAtOnce = 10_000;
 
     /// <summary>Deletes keys in batches; false after an error, which is printed.</summary>
-    public static bool Delete(KeyList later, RestoreAttempt attempt, KeyGroups groups)
+    public static bool Delete(IEnumerable<SourceKey> later, RestoreAttempt attempt, KeyGroups groups)
     {
         ClusterNode?[] owners = attempt.Map.Owners();
-        return later.Read().Chunk(DeletedAtOnce)
+        return later.Chunk(DeletedAtOnce)
             .SelectMany(page => page.GroupBy(key => (Owner: owners[groups.SlotOf(key.Name).Value]!, key.Database)))
             .All(keys =>
             {
@@ -56,7 +57,7 @@ internal sealed class LaterKeys(ClusterRequest request, RestoreSource source, Re
 
     private bool DeleteAndCount(KeyList later)
     {
-        if (!Delete(later, attempt, groups)) return false;
+        if (!Delete(later.Read(), attempt, groups)) return false;
         log.Line($"Deleted {later.Count} keys that the backup lacks.");
         return true;
     }

@@ -35,7 +35,8 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
 
     private KeyList Equal => field ??= new KeyList(NewFile);
 
-    private ConflictKeeper? Conflicts => field ??= request.KeepConflicts ? new ConflictKeeper(request, attempt, _groups, log) : null;
+    private ConflictKeeper? Conflicts =>
+        field ??= request.KeepConflicts ? new ConflictKeeper(request, attempt, _groups, backup.Replay?.Stamp, log) : null;
 
     private bool SkipsExisting => request is { OnlyMissing: true, KeepConflicts: false };
 
@@ -262,7 +263,7 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
         });
     }
 
-    private bool Delete(KeyList later) => LaterKeys.Delete(later, attempt, _groups);
+    private bool Delete(KeyList later) => LaterKeys.Delete(later.Read(), attempt, _groups);
 
     /// <summary>A number of keys, and the first of them.</summary>
     private sealed class Tally
