@@ -35,6 +35,7 @@ internal enum Plant
     UnfencedManager,
     UnsyncedSecret,
     RestoreWithoutExpirations,
+    RestoreWithoutPause,
 }
 
 /// <summary>A life as data. Each episode and fault has its own seed, so it makes the same choices when others are left out.</summary>

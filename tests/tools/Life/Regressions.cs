@@ -59,6 +59,8 @@ internal static class Regressions
         new("switch-during-restore", SingleShard("SwitchDuringRestore"), ManagedEvent.CommandsOverlapped),
         new("rotation-during-switch", SingleShard("RotationDuringSwitch"), ManagedEvent.CommandsOverlapped),
         new("drain-during-rotation", SingleShard("DrainDuringRotation"), ManagedEvent.CommandsOverlapped),
+        new("last-server", Sharded("RecoverLastServer --with All"), LifeEvent.LossForgiven),
+        new("unpaused-restore", SingleShard("RestoreAfterFlush --plant RestoreWithoutPause"), Rule.NoLoss),
         new("unfenced-manager", Sharded("TwoManagers --plant UnfencedManager"), Rule.NoDestruction),
         new("unsynced-secret", Sharded("RotateSecrets,RotateSecrets+Blackout --plant UnsyncedSecret"), Rule.NoDeadEnd),
         new("single-shard",

@@ -37,8 +37,9 @@ internal static class Disasters
         }
 
         Ambient.Sleep(NoticeMs);
-        life.ForgiveLoss(Math.Max(copiedMs, StampOfStandby(life)));
-        life.ForgiveLoss(savedMs, uncopied, () => survivor.Nodes[0]);
+        long standbyMs = StampOfStandby(life);
+        life.ForgiveLoss(Math.Max(copiedMs, standbyMs));
+        life.ForgiveLoss(Math.Max(savedMs, standbyMs), uncopied, () => survivor.Nodes[0]);
         RequireWritable(life, life.Operator.Achieve(region, "recover --catch-up --yes"));
         while (region.Members.Length < ClusterGoal.FewestMachines) MachineChanges.Enter(life, region.Add());
         foreach (Server server in lost) MachineChanges.DeclareLost(life, server);

@@ -19,6 +19,10 @@ internal static partial class PlantedFaults
                 tool.AlterSent = static bytes =>
                     Encoding.Latin1.GetBytes(RestoredExpiration().Replace(Encoding.Latin1.GetString(bytes), "${start}$$1\r\n0"));
                 break;
+            case (Plant.RestoreWithoutPause, ["restore" or "service", ..]):
+                tool.AlterSent = static bytes =>
+                    Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(bytes).Replace("clients-paused", "clients-served"));
+                break;
         }
     }
 
