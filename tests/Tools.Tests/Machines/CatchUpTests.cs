@@ -267,6 +267,29 @@ public sealed class CatchUpTests
         Assert.Equal((true, false), (plan.Contains("may have newer data"), hasAskedForRecords));
     });
 
+    [Theory, Trait("stage", "soak")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Promote_names_the_last_machine_of_its_source_if_that_has_the_newest_data(bool hasRestarted) => Play(machines =>
+    {
+        const string Advice = "run 'hexad recover --catch-up' on 10.1.0.3";
+        Form(machines, SingleShard);
+        FormRegion(machines, West, $"create --standby-of {machines.Type(1, "token")}");
+        Ambient.Sleep(15_000);
+        for (int number = West; number < West + 3; number++) machines.Reboot(number);
+        WriteNewer(machines);
+        machines.World.Buckets["backups"].Fault = BucketFault.Unavailable;
+        Call(machines, "set latest 1");
+        Ambient.Sleep(2000);
+        for (int number = 1; number < (hasRestarted ? West : Survivor); number++) machines.Reboot(number);
+        machines.World.Buckets["backups"].Fault = BucketFault.None;
+        Start(machines, hasRestarted ? [Survivor, 4, 5, 6] : [4, 5, 6]);
+        Assert.Matches($"(?s)The newest data is in the region.*{Advice}.*caught up with the backup",
+            machines.Type(West, "promote --catch-up --dry-run"));
+        machines.Type(Survivor, Recover);
+        Assert.Equal("1", machines.Type(Survivor, "cli -e get latest"));
+    });
+
     private static HashSet<string> HostsDialedByWorker(SimulatedMachines machines, string command)
     {
         HashSet<string> hosts = [];

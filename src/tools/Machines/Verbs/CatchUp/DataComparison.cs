@@ -21,7 +21,7 @@ internal sealed class DataComparison(IReadOnlyList<CopyPosition> copies, IReadOn
     /// <summary>Null if no source continues a copy.</summary>
     public CatchUpOrder? OrderFor(OperationKind kind)
     {
-        SourceReach[] newer = [.. Ranking.Where(it => Behind(it).Length > 0)];
+        SourceReach[] newer = [.. Ranking.Where(it => it.Obstacle is null && Behind(it).Length > 0)];
         if (newer is not [var newest, ..]) return null;
         CopyPosition[] behind = Behind(newest);
         var joined = new CopyPosition(
@@ -54,6 +54,8 @@ internal sealed class DataComparison(IReadOnlyList<CopyPosition> copies, IReadOn
     {
         foreach (CopyPosition copy in copies.Where(copy => copy.Era == 0 || copy.Era != _era))
             yield return $"The surviving copy{OfSlots(copy)} has no position in the present log of changes, so it cannot catch up.";
+        if (Ranking is [{ Obstacle: { } obstacle } newest, ..])
+            yield return $"No catch-up takes the newest data from {newest.Source.Title}. {obstacle}";
         foreach (SourceReach reach in sources)
         {
             string title = reach.Source.Title;

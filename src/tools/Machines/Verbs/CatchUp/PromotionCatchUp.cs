@@ -4,7 +4,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>Compares a standby with the backup of its source, and with the other standbys.</summary>
+/// <summary>Compares a standby with what is left of its source, with its backup, and with the other standbys.</summary>
 internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles)
 {
     private const int AnswerMs = 3000;
@@ -35,7 +35,11 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles)
         SourceSurvey survey = _offer.NewSurvey();
         if (source is not null && roles.ProfileOf(source).BackupPlace is { } place) survey.AddBackup(place, source.Id);
         foreach (KnownRegion other in roles.Others.Where(other => other != source)) survey.AddRegion(other);
-        _order = _offer.Compare([CopyPosition.Of(status)], survey.Await());
+        var copy = CopyPosition.Of(status);
+        // A node that has restarted alone shows its position, but not the facts by which a region counts as answering.
+        if (source is not null && roles.StatusOf(source) is null)
+            survey.AddStoppedSource(source, [.. source.FirstNodes(), .. roles.NodesOf(source)], copy);
+        _order = _offer.Compare([copy], survey.Await());
         if (_order is not null && !IsOwnRegion)
             throw new MachineException($"Nothing was changed. To catch up, run this command on {roles.NodeOf(roles.Subject).Host}.");
     }

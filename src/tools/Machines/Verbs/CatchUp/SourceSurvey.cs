@@ -14,6 +14,9 @@ internal sealed record SourceReach(DataSource Source, (long Era, long Stamp)[] E
     /// <summary>Why it cannot be compared; null if it can.</summary>
     public string? Fault { get; init; }
 
+    /// <summary>Why no catch-up can take its data, and how to keep that; null if one can.</summary>
+    public string? Obstacle { get; init; }
+
     /// <summary>0 if it has nothing of that era.</summary>
     public long StampIn(long era) => Array.Find(Ends, end => end.Era == era).Stamp;
 }
@@ -22,6 +25,9 @@ internal sealed record SourceReach(DataSource Source, (long Era, long Stamp)[] E
 internal sealed class SourceSurvey(CommandLine line, Func<BucketOptions> access)
 {
     public const int TimeoutMs = 5000;
+
+    // A promotion waits this long for a source that is lost.
+    private const int StoppedSourceMs = 1500;
 
     private readonly List<(DataSource Source, Task<SourceReach> Reach)> _asked = [];
 
@@ -47,11 +53,34 @@ internal sealed class SourceSurvey(CommandLine line, Func<BucketOptions> access)
         });
     }
 
+    /// <summary>What is left of a standby's source. It counts only with writes that the standby lacks.</summary>
+    public void AddStoppedSource(KnownRegion region, Endpoint[] nodes, CopyPosition standby)
+    {
+        var source = DataSource.Of(region);
+        Add(source, () =>
+        {
+            (string Host, long Stamp)[] newer =
+            [
+                .. from answer in QuickCalls.Ask(line.Machine, nodes, StoppedSourceMs, ["INFO", "changes"])
+                   let copy = CopyPosition.Of(standby.Slots, new InfoFields(answer.Value[0].Text))
+                   where copy.Era == standby.Era && copy.Written > standby.Stamp
+                   orderby copy.Written descending
+                   select (answer.Key.Host, copy.Written),
+            ];
+            return newer is not [var newest, ..] ? new(source, []) : new(source, [(standby.Era, newest.Stamp)])
+            {
+                Obstacle = "Not all its shards serve. To keep that data, do not promote this standby, but run "
+                    + $"'hexad {MachineVerbs.Recover} {MachineVerbs.CatchUp}' on {newest.Host}.",
+            };
+        });
+    }
+
     public List<SourceReach> Await()
     {
         Ambient.Wait(Task.WhenAll(_asked.Select(static it => it.Reach)), TimeoutMs);
-        return _asked.ConvertAll(static it => it.Reach.IsCompleted ? Ambient.ResultOf(it.Reach)
+        List<SourceReach> reaches = _asked.ConvertAll(static it => it.Reach.IsCompleted ? Ambient.ResultOf(it.Reach)
             : new SourceReach(it.Source, []) { Fault = $"It has not answered within {TimeoutMs / 1000} seconds." });
+        return reaches.FindAll(static it => it is not { Source.Kind: SourceKind.Region, Ends: [], Fault: null });
     }
 
     private void Add(DataSource source, Func<SourceReach> ask) => _asked.Add((source, Ambient.Start(() =>
