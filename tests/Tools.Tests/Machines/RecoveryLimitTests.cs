@@ -50,7 +50,7 @@ public sealed class RecoveryLimitTests
         Exhaust(machines, 1);
         Lose(machines, 2);
         machines.Type(4, $"join {machines.Type(3, "token")}");
-        machines.Type(3, "drain 10.1.0.2 --lost");
+        Assert.Matches($"(?s){Refused}.*Backup: ", machines.Type(3, "drain 10.1.0.2 --lost"));
         Ambient.Sleep(UploadMs);
         Lose(machines, 1, 4);
         string output = machines.Type(3, "recover --yes");
@@ -85,7 +85,9 @@ public sealed class RecoveryLimitTests
         machines[4].Disk.Place("/keys/backup.key", Encoding.UTF8.GetBytes(machines.FileOn(1, "secrets/backup.key")!));
         Lose(machines, 1, 2, 3);
         machines.Type(4, $"create --from-backup {bucket} --key-file /keys/backup.key --node-memory 100mb");
-        foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
+        machines.Type(5, $"join {machines.Type(4, "token")}");
+        output = machines.Type(6, $"join {machines.Type(4, "token")}");
+        Assert.All([Refused, "min-replicas-to-write", "Backup: none"], text => Assert.Contains(text, output));
         Assert.Equal("10", machines.Type(4, "cli -e get price"));
         Assert.Contains("min-replicas-to-write", machines.Type(4, "status", exitCode: 1));
     });

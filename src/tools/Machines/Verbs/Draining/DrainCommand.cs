@@ -68,6 +68,7 @@ internal static class DrainCommand
             : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
         line.Print(ConnectCommand.StaleListNotice(line, name));
         if (uploads && !isLost) line.Print("It has written the backup, so first wait until 'hexad status' is OK on another machine.");
+        if (isLost) RecoveryCheck.Run(line);
         return 0;
     }
 

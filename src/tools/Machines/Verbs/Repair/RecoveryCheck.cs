@@ -8,8 +8,8 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>
-/// The last step of <c>restore</c>, <c>recover</c>, <c>promote</c> and <c>switch</c>: it reports whether a client's write would be
-/// accepted, and whether it would be backed up. It writes nothing, and does not wait for nodes that the cluster has given up.
+/// The last step of each recovery: it reports whether a client's write would be accepted, and whether it would be backed up.
+/// It writes nothing, and does not wait for nodes that the cluster has given up.
 /// </summary>
 internal static class RecoveryCheck
 {

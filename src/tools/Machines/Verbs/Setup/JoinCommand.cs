@@ -88,6 +88,8 @@ internal sealed class JoinCommand(CommandLine line)
 
         foreach (string silent in isMember ? _silentMachines : [])
             line.Print($"If {silent} is gone for good, take it out next: {line.Typed($"drain {silent} --lost")}");
+        // The last join ends a rebuild from a backup, whose options may refuse writes.
+        if (isMember && !_wasSetUp && _silentMachines is [] && Origin.Of(Machine) is not null) RecoveryCheck.Run(line);
         if (_silentMachines.Length > 0 || machineCount <= ClusterGoal.FewestMachines) return;
         line.Print("The cluster stays a single shard, and holds as much as before. A machine without a copy is a spare: it serves\n"
             + $"clients, and takes the copy of one that is lost or drained. To take a machine out: {line.Typed("drain ADDRESS")}");
