@@ -249,6 +249,20 @@ public sealed class RecoverTests : IDisposable
         Assert.Equal((expectedPolls, expectedPolls < 3), (polls, output.Contains($"former owner: {_c.Address}", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void A_node_that_stays_down_fails_the_recovery_unless_it_is_a_spare(bool isSpare, int expectedCode)
+    {
+        var spare = new ScriptedNode('d', "");
+        _cluster.Dispose();
+        using var larger = new ScriptedCluster(_dead, _b, _c, spare);
+        ScriptedNode down = isSpare ? spare : _c;
+        down.Replies["CLUSTER INFO"] = Bulk("cluster_state:fail\r\n");
+        (int code, string output) = Recover("yes");
+        Assert.True(code == expectedCode && output.Contains($"accept no commands: {down.Address}", StringComparison.Ordinal), output);
+    }
+
     private void AssertRefused(string reason, (int Code, string Output) run)
     {
         Assert.True(run.Code == 1 && run.Output.Contains(reason, StringComparison.Ordinal), run.Output);

@@ -205,7 +205,13 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         foreach (string line in _afterwards) log.Line(line);
         if (_plan.Incidents.Any(static incident => incident.IsFault))
             return log.Fail("The cluster needs what is described above. Run this command again afterwards.");
-        if (_plan.Down.Count > 0)
+        // Spares need a majority of the cluster's voters. Lost spares may be among those, and no takeover gives them up.
+        if (_sent.Count > 0 && _plan.Down.Count > 0 && _poll.Nodes.TrueForAll(static node => !node.IsDown || IsSpare(node)))
+        {
+            log.Warn($"[WARNING] These spares accept no commands: {string.Join(", ", _plan.Down)}. "
+                + "Start the lost nodes, or take them out of the cluster.");
+        }
+        else if (_plan.Down.Count > 0)
         {
             return log.Fail($"Every slot has a primary, but these nodes accept no commands: {string.Join(", ", _plan.Down)}. To see why: "
                 + log.Commands.Tool($"doctor {_poll.Nodes[0].Address}"));
@@ -220,6 +226,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             : "[OK] All shards serve." + (hasKept ? "" : " There is nothing to recover."));
         return 0;
     }
+
+    private static bool IsSpare(ObservedNode node) => node is { Serves: false, IsMember: false, Self.IsSlave: false };
 
     private int Unreachable() => log.Fail(NodeFindings.IsBusy(_poll.Fault) ? NodeFindings.Busy($"{_first}").ToLine()
         : _poll.IsFirstRunning ? $"Node {_first}: {_poll.Fault}"
