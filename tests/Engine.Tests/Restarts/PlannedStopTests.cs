@@ -73,6 +73,28 @@ public sealed class PlannedStopTests
     }
 
     [Theory]
+    [InlineData(false, 0)]
+    [InlineData(false, 1)]
+    [InlineData(true, 0, Traits = ["stage", "soak"])]
+    [InlineData(true, 1)]
+    public void A_slow_worker_can_record_its_job_before_its_node_stops(bool isSharded, int entry)
+    {
+        var scene = new RestartScene(isSharded);
+        NetClient recorder = scene.Connect(entry, machine: 3);
+        Assert.Equal(":1", scene.Ask(recorder, "RPUSH b job"));
+        Assert.EndsWith("job", scene.Ask(scene.Connect(entry, machine: 2), "BLPOP b 0"));
+        long recordsAtMs = scene.Net.NowMs + 400;
+        scene.Load = () =>
+        {
+            if (scene.Net.NowMs < recordsAtMs) return;
+            scene.Load = null;
+            if (scene[entry].IsUp && !recorder.HasEnded) recorder.Post("SET {b}unacked job");
+        };
+        scene.Restart(entry);
+        Assert.Equal(("$3 job", ":0"), (scene.Ask(2, "GET {b}unacked"), scene.Ask(2, "LLEN b")));
+    }
+
+    [Theory]
     [InlineData(1, ":0")]
     [InlineData(5, ":3")]
     public void A_late_report_that_a_restarted_replica_is_down_counts_only_if_it_has_workers_or_is_silent(int entry, string length)

@@ -34,9 +34,6 @@ public sealed class PlannedStops : IModule, IPlannedStops
     private const string HandOverTopic = "stop.hand-over", ExitTopic = "stop.exit";
     private const int PollMs = 2, RepliesMs = 300, ResponseMs = RepliesMs + 100;
 
-    // Celery and RQ record a job with further commands before they run it, and drop it if those fail.
-    private const int RecordingMs = 30;
-
     // Pops go on after these times if the announced change has not come.
     private const int HandOverMs = 1000, ExitMs = 2000;
 
@@ -100,7 +97,7 @@ public sealed class PlannedStops : IModule, IPlannedStops
         if (_handOver != Stage.None) return _handOver == Stage.Ready;
         _handOver = Stage.Preparing;
         Func<bool> haveAllResponded = _port is null ? static () => true : NotifyAll(HandOverTopic, ArrivalMs);
-        Await(() => TrySettle(static _ => true) && haveAllResponded() && !_scripts.IsSending, ArrivalMs, () =>
+        Await(() => TrySettle(static _ => true, ArrivalMs) && haveAllResponded() && !_scripts.IsSending, ArrivalMs, () =>
         {
             _handOver = Stage.Ready;
             LogDoubt(static _ => true, "this node hands over");
@@ -174,7 +171,7 @@ public sealed class PlannedStops : IModule, IPlannedStops
             _exiting.Remove(node);
             ResumePops();
         });
-        Await(() => TrySettle(PassesNode) && _port is not { Attempts.AnyRunsForLeavingClient: true }, arrivalMs, () =>
+        Await(() => TrySettle(PassesNode, arrivalMs) && _port is not { Attempts.AnyRunsForLeavingClient: true }, arrivalMs, () =>
         {
             LogDoubt(PassesNode, $"{node.Address}:{node.Port} stops");
             _taken.PutBackSoon(PassesNode);
@@ -198,11 +195,13 @@ public sealed class PlannedStops : IModule, IPlannedStops
     }
 
     // Returns whether no element is left that is worth waiting for.
-    private bool TrySettle(Func<TakenElement, bool> isConcerned)
+    private bool TrySettle(Func<TakenElement, bool> isConcerned, int arrivalMs)
     {
         if (!_calls.IsServing) return true;
+        // Celery and RQ record a job with further commands before they run it, and drop it if those fail. A busy machine delays them.
+        int recordingMs = arrivalMs / 4;
         _taken.SettleArrived(element =>
-            isConcerned(element) && _arrivals.HasArrived(element) && _node.Now.Monotonic - element.SentAt >= RecordingMs);
+            isConcerned(element) && _arrivals.HasArrived(element) && _node.Now.Monotonic - element.SentAt >= recordingMs);
         return !_taken.HandedOut.Where(isConcerned).Any(Arrivals.IsProvable);
     }
 
