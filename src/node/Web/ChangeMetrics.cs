@@ -19,7 +19,7 @@ internal static class ChangeMetrics
     /// <summary>Adds a line, whose name is given without <c>facts_</c>.</summary>
     public static void AddFact(Exposition page, string field, string value)
     {
-        if (field is "shared_settings" or "readers" or "operations_failed") page.Add($"hexad_facts_{field}", value);
+        if (field is "shared_settings" or "readers" or "operations_failed" or "clients_paused") page.Add($"hexad_facts_{field}", value);
         else if (field is "role") page.Add("hexad_facts_role", "1", (field, value));
         else if (field.Split('_') is ["manager", ("phase" or "code") and var label]) page.Add($"hexad_facts_{field}", "1", (label, value));
         else if (field.Split('_') is ["backup", .., "ms"]) page.Add($"hexad_facts_{field[..^"ms".Length]}seconds", Seconds(value));

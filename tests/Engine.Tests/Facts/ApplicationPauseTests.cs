@@ -117,6 +117,7 @@ public sealed class ApplicationPauseTests
         _region.Net.Run(2000);
         string expected = stage == PauseStage.None ? "0" : "1";
         Assert.All(_region.Hosts, host => Assert.Equal(expected, _region.Info(host, "clients_paused", "facts")));
+        Assert.All(_region.Hosts, host => Assert.Contains($"\nhexad_facts_clients_paused {expected}\n", host.Node.Web.Metrics()));
     }
 
     private NetClient Begin(int node, params string[] lines)
