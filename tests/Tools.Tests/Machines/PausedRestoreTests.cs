@@ -81,6 +81,19 @@ public sealed class PausedRestoreTests
     });
 
     [Fact, Trait("stage", "soak")]
+    public void The_command_that_continues_a_restore_is_not_warned_of_that_restore() => Play(machines =>
+    {
+        RestoreScene scene = Flushed(machines);
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients");
+        scene.SetAll("other");
+        scene.Release();
+        AssertExit(1, verb);
+        scene.AwaitFailure(3);
+        Assert.DoesNotContain("does not go on by itself", machines.Type(1, $"{scene.Restore} --merge --yes"));
+        machines.Type(3, "status --wait");
+    });
+
+    [Fact, Trait("stage", "soak")]
     public void A_restore_that_fails_before_its_first_write_resumes_applications() => Play(machines =>
     {
         RestoreScene scene = Flushed(machines);

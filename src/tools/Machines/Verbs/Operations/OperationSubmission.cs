@@ -34,7 +34,7 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
     {
         Heartbeats = _heartbeats,
         Others = seen => seen.Recorded.Exists(it => it.IsRepeatedBy(wanted) && !_heartbeats.NeedsOperator(it)) ? []
-            : seen.Unfinished.Where(it => !it.IsRepeatedBy(wanted) || !seen.Recorded.Exists(own => own.Id == it.Id)),
+            : seen.Unfinished.Where(it => !IsResumed(it) || !seen.Recorded.Exists(own => own.Id == it.Id)),
     };
 
     /// <summary>Waits or asks until nothing is in the way; false if the cluster commits nothing.</summary>
@@ -54,7 +54,7 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
     public (SubmissionOutcome, Operation) Submit(Operation? abandoned)
     {
         OperationObservation observation = _observation!;
-        Operation? former = observation.Recorded.FindLast(it => it.Id == wanted.Id || it.IsRepeatedBy(wanted));
+        Operation? former = observation.Recorded.FindLast(IsResumed);
         if (former is not null && !_heartbeats.NeedsOperator(former) && former.RenewedUnixMs != abandoned?.RenewedUnixMs)
             return (SubmissionOutcome.Attached, former);
 
@@ -62,6 +62,8 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
         if (_refusalCount == MaxRefusals || !observation.HasRoomFor(next)) return (SubmissionOutcome.Unstorable, next);
         return (TryStore(observation, next) ? SubmissionOutcome.Stored : SubmissionOutcome.Overtaken, next);
     }
+
+    private bool IsResumed(Operation stored) => stored.Id == wanted.Id || stored.IsRepeatedBy(wanted);
 
     // What the verb has made of the record counts, unless a worker has stored more since.
     private Operation Resuming(Operation? former) =>
