@@ -147,7 +147,9 @@ public sealed class CatchUpTests
         Form(machines, SingleShard);
         Call(machines, "config set min-replicas-to-write 1");
         LoseTheNewerCopies(machines);
-        Assert.Contains("min-replicas-to-write 0", machines.Type(Survivor, Recover, exitCode: 1));
+        string refusal = machines.Type(Survivor, Recover, exitCode: 1);
+        Assert.Contains("min-replicas-to-write 0", refusal);
+        Assert.Contains("To go on: hexad recover --catch-up", refusal);
         Assert.Matches("(?s)because of min-replicas.*To go on: hexad recover --catch-up", machines.Type(Survivor, "status", exitCode: 1));
         machines.Type(Survivor, "cli -e config set min-replicas-to-write 0");
         machines.Type(Survivor, Recover);
@@ -201,6 +203,25 @@ public sealed class CatchUpTests
         machines.Type(Survivor, "cli -e config set min-replicas-to-write 0");
         machines.Type(Survivor, Recover);
         Assert.Equal(("default hexad hired shop", "default hexad hired store"), (meanwhile, UsersOfSurvivor(machines)));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_user_that_the_backup_has_never_seen_is_named_with_the_command_that_revokes_it() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        Ambient.Sleep(UploadMs);
+        Call(machines, "acl setuser brief on >brief");
+        Ambient.Sleep(200);
+        machines.Reboot(Survivor);
+        Call(machines, "acl deluser brief", "set later 1");
+        Ambient.Sleep(UploadMs);
+        machines.Reboot(1);
+        machines.Reboot(2);
+        Start(machines, Survivor);
+        // With other seeds, the backup may read the users in between. The catch-up then deletes this one itself.
+        string output = machines.Type(Survivor, Recover);
+        if (!output.Contains("brief (deleted)")) machines.Type(Survivor, Regex.Match(output, "cli acl deluser brief").Value);
+        Assert.Equal("default former hexad shop", UsersOfSurvivor(machines));
     });
 
     [Fact, Trait("stage", "soak")]

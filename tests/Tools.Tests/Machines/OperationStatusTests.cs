@@ -43,4 +43,8 @@ public sealed class OperationStatusTests
     [InlineData(OperationState.Done, "done")]
     public void Only_running_work_has_time_left(OperationState state, string text) =>
         Assert.Equal($"restore 1 on a: {text}", new OperationStatus(Restore with { State = state }, 1).Summary);
+
+    [Fact]
+    public void Completed_work_shows_no_stage() =>
+        Assert.Equal("restore 1 on a: done", new OperationStatus(Restore.EndedWith(0) with { Progress = "" }, 1).Summary);
 }

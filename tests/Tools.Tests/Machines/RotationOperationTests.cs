@@ -3,6 +3,7 @@ using System.Linq;
 using System.Text;
 
 using Hexad.Client;
+using Hexad.Life;
 using Hexad.Machines;
 
 using Xunit;
@@ -80,6 +81,19 @@ public sealed class RotationOperationTests
         string stored = machines.Type(1, "cli -e -p 6380 cluster facts get operation") + journal;
         Assert.Matches("(?s)kind Rotation.*takes the rotation", stored);
         Assert.All(AllNames.SelectMany(name => Accepted(machines, 2, name)), secret => Assert.DoesNotContain(secret, stored));
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void Status_advises_only_to_wait_for_a_running_rotation() => Play(static machines =>
+    {
+        OperationFaults.Form(machines, SingleShard);
+        PausedWorker paused = BeginUntil(machines, "rotate secrets", 1);
+        VirtualTool status = machines.Begin(2, "status");
+        Assert.True(status.WaitForExit(60_000));
+        Assert.Matches(@"is still accepted\.\s+To wait for the rotation: hexad operations", status.Output);
+        Assert.DoesNotMatch("rotate secrets|mend secrets", status.Output);
+        paused.Resume();
+        AssertExit(0, paused.Terminal);
     });
 
     [Fact, Trait("stage", "soak")]

@@ -18,6 +18,8 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
 
     public string State => Operation.IsAbandoned(UnixMs) ? "abandoned" : Codes.Of(Operation.State);
 
+    public bool IsAdvancing => Operation.IsActive && !IsSilent;
+
     /// <summary>Such as <c>restore 5f3a9c01 on 10.0.0.1: running, 1200 keys</c>.</summary>
     public string Summary => $"{Operation.Title}: {State}{(Detail == "" ? "" : $", {Detail}")}"
         + (Operation.Pause == PauseStage.None ? "" : "; applications are paused");
@@ -35,7 +37,7 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
         ("error", OrNull(Operation.Error)), ("holds_up", HeldUp.Select(Codes.Of)),
     ];
 
-    private string Detail => Operation.Progress == "" ? Operation.Stage : Progress;
+    private string Detail => Operation.State == OperationState.Done ? "" : Operation.Progress == "" ? Operation.Stage : Progress;
 
     // The record keeps the figures of the last heartbeat, such as "95%, 19 of 20 keys, 1 s left".
     private string Progress => Operation.Progress.Split(", ") switch
@@ -46,8 +48,6 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
     };
 
     private bool IsSilent => Operation.IsSilentFor(Operation.SilenceMs, UnixMs);
-
-    private bool IsAdvancing => Operation.IsActive && !IsSilent;
 
     private bool AwaitsOwner => Operation.Place == OperationPlace.OneMachine && IsSilent;
 
@@ -89,6 +89,18 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
             "Their reads and writes wait.",
             "To call it off, and resume them with the data as it is: " + CancelOf(Operation, commands).If(Precondition.Chosen));
 
+    /// <summary>The command that resumes it, and a line break; empty if there is none.</summary>
+    public Remedy WayOn(CommandText commands)
+    {
+        // A client may have written the record, and an operator will paste this.
+        if (Operation.Command.Count == 0 || Operation.Command[0] != ResumingVerb) return "";
+        AdvisedCommand again = commands.ForMachine(Operation.Command[0], [.. Operation.Command.Skip(1).Select(commands.Quoted)])
+            .If(Precondition.Chosen);
+        return Operation.Place == OperationPlace.AnyMachine
+            ? "To go on: " + again + "\n    "
+            : $"To go on, on {Operation.Owner}: " + OnOwner(again) + "\n    ";
+    }
+
     /// <summary>The command that stops an operation, and ends its pause in any state.</summary>
     public static AdvisedCommand CancelOf(Operation operation, CommandText commands) => commands.ForMachine(Verb, operation.Id, "--cancel");
 
@@ -102,17 +114,6 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
         { Place: OperationPlace.OneMachine } => $"Only {Operation.Owner} can run it, and its service does not report.",
         _ => "No machine has taken it over. That needs the shard of slot 0.",
     };
-
-    private Remedy WayOn(CommandText commands)
-    {
-        // A client may have written the record, and an operator will paste this.
-        if (Operation.Command.Count == 0 || Operation.Command[0] != ResumingVerb) return "";
-        AdvisedCommand again = commands.ForMachine(Operation.Command[0], [.. Operation.Command.Skip(1).Select(commands.Quoted)])
-            .If(Precondition.Chosen);
-        return Operation.Place == OperationPlace.AnyMachine
-            ? "To go on: " + again + "\n    "
-            : $"To go on, on {Operation.Owner}: " + OnOwner(again) + "\n    ";
-    }
 
     private Remedy WayWithoutOwner(CommandText commands) =>
         $"To go on, bring {Operation.Owner} back, and run there: "

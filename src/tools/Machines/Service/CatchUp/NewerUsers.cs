@@ -34,10 +34,12 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
         string[] differing = [.. before.Keys.Union(theirs.Keys).Where(it => before.GetValueOrDefault(it) != theirs.GetValueOrDefault(it))];
         if (differing is []) return;
         // A recovery has no baseline that could tell the operator's later changes from those of the source.
-        string[] staying = unixMs <= order.UsersUnixMs || unixMs <= TheftRecord.Of(machine)?.EndUnixMs ? differing
+        bool mayBeOlder = unixMs <= order.UsersUnixMs || unixMs <= TheftRecord.Of(machine)?.EndUnixMs;
+        string[] staying = mayBeOlder ? differing
             : order.Kind == OperationKind.Recovery ? UserDigest.ChangedAmong(differing, firstDigest, UserDigest.Of(own)) : [];
         if (staying is not [])
             log.Warn($"*** These users differ in the source, but may be older there, and stay: {string.Join(", ", staying)}.");
+        if (mayBeOlder) AdviseRevocation([.. staying.Where(own.ContainsKey).Except(theirs.Keys)]);
         if (staying.Length == differing.Length) return;
         foreach (string name in staying)
         {
@@ -47,7 +49,18 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
 
         beforeWrite();
         List<string> changed = new UserFollower(machine.Settings.Cluster, node).Apply(before, theirs, lines);
-        if (changed.Count > 0) log.Line($"These users are now as they were at {log.Commands.Time(unixMs)}: {string.Join(", ", changed)}.");
+        string names = string.Join(", ", changed.Select(name => theirs.ContainsKey(name) ? name : $"{name} (deleted)"));
+        if (changed.Count > 0) log.Line($"These users are now as they were at {log.Commands.Time(unixMs)}: {names}.");
+    }
+
+    // A user that was added and revoked between two readings of the backup looks like one that the backup has yet to see.
+    private void AdviseRevocation(string[] absent)
+    {
+        foreach (string name in absent)
+        {
+            AdvisedCommand delete = log.Commands.ForClientPort("acl", "deluser", log.Commands.Quoted(name));
+            log.Warn($"*** The source lacks the user {name}. If it has been revoked, run: {delete}");
+        }
     }
 
     private static UserBaseline? BaselineOf(NodeSession node) => UserBaseline.Parse(node.Facts.Get(UserBaseline.Entry));

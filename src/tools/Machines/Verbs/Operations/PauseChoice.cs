@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Backup;
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 
@@ -32,7 +33,9 @@ internal sealed class PauseChoice(CommandLine line, NodeSession node, ClusterLog
 
             foreach (Operation operation in known.Where(static it => it.Pause != PauseStage.None))
             {
-                line.Warn($"Applications stay paused until the {operation.Title} is complete. "
+                var status = new OperationStatus(operation, Ambient.UnixMs) { PrintedOn = line.Machine.Settings.Address };
+                string wayOn = operation.State == OperationState.Failed ? status.WayOn(line.Commands).Text : "";
+                line.Warn($"Applications stay paused until the {operation.Title} is complete. {wayOn}"
                     + $"To resume them with the data as it is: {OperationStatus.CancelOf(operation, line.Commands)}");
             }
         }

@@ -97,7 +97,7 @@ internal static class StatusCommand
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToFinding(commands)).OfType<Finding>());
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToPauseFinding(commands)).OfType<Finding>());
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
-            List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets];
+            List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. Beside(operations, ofSecrets, commands)];
             IEnumerable<string> ofOperations = operations.Select(static it => $"Work:     {it.Summary}");
             var observation = new Observation([.. report.Overview(), .. import.Overview, .. ofOperations, ""], findings,
                 report.MayShowHandover || report.MayShowElection(findings))
@@ -166,6 +166,15 @@ internal static class StatusCommand
             FailedCheckEntry = node.Known(FailedCheck.Entry),
             IsStrict = line.Has("--strict"),
         };
+    }
+
+    // A running rotation passes through these states, and their usual remedies would begin another one.
+    private static IEnumerable<Finding> Beside(List<OperationStatus> operations, Finding[] ofSecrets, CommandText commands)
+    {
+        if (operations.Find(static it => it is { Operation.Kind: OperationKind.Rotation, IsAdvancing: true }) is not { } rotation)
+            return ofSecrets;
+        AdvisedCommand watch = commands.ForMachine(OperationStatus.Verb, rotation.Operation.Id).If(Precondition.Chosen);
+        return ofSecrets.Select(found => found with { Remedy = "To wait for the rotation: " + watch });
     }
 
     private static IEnumerable<Finding> OpenRotations(CommandText commands, MachineDirectory machine) =>
