@@ -202,6 +202,23 @@ public sealed class RestoreConflictTests
         Assert.Equal("0", scene.Call("exists small large added"));
     });
 
+    [Fact, Trait("stage", "soak")]
+    public void A_merge_evicts_nothing_for_values_that_compress_well() => Play(static machines =>
+    {
+        const int Count = 60, Bytes = 100_000;
+        var scene = new RestoreScene(machines, isBucket: false);
+        CallAll(scene, $"{Fill("old")}|flushall|{Fill("new")}");
+        long usedBytes = InfoText.Number(scene.Call("info memory"), "used_memory");
+        scene.Call($"config set maxmemory {usedBytes + (Count * Bytes / 2)} maxmemory-policy allkeys-lru");
+        Assert.Contains("Raise maxmemory", machines.Type(1, Merge, exitCode: 1));
+        Assert.Equal(0, InfoText.Number(scene.Call("info stats"), "evicted_keys"));
+        scene.Call($"config set maxmemory {usedBytes + (4 * Count * Bytes)}");
+        machines.Type(1, Merge);
+        Assert.Equal($"{Count}", scene.Call($"exists {string.Join(' ', Enumerable.Range(0, Count).Select(static i => $"old:{i}"))}"));
+
+        static string Fill(string prefix) => string.Join('|', Enumerable.Range(0, Count).Select(i => $"setrange {prefix}:{i} {Bytes} x"));
+    });
+
     [Theory, Trait("stage", "soak")]
     [InlineData("allkeys-lru", true)]
     [InlineData("allkeys-lru", false)]

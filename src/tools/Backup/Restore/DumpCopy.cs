@@ -18,6 +18,9 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
 {
     private const int FirstPageKeys = 10, MaxPageKeys = 8192, PageBytes = 4 << 20;
 
+    // DUMP-SCAN ends a page when its values take this much memory. Their payloads are compressed, and can be far smaller.
+    private const int MaxPageMemoryBytes = 16 << 20;
+
     // The primaries whose replies to their batch of _sent have not been read.
     private readonly List<ClusterNode> _awaited = [];
     private Dictionary<ClusterNode, RestoreBatch> _sent = [], _next = [];
@@ -37,13 +40,15 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
         {
             if (source.ReceiveAll(1) is not [{ Elements: var page }]) return false;
             cursor = page[0].Text;
-            // Large values take the connections for themselves.
-            byte[][] large = LargeKeysOf(page);
-            if (large.Length > 0 && !(Settle() && import.Transfer(source, database, sendsParts: true, large))) return false;
+            if (HasRoomForPage() is not { } hasRoom) return false;
+            // Large values take the connections for themselves. Close to an eviction all do, since their sizes are then looked up.
+            Func<DumpedKey, bool> isMeasured = hasRoom ? static key => IsLarge(key) : static _ => true;
+            byte[][] measured = KeysOf(page, isMeasured);
+            if (measured.Length > 0 && !(Settle() && import.Transfer(source, database, sendsParts: true, measured))) return false;
             if (cursor != "0" && !Request(cursor)) return false;
-            int count = Sort(page);
+            int count = Sort(page, isMeasured);
             if (!Settle() || !Send()) return false;
-            import.Advance(count - large.Length);
+            import.Advance(count - measured.Length);
         }
 
         return true;
@@ -66,25 +71,28 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
 
     private bool Request(string cursor) => source.TrySend(["DEBUG", "DUMP-SCAN", cursor, $"{_pageKeys}"]);
 
-    private byte[][] LargeKeysOf(IReadOnlyList<Reply> page)
+    // Null after an error.
+    private bool? HasRoomForPage() => !import.WatchesMemory ? true : Settle() ? import.FitsEverywhere(MaxPageMemoryBytes) : null;
+
+    private byte[][] KeysOf(IReadOnlyList<Reply> page, Func<DumpedKey, bool> isChosen)
     {
-        List<byte[]> large = [];
+        List<byte[]> chosen = [];
         ForEach(page, key =>
         {
-            if (IsLarge(key) && import.IsWanted(key.Name)) large.Add(key.Name.ToArray());
+            if (isChosen(key) && import.IsWanted(key.Name)) chosen.Add(key.Name.ToArray());
         });
-        return [.. large];
+        return [.. chosen];
     }
 
     // Returns the number of keys in the page.
-    private int Sort(IReadOnlyList<Reply> page)
+    private int Sort(IReadOnlyList<Reply> page, Func<DumpedKey, bool> isMeasured)
     {
         foreach (RestoreBatch batch in _next.Values) batch.Clear();
         int count = 0;
         ForEach(page, key =>
         {
             count++;
-            if (IsLarge(key) || !import.IsWanted(key.Name) || import.HasExpired(key.Name, key.DeadlineMs)) return;
+            if (isMeasured(key) || !import.IsWanted(key.Name) || import.HasExpired(key.Name, key.DeadlineMs)) return;
             ClusterNode owner = import.OwnerOf(key.Name);
             if (!_next.TryGetValue(owner, out RestoreBatch? batch)) _next[owner] = batch = new RestoreBatch(replaces);
             batch.Add(key);
@@ -97,7 +105,6 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
     private bool Send()
     {
         import.BeforeBatch?.Invoke();
-        if (!_next.All(it => it.Value.Count == 0 || import.HasRoom(it.Key, it.Value.Bytes.Length))) return false;
         (_sent, _next) = (_next, _sent);
         foreach ((ClusterNode target, RestoreBatch batch) in _sent.Where(static it => it.Value.Count > 0))
         {

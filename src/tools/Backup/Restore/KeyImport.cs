@@ -85,6 +85,11 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>Whether the transfer stops, as if the cluster were full, before a primary would evict keys for it.</summary>
     internal bool AvoidsEviction { get; init; }
 
+    /// <summary>False once all primaries are known to refuse writes at their limit, or to have none.</summary>
+    internal bool WatchesMemory => AvoidsEviction && _neverEvicting.Count < Targets.Length;
+
+    private ClusterNode[] Targets => field ??= [.. _owners.OfType<ClusterNode>().Distinct()];
+
     /// <summary>If it is set, the transfer stops when a node that gets keys evicts. The caller prints that error.</summary>
     internal Evictions? StopsAt { get; init; }
 
@@ -161,16 +166,30 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         return true;
     }
 
-    /// <summary>Whether values of this size may be sent; false after an error, which is printed.</summary>
-    internal bool HasRoom(ClusterNode target, long bytes)
+    /// <summary>Whether every primary can take values of this size without evicting; null after an error, which is printed.</summary>
+    internal bool? FitsEverywhere(long bytes)
+    {
+        foreach (ClusterNode target in Targets)
+            if (Fits(target, bytes) is not true and var fits) return fits;
+        return true;
+    }
+
+    private bool? Fits(ClusterNode target, long bytes)
     {
         if (!AvoidsEviction || _neverEvicting.Contains(target)) return true;
-        if (!target.Ask(out Reply memory, "INFO", "memory")) return false;
+        if (!target.Ask(out Reply memory, "INFO", "memory")) return null;
         long limitBytes = InfoText.Number(memory.Text, "maxmemory");
         long usedBytes = InfoText.Number(memory.Text, "used_memory") - InfoText.Number(memory.Text, "mem_not_counted_for_evict");
         if (limitBytes == 0 || InfoText.Field(memory.Text, "maxmemory_policy") == "noeviction") return _neverEvicting.Add(target);
         // For a moment, the node has both the requests and their values.
-        if (usedBytes + (2 * bytes) <= limitBytes) return true;
+        return usedBytes + (2 * bytes) <= limitBytes;
+    }
+
+    // Returns false after an error, which is printed.
+    private bool HasRoom(ClusterNode target, long bytes)
+    {
+        if (Fits(target, bytes) is not { } fits) return false;
+        if (fits) return true;
         IsOutOfMemory = true;
         log.Bad($"Node {target.Address} is close to its maxmemory, and would evict keys that may be newer than the backup.");
         return false;
