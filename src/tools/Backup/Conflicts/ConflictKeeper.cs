@@ -165,7 +165,7 @@ internal sealed class ConflictKeeper(ClusterRequest request, RestoreAttempt atte
     private bool Settle()
     {
         Enter();
-        if (_store.PutBackBefore(dataUnixMs, _conflicts) is not { } outdated || !_store.DeleteReceipts(outdated)) return false;
+        if (_store.PutBackBefore(dataUnixMs, _conflicts) is not { } outdated || !_store.UnlinkReceipts(outdated)) return false;
         if (!Queues.RaiseCounters() || !Queues.ReturnMissingStates()) return false;
         if (request.PutBack is not null)
         {

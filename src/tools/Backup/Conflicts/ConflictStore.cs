@@ -67,6 +67,6 @@ internal sealed class ConflictStore(ClusterRequest request, ClusterMap map, KeyG
         : Call(conflicts.ConvertAll(static it => (it.Database, (string[])["GET", it.Receipt]))) is not { } times ? null
         : [.. conflicts.Where((_, i) => !times[i].IsNull && InfoFields.NumberIn(times[i].Text) < unixMs)];
 
-    public bool DeleteReceipts(List<Conflict> conflicts) =>
+    public bool UnlinkReceipts(List<Conflict> conflicts) =>
         Call(conflicts.ConvertAll(static it => (it.Database, (string[])["UNLINK", it.Receipt]))) is not null;
 }

@@ -83,7 +83,7 @@ public sealed class ConflictsCommand(ClusterRequest request, ClusterLog log)
     {
         if (listCount > 0) log.Warn($"*** The old elements of {listCount} lists have not been put back.");
         var step = new PlanStep("delete", $"Delete the backup's version of {copies.Count} keys", () =>
-            store.CallOnCopies("UNLINK", copies) is not null && store.DeleteReceipts(receipts))
+            store.CallOnCopies("UNLINK", copies) is not null && store.UnlinkReceipts(receipts))
         {
             Facts = [("keys", copies.Count)],
             Outcome = $"[OK] Deleted the backup's version of {copies.Count} keys.",
