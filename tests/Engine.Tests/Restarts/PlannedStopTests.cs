@@ -95,6 +95,21 @@ public sealed class PlannedStopTests
     }
 
     [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 0, Traits = ["stage", "soak"])]
+    [InlineData(true, 1, Traits = ["stage", "soak"])]
+    public void A_reply_that_arrives_just_before_the_end_of_the_wait_is_not_put_back(bool isSharded, int entry)
+    {
+        var scene = new RestartScene(isSharded);
+        scene.Ask(entry, "RPUSH b token");
+        NetClient worker = scene.Connect(entry, machine: 2).Post("BLPOP b 0");
+        scene.Run(100);
+        scene.Net.At(1800, () => Assert.Contains("token", worker.Read()));
+        scene.Restart(entry);
+        Assert.Equal(":0", scene.Ask(2, "LLEN b"));
+    }
+
+    [Theory]
     [InlineData(1, ":0")]
     [InlineData(5, ":3")]
     public void A_late_report_that_a_restarted_replica_is_down_counts_only_if_it_has_workers_or_is_silent(int entry, string length)

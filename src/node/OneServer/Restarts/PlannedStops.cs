@@ -34,6 +34,9 @@ public sealed class PlannedStops : IModule, IPlannedStops
     private const string HandOverTopic = "stop.hand-over", ExitTopic = "stop.exit";
     private const int PollMs = 2, RepliesMs = 300, ResponseMs = RepliesMs + 100;
 
+    // A reply that has left late gets only this long for its recording. Putting it back would certainly repeat its job.
+    private const int LeastRecordingMs = 30;
+
     // Pops go on after these times if the announced change has not come.
     private const int HandOverMs = 1000, ExitMs = 2000;
 
@@ -96,11 +99,12 @@ public sealed class PlannedStops : IModule, IPlannedStops
         if ((_node.Options.RedeliveryWindowMs == 0 && !_scripts.IsSending) || !_calls.IsServing) return true;
         if (_handOver != Stage.None) return _handOver == Stage.Ready;
         _handOver = Stage.Preparing;
-        Func<bool> haveAllResponded = _port is null ? static () => true : NotifyAll(HandOverTopic, ArrivalMs);
-        Await(() => TrySettle(static _ => true, ArrivalMs) && haveAllResponded() && !_scripts.IsSending, ArrivalMs, () =>
+        int arrivalMs = ArrivalMs;
+        Func<bool> haveAllResponded = _port is null ? static () => true : NotifyAll(HandOverTopic, arrivalMs);
+        Await(() => TrySettle(static _ => true, RecordingMsOf(arrivalMs)) && haveAllResponded() && !_scripts.IsSending, arrivalMs, () =>
         {
             _handOver = Stage.Ready;
-            LogDoubt(static _ => true, "this node hands over");
+            EndSettling(static _ => true, "this node hands over");
             Await(() => !_calls.IsServing, HandOverMs, () =>
             {
                 _handOver = Stage.None;
@@ -150,6 +154,9 @@ public sealed class PlannedStops : IModule, IPlannedStops
 
     private static int Bounded(long arrivalMs) => (int)Math.Clamp(arrivalMs, MinArrivalMs, MaxArrivalMs);
 
+    // Celery and RQ record a job with further commands before they run it, and drop it if those fail. A busy machine delays them.
+    private static int RecordingMsOf(int arrivalMs) => arrivalMs / 4;
+
     private static int ArrivalMsOf(IncomingRpc notice) => Bounded(new FieldReader(notice.Body).Number());
 
     private void PrimaryHandsOver(IncomingRpc notice)
@@ -163,7 +170,7 @@ public sealed class PlannedStops : IModule, IPlannedStops
     private void NodeExits(IncomingRpc notice)
     {
         (ClusterNode node, string? run) = (notice.From, notice.From.CallToken);
-        int arrivalMs = ArrivalMsOf(notice);
+        int arrivalMs = ArrivalMsOf(notice), recordingMs = RecordingMsOf(arrivalMs);
         _port?.Redelivery.Losses.ExpectExit(node);
         _exiting.Add(node);
         Await(() => node.IsFailed || node.CallToken != run, arrivalMs + ExitMs, () =>
@@ -171,9 +178,9 @@ public sealed class PlannedStops : IModule, IPlannedStops
             _exiting.Remove(node);
             ResumePops();
         });
-        Await(() => TrySettle(PassesNode, arrivalMs) && _port is not { Attempts.AnyRunsForLeavingClient: true }, arrivalMs, () =>
+        Await(() => TrySettle(PassesNode, recordingMs) && _port is not { Attempts.AnyRunsForLeavingClient: true }, arrivalMs, () =>
         {
-            LogDoubt(PassesNode, $"{node.Address}:{node.Port} stops");
+            EndSettling(PassesNode, $"{node.Address}:{node.Port} stops");
             _taken.PutBackSoon(PassesNode);
             Dismiss([.. _serving.Sessions.All.Where(session => _taken.RelayedClientOf(session.Id)?.Relay == node)], Respond);
         });
@@ -195,18 +202,17 @@ public sealed class PlannedStops : IModule, IPlannedStops
     }
 
     // Returns whether no element is left that is worth waiting for.
-    private bool TrySettle(Func<TakenElement, bool> isConcerned, int arrivalMs)
+    private bool TrySettle(Func<TakenElement, bool> isConcerned, int recordingMs)
     {
         if (!_calls.IsServing) return true;
-        // Celery and RQ record a job with further commands before they run it, and drop it if those fail. A busy machine delays them.
-        int recordingMs = arrivalMs / 4;
         _taken.SettleArrived(element =>
             isConcerned(element) && _arrivals.HasArrived(element) && _node.Now.Monotonic - element.SentAt >= recordingMs);
         return !_taken.HandedOut.Where(isConcerned).Any(Arrivals.IsProvable);
     }
 
-    private void LogDoubt(Func<TakenElement, bool> isConcerned, string occasion)
+    private void EndSettling(Func<TakenElement, bool> isConcerned, string occasion)
     {
+        TrySettle(isConcerned, LeastRecordingMs);
         if (_taken.HandedOut.Count(isConcerned) is not (> 0 and var count)) return;
         _node.Host.Log(LogLevel.Warning,
             $"{count} list elements are not known to have reached their clients. They are put back when {occasion}, and may run twice.");
