@@ -22,6 +22,9 @@ internal sealed class Caller(ClusterLife life, Role role) : IDisposable
     /// <summary>If set, a call waits for its reply while this holds, instead of for some seconds.</summary>
     public Func<bool>? KeepsWaiting { get; init; }
 
+    /// <summary>The longest time before one reply of the last exchange.</summary>
+    public (long FromMs, long UntilMs) LongestSilence { get; private set; }
+
     /// <summary>All strings and numbers of a reply.</summary>
     public static IEnumerable<string> Words(Reply reply) => reply.IsAggregate ? reply.Elements.SelectMany(Words) : [reply.Text];
 
@@ -40,13 +43,21 @@ internal sealed class Caller(ClusterLife life, Role role) : IDisposable
     {
         List<Reply> replies = [];
         string code = NotSent;
+        long heardMs = Ambient.NowMs;
+        LongestSilence = (heardMs, heardMs);
         try
         {
             Connection connection = Prepare(endpoint);
             code = NoReply;
             foreach (string[] command in commands) connection.Write(command);
             connection.Flush();
-            while (replies.Count < commands.Count) replies.Add(Read(connection));
+            while (replies.Count < commands.Count)
+            {
+                replies.Add(Read(connection));
+                long nowMs = Ambient.NowMs;
+                if (nowMs - heardMs > LongestSilence.UntilMs - LongestSilence.FromMs) LongestSilence = (heardMs, nowMs);
+                heardMs = nowMs;
+            }
         }
         catch (ConnectionException failure)
         {

@@ -66,7 +66,10 @@ internal sealed class Writer : IDisposable
         Write[] writes = _failedKeys is null ? _life.Ledger.Begin(count, compose) : _life.Ledger.Begin(1, Compose);
         if (writes.Length > 1) _life.Count(LifeEvent.Pipeline);
         string? error = Record(writes, _caller.Exchange(_cluster.Balancer, [.. writes.SelectMany(static write => write.Commands)]));
-        _wait = new Wait(_cluster, _wait?.FromMs ?? _sentMs, Ambient.NowMs, _wait?.Error ?? error);
+        // The writes of a pipeline may commit one after the other, which is no outage while their replies keep coming.
+        _wait = _wait is null && error is null
+            ? new Wait(_cluster, _caller.LongestSilence.FromMs, _caller.LongestSilence.UntilMs, null)
+            : new Wait(_cluster, _wait?.FromMs ?? _sentMs, Ambient.NowMs, _wait?.Error ?? error);
         if (error is null) EndWait();
         return error;
     }
