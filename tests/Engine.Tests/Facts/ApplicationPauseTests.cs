@@ -88,6 +88,25 @@ public sealed class ApplicationPauseTests
         Assert.Contains("restored", _region.Run($"XREAD BLOCK 0 STREAMS {_region.Info(_region[0], "stream", "facts")} 0"));
     }
 
+    [Theory]
+    [InlineData("SET b late")]
+    [InlineData("MSET a late b late")]
+    [InlineData("SET a late;SET b late;SET c late")]
+    [InlineData("MULTI;SET a late;SET b late;EXEC")]
+    [InlineData("EVAL return(redis.call('set',KEYS[2],'late')) 2 a b")]
+    public void A_write_that_its_node_has_admitted_waits_at_a_paused_shard(string lines)
+    {
+        Form(shards: 3);
+        Assert.Equal(Ok, _region.Ask(_region[0], "CLUSTER FACTS PAUSE 60000"));
+        Begin(1, lines.Split(';'));
+        _region.Net.Run(500);
+        Assert.Equal(":0\r\n", Tool("EXISTS b"));
+        Assert.Equal(Ok, Tool("MSET b restored restored 1"));
+        Assert.Equal(Ok, _region.Ask(_region[0], "CLUSTER FACTS PAUSE 0"));
+        _region.Net.Run(500);
+        Assert.Contains("late", Tool("GET b"));
+    }
+
     [Fact]
     public void A_pause_of_one_node_ends_by_itself()
     {

@@ -56,6 +56,10 @@ public sealed class ApplicationPause
     public bool AppliesTo(Session session) => IsOn && session is { IsClient: true, User: not null, Link: not null }
         && (session.Flags & SessionFlags.Unauthenticated) == 0 && !_serving.Sessions.IsManagement(session);
 
+    /// <summary>Whether the user of a session may use no data now. It also holds for one that runs the calls of another node.</summary>
+    public bool KeepsFromData(Session session) =>
+        Access == ApplicationAccess.NoData && session.User is not null && !_serving.Sessions.IsManagement(session);
+
     internal bool IsHolding(Session session) => IsOn && _held.Contains(session);
 
     /// <summary>Whether a request has to wait; if so, its session is blocked.</summary>
