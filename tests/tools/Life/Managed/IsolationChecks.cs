@@ -42,7 +42,9 @@ internal static class IsolationChecks
         {
             if (MasterNamedBy(life, server) is not { } named) continue;
             life.Tell($"! the sentinel of {server} names {named}");
-            ClusterLife.Require(server != isolated && named != isolated.Address, Rule.NoOutage,
+            // A standby names the primary of its source, which the isolated server still reaches.
+            bool isOfSource = isolated.Region != life.Source && life.Source.Members.Any(member => member.Address == named);
+            ClusterLife.Require((server != isolated || isOfSource) && named != isolated.Address, Rule.NoOutage,
                 $"the sentinel of {server} names {named}, although {isolated} is cut off");
         }
     }
