@@ -88,7 +88,7 @@ public sealed class DamagedCopyTests
         machines.Type(1, $"backup {(isBucket ? MeantRestoreTests.NewBucket(machines) : "/backup")}");
         PrintedCommand[] advice = DamageBoth(machines, scene, file, slot);
         string printed = string.Concat(advice.TakeWhile(static command => command.Verb != "restore")
-            .Select(it => scene.Follow(it with { Arguments = [.. it.Arguments.Where(static word => word != "--catch-up")] })));
+            .Select(it => scene.Follow(WithoutCatchUp(it))));
         // The operator is slow, so the backup goes on with the empty shard.
         Ambient.Sleep(20_000);
         PrintedCommand restore = AwaitLossAlone(machines).Commands[0];
@@ -235,6 +235,12 @@ public sealed class DamagedCopyTests
         using var tally = new StringWriter();
         Assert.True(new FlipTrial(tally) { FilePattern = pattern }.Play(count, seed: 1), tally.ToString());
     }
+
+    private static PrintedCommand WithoutCatchUp(PrintedCommand command) => command with
+    {
+        Arguments = [.. command.Arguments.Where(static word => word != "--catch-up")],
+        Text = command.Text.Replace(" --catch-up", "", StringComparison.Ordinal),
+    };
 
     private static PrintedFinding AwaitLossAlone(SimulatedMachines machines)
     {
