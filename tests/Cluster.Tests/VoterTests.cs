@@ -77,6 +77,29 @@ public sealed class VoterTests
     }
 
     [Fact]
+    public void A_takeover_gives_up_silent_spares_too()
+    {
+        TestNetwork network = WithSpares(Scene.Cluster(1, 2), 2);
+        foreach (int lost in (int[])[0, 1, 3]) network.Nodes[lost].Crash();
+        network.Run(5_000);
+        Assert.Null(network.Nodes[2].Do(op => op.Failover(force: true, takeover: true)));
+        Assert.True(network.RunUntil(() => MayServe(network.Nodes[2]) && network.Nodes[4].Machine.IsHealthy, 40_000) >= 0);
+    }
+
+    [Fact]
+    public void A_takeover_gives_up_no_spares_that_may_vote_for_another_shard()
+    {
+        TestNetwork network = WithSpares(Scene.Cluster(2, 1), 1);
+        TestNode heir = network.Nodes[2];
+        network.Nodes[0].Crash();
+        network.Isolate(heir);
+        network.Run(5_000);
+        Assert.Null(heir.Do(op => op.Failover(force: true, takeover: true)));
+        network.Run(40_000);
+        Assert.Equal(5, heir.Machine.Voters.Members.Length);
+    }
+
+    [Fact]
     public void A_takeover_gives_up_no_voter_that_replies()
     {
         TestNetwork network = Scene.Cluster(1, 2);
@@ -237,6 +260,18 @@ public sealed class VoterTests
         Assert.Null(network.Nodes[2].Do(op => op.Failover(force: false, takeover: false)));
         Assert.True(network.RunUntil(() => Scene.Serves(network.Nodes[2]), 5_000) >= 0);
         Assert.True(network.RunUntil(() => Scene.Agrees(network, 2), 5_000) >= 0);
+    }
+
+    private static TestNetwork WithSpares(TestNetwork network, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            int port = network.Add().Port;
+            Assert.Null(network.Nodes[0].Do(op => op.Meet(TestNode.Address, port)));
+        }
+
+        AwaitVoters(network, 5);
+        return network;
     }
 
     private static bool MayServe(TestNode node) =>

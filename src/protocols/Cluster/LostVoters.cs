@@ -6,8 +6,9 @@ using Hexad.Wire.Bus;
 namespace Hexad.Cluster;
 
 /// <summary>
-/// The voters that an operator has given up: forgotten nodes, and those that have been silent since a takeover of their shard. Without a
-/// majority of other voters, no vote can change the list. Silence alone never counts: such voters may go on behind a partition.
+/// The voters that an operator has given up: forgotten nodes, those that have been silent since a takeover of their shard, and spares
+/// that have been silent since any takeover. Without a majority of other voters, no vote can change the list. Silence alone never
+/// counts: such voters may go on behind a partition.
 /// </summary>
 internal sealed class LostVoters(ClusterState state)
 {
@@ -24,7 +25,7 @@ internal sealed class LostVoters(ClusterState state)
     {
         ClusterNode primary = member.Primary ?? member;
         foreach (ClusterNode node in state.Nodes.Each)
-            if (!node.IsMyself && (node == primary || node.Primary == primary)) _givenUpAt[node.Id] = state.Now;
+            if (!node.IsMyself && (node == primary || node.Primary == primary || IsSpare(node))) _givenUpAt[node.Id] = state.Now;
     }
 
     /// <summary>An operator takes these slots from their owners.</summary>
@@ -34,7 +35,7 @@ internal sealed class LostVoters(ClusterState state)
             if (!node.IsMyself && node.Slots.Overlaps(slots.Bits)) GiveUpShard(node);
     }
 
-    /// <summary>Whether a node has been silent since the takeover of its shard.</summary>
+    /// <summary>Whether a node has been silent since the takeover that gave it up.</summary>
     public bool Has(ClusterNode node) => _givenUpAt.TryGetValue(node.Id, out MonotonicMs at) && node.DataReceived <= at;
 
     /// <summary>
@@ -55,6 +56,8 @@ internal sealed class LostVoters(ClusterState state)
         return HaveOthersReplied(blocked.Since) && state.Now - blocked.Since >= (Array.Exists(listed, IsUnknown) ? UnknownMs : SilentMs);
     }
 
+    private static bool IsSpare(ClusterNode node) => node.IsPrimary && node.Slots.Count == 0;
+
     private bool IsMajorityLeft()
     {
         Electorate.Tally left = state.Voters.Count();
@@ -65,10 +68,13 @@ internal sealed class LostVoters(ClusterState state)
 
     private bool HaveOthersReplied(MonotonicMs since)
     {
-        bool haveReplied = true;
+        // Nobody has confirmed that a spare is stopped. Its vote is harmless only if no member of a shard is left on its side.
+        bool haveReplied = true, needsMembers = false;
+        foreach (ClusterNode node in state.Nodes.Each) needsMembers |= IsSpare(node) && state.Voters.Has(node) && Has(node);
         foreach (ClusterNode node in state.Nodes.Each)
         {
-            if (node.IsMyself || !state.Voters.Has(node) || node.AnsweredPingSent >= since) continue;
+            bool isNeeded = state.Voters.Has(node) || (needsMembers && !IsSpare(node));
+            if (node.IsMyself || !isNeeded || node.AnsweredPingSent >= since) continue;
             haveReplied &= Has(node);
             if (node.PingSent.Value == 0) state.Packets.SendGossip(node.Link, PacketType.Ping);
         }

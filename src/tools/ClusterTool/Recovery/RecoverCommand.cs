@@ -205,7 +205,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         foreach (string line in _afterwards) log.Line(line);
         if (_plan.Incidents.Any(static incident => incident.IsFault))
             return log.Fail("The cluster needs what is described above. Run this command again afterwards.");
-        // Spares need a majority of the cluster's voters. Lost spares may be among those, and no takeover gives them up.
+        // Spares need a majority of the cluster's voters. Lost spares may be among those, and older nodes do not give them up.
         if (_sent.Count > 0 && _plan.Down.Count > 0 && _poll.Nodes.TrueForAll(static node => !node.IsDown || IsSpare(node)))
         {
             log.Warn($"[WARNING] These spares accept no commands: {string.Join(", ", _plan.Down)}. "
