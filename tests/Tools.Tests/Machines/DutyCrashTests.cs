@@ -29,6 +29,18 @@ public sealed class DutyCrashTests
     });
 
     [Fact, Trait("stage", "soak")]
+    public void A_killed_process_of_the_duties_is_a_note_until_the_service_restarts() => SimulatedMachines.Play(static machines =>
+    {
+        const string Note = "On 10.1.0.1, the process that runs the duties ended";
+        OperationFaults.Form(machines, "create");
+        machines.World.ToolsOn(machines[1]).Single(static tool => tool.Arguments.Contains("duties")).Abort();
+        Assert.Contains(Note, machines.Type(2, "status --wait"));
+        machines.Type(1, "service stop");
+        machines.Type(1, "service start");
+        Assert.DoesNotContain(Note, machines.Type(2, "status --wait"));
+    });
+
+    [Fact, Trait("stage", "soak")]
     public void Repeated_crashes_are_a_risk_until_the_duty_has_run_for_a_while() => SimulatedMachines.Play(static machines =>
     {
         machines.World.PlantedCrash = Bug;

@@ -43,6 +43,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         Retirement.RequireNotRetired(machine);
         // Meanwhile a stop must not find the id that a crash has left.
         Files.Delete(machine.PidFile);
+        DutyProcessCrash.Clear(machine);
         MakeRoom();
         Files.WriteAllText(machine.PidFile, $"{MachineSystem.Current.ProcessId}\n");
         new SetAside(machine).Finish();
@@ -196,7 +197,20 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
                 failure = e.Message;
             }
 
-            Log($"The duties of the service have failed ({failure}), and are started again.");
+            ReportCrash(failure);
+        }
+    }
+
+    private void ReportCrash(string cause)
+    {
+        Log($"The duties of the service have failed ({cause}), and are started again.");
+        try
+        {
+            DutyProcessCrash.Store(machine, cause);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            Log($"Cannot store that for 'hexad status': {e.Message}");
         }
     }
 }

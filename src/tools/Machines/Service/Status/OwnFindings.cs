@@ -19,6 +19,7 @@ internal static class OwnFindings
         SecretFindings.OfOwnKey,
         NodeTroubleFindings.Of,
         static (machine, _) => CertificateDuty.Findings(machine),
+        static (machine, _) => DutyProcessCrash.Findings(machine),
         EditFindings.Of,
         static (machine, _) => BucketFindings.Of(machine),
     ];
