@@ -29,7 +29,7 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
 
     private bool IsDryRun => line.Has(ToolCall.DryRun.Name);
 
-    public SourceSurvey NewSurvey() => new(line, Access);
+    public DataSourceObserver NewObserver() => new(line, Access);
 
     /// <summary>Prints what is new in a comparison, and asks at most once. Returns the accepted order, or null.</summary>
     public CatchUpOrder? Compare(IReadOnlyList<CopyPosition> copies, IReadOnlyList<SourceReach> sources)

@@ -32,14 +32,14 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles)
                 + "No catch-up takes data from it.");
         }
 
-        SourceSurvey survey = _offer.NewSurvey();
-        if (source is not null && roles.ProfileOf(source).BackupPlace is { } place) survey.AddBackup(place, source.Id);
-        foreach (KnownRegion other in roles.Others.Where(other => other != source)) survey.AddRegion(other);
+        DataSourceObserver observer = _offer.NewObserver();
+        if (source is not null && roles.ProfileOf(source).BackupPlace is { } place) observer.AddBackup(place, source.Id);
+        foreach (KnownRegion other in roles.Others.Where(other => other != source)) observer.AddRegion(other);
         var copy = CopyPosition.Of(status);
         // A node that has restarted alone shows its position, but not the facts by which a region counts as answering.
         if (source is not null && roles.StatusOf(source) is null)
-            survey.AddStoppedSource(source, [.. source.FirstNodes(), .. roles.NodesOf(source)], copy);
-        _order = _offer.Compare([copy], survey.Await());
+            observer.AddStoppedSource(source, [.. source.FirstNodes(), .. roles.NodesOf(source)], copy);
+        _order = _offer.Compare([copy], observer.Await());
         if (_order is not null && !IsOwnRegion)
             throw new MachineException($"Nothing was changed. To catch up, run this command on {roles.NodeOf(roles.Subject).Host}.");
     }

@@ -69,24 +69,24 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
     // A standby gets what it lacks from its source.
     private CatchUpOrder? Compare(List<CopyPosition> copies, IReadOnlyList<ObservedNode> nodes) =>
         copies is [] || nodes.Any(static node => node.Info["facts_role"] is not (null or "none" or "promoted")) ? null
-        : offer.Compare(copies, _sources ??= Survey(nodes));
+        : offer.Compare(copies, _sources ??= ObserveSources(nodes));
 
-    private List<SourceReach> Survey(IReadOnlyList<ObservedNode> nodes)
+    private List<SourceReach> ObserveSources(IReadOnlyList<ObservedNode> nodes)
     {
-        SourceSurvey survey = offer.NewSurvey();
+        DataSourceObserver observer = offer.NewObserver();
         try
         {
             Dictionary<string, string> entries = ReadEntries(nodes);
             if (BackupAssignment.Parse(entries.GetValueOrDefault(BackupAssignment.Entry)) is { IsOn: true } backup)
-                survey.AddBackup(backup.Place, line.Machine.Settings.Cluster);
-            KnownRegion.AllIn(entries).ForEach(survey.AddRegion);
+                observer.AddBackup(backup.Place, line.Machine.Settings.Cluster);
+            KnownRegion.AllIn(entries).ForEach(observer.AddRegion);
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
             line.Warn($"Whether a backup or a standby has newer data is unknown: {e.Message}");
         }
 
-        return survey.Await();
+        return observer.Await();
     }
 
     // A node that has restarted alone shows no entries, since it cannot check the login against the present users.

@@ -22,7 +22,7 @@ internal sealed record SourceReach(DataSource Source, (long Era, long Stamp)[] E
 }
 
 /// <summary>Asks all sources at once, and gives up on those that are slow.</summary>
-internal sealed class SourceSurvey(CommandLine line, Func<BucketOptions> access)
+internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> access)
 {
     public const int TimeoutMs = 5000;
 
