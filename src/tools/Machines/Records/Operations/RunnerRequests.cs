@@ -69,8 +69,7 @@ internal static class RunnerRequests
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            bool isUnknown = e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
-            return isUnknown ? RunnerSupport.TooOld : RunnerSupport.Silent;
+            return e is MachineException { IsUnknownRequest: true } ? RunnerSupport.TooOld : RunnerSupport.Silent;
         }
     }
 }

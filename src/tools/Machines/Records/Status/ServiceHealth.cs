@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -44,7 +43,7 @@ internal sealed record ServiceHealth(string? Silence, IReadOnlyList<DutyFailure>
         {
             return Peers.Call(machine, service, "REPORT");
         }
-        catch (MachineException e) when (e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal))
+        catch (MachineException e) when (e.IsUnknownRequest)
         {
             return null;
         }

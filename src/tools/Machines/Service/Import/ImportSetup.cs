@@ -40,7 +40,7 @@ internal static class ImportSetup
         }
         catch (MachineException e)
         {
-            return e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
+            return e.IsUnknownRequest;
         }
     }
 

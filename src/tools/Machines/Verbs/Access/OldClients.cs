@@ -33,9 +33,8 @@ internal static class OldClients
             }
             catch (MachineException e)
             {
-                bool isOlder = e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
                 failures.Add($"Clients with the old password may still be connected to {service.Host}. "
-                    + (isOlder ? "Its release cannot tell; they are disconnected when you upgrade it." : e.Message));
+                    + (e.IsUnknownRequest ? "Its release cannot tell; they are disconnected when you upgrade it." : e.Message));
             }
         }
 

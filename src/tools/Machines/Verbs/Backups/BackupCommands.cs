@@ -114,8 +114,7 @@ internal static class BackupCommands
             catch (MachineException e)
             {
                 // A machine of 0.6.0 does not write on beside a successor.
-                bool isOlder = e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
-                if (!isOlder || address == ended.Machine) line.Warn($"{warning} {e.Message}");
+                if (!e.IsUnknownRequest || address == ended.Machine) line.Warn($"{warning} {e.Message}");
             }
         }
     }

@@ -28,7 +28,7 @@ internal static class PortCheck
         {
             return false;
         }
-        catch (MachineException e) when (e.Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal))
+        catch (MachineException e) when (e.IsUnknownRequest)
         {
             if (!needsUpgrade) return false;
             throw new MachineException($"{e.Message} Upgrade all machines first.");
