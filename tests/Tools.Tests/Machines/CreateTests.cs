@@ -26,6 +26,7 @@ public sealed class CreateTests
         Form(machines);
         Assert.Contains("only one of them loses its data", machines.Type(1, SwitchOn));
         machines.Type(1, "cli -e config set min-replicas-to-write 2");
+        OperationFaults.Until(() => machines.Type(1, "cli info durability").Contains("durability_commit:all"));
         Assert.Matches("(?is)wait for all copies.*min-replicas-to-write.*config set cluster-durable-commit all",
             machines.Type(2, "status --wait"));
         machines.Type(1, "cli -e config set cluster-durable-commit all");

@@ -52,6 +52,8 @@ public sealed class SwitchOperationTests
             paused.AwaitEnd(machines, number + 1, () => Assert.False(IsOpen(machines, standby) && IsOpen(machines, source)));
 
             if (loss == Loss.Terminal || stage is not ("FOLLOW" or "SEAL")) (source, standby) = (standby, source);
+            // A node that was sealed within five minutes sends writers away until gossip tells it of the promotion.
+            Assert.True(Polling.Until(() => IsOpen(machines, source), 2000));
             Assert.Equal($"{++count}", machines.Type(source + 1, "cli incr count"));
             Assert.Contains("following", machines.Type(standby + 1, "cli cluster standby status"));
             if (loss != Loss.Terminal) Start(machines, number);

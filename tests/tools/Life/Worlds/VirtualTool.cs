@@ -108,7 +108,20 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public bool WaitForExit(int timeoutMs) => Ambient.Host!.Wait(() => _threads == 0, timeoutMs);
 
-    public void Terminate() => _handlers.GetValueOrDefault(PosixSignal.SIGTERM, Abort)();
+    /// <summary>Sends SIGTERM. Its handler runs at once, with this process's clocks.</summary>
+    public void Terminate()
+    {
+        IToolHost? sender = Ambient.Host;
+        Ambient.Host = this;
+        try
+        {
+            _handlers.GetValueOrDefault(PosixSignal.SIGTERM, Abort)();
+        }
+        finally
+        {
+            Ambient.Host = sender;
+        }
+    }
 
     public void SetPaused(bool isPaused)
     {
