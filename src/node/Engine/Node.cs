@@ -489,7 +489,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (Serving.ShardObserver is { } observer && session.IsClient)
         {
             if (session.Transaction is { Next: 0 } queued && Serving.Transactions.IsExec(row))
-                UnshardableTransactions.Count(queued, session.IsWatching, State.KeySlots, observer);
+                UnshardableTransactions.Count(queued, session, observer);
             UnshardableTransactions.CountCall(row, call.Arguments, session, observer);
         }
 

@@ -18,9 +18,10 @@ public static class UnshardableTransactions
     }
 
     /// <summary>EXEC is about to run these calls.</summary>
-    public static void Count(Transaction transaction, bool isWatching, KeySlots slots, ShardObserver observer)
+    public static void Count(Transaction transaction, Session session, ShardObserver observer)
     {
-        observer.NoteTransaction(transaction, isWatching);
+        (bool isWatching, KeySlots slots) = (session.IsWatching, session.Db.KeySlots);
+        observer.NoteTransaction(session, transaction, isWatching);
         if (!isWatching && GroupedCalls.SlotOfListing(transaction, slots) >= 0) return;
         CommandRow? usesAllKeys = null;
         bool hasKeys = false;

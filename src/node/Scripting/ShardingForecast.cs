@@ -98,6 +98,7 @@ internal sealed class ShardingForecast(NodeState node, ShardObserver observer)
         {
             bool isTooLong = durationNs > RestartWork.MaxRunMs * 1_000_000L;
             Strain strain = _strain | (observer.IsLarge(_keys.ValueBytes) ? Strain.Size : 0) | (isTooLong ? Strain.Duration : 0);
+            if (_isMeasured) observer.NoteCost(run.Name, _keys, run.Session, weight: 1);
             bool isRefused = isTooLong || _keys.ValueBytes > observer.MaxBytes;
             if (_keys.SpansSlots) observer.List(isRefused ? GroupNeed.Required : GroupNeed.Useful, run.Name, _keys, strain);
             else if (isRefused && _restartCount > 0) observer.Calls.Add(new FailingCall(kind, run.Name));

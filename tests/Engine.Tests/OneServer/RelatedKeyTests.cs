@@ -171,6 +171,16 @@ public sealed class RelatedKeyTests
     }
 
     [Fact]
+    public void A_frequent_command_that_copies_much_is_listed_with_its_bytes_and_its_rate()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        cluster.Talk("SETRANGE q:online 200000 x");
+        for (int i = 0; i < 20; i++) cluster.Talk("LCS q:friends q:online LEN");
+        Assert.Matches("related_keys0:prefixes=q:.*strains=copying,calls=(?i:lcs).*\r\ncall_cost0:call=(?i:lcs),bytes=2\\d{5},per_second=",
+            cluster.Ask(cluster[0], "INFO transactions"));
+    }
+
+    [Fact]
     public void The_list_is_bounded_keeps_refusals_widens_ids_and_expires()
     {
         var related = new RelatedKeys();

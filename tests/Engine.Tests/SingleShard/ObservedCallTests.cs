@@ -62,6 +62,21 @@ public sealed class ObservedCallTests
     }
 
     [Fact]
+    public void A_frequent_call_keeps_its_bytes_and_its_rate_through_a_restart_and_has_no_cost_with_a_group()
+    {
+        _scene.Net.Hosts.ForEach(host => _scene.Ask(host, "CONFIG SET cluster-transaction-max-bytes 32mb"));
+        Play("SETRANGE online 1500000 x; SETRANGE small:all 100000 x; SETRANGE rare 200000 x; COPY rare other");
+        Play("LCS friends:@ online LEN; BITOP AND small:both small:@ small:all", 30);
+        DivisionForecast forecast = Forecast();
+        Assert.Equal("small=small:", $"{forecast.Target}");
+        Assert.Contains(forecast.Slower, static call => call.StartsWith("lcs", StringComparison.Ordinal));
+        ReportedCost cost = Assert.Single(forecast.Costs);
+        Assert.True(cost is { Call: "lcs", Bytes: > 1_500_000, PerSecond: >= 10, Key: [(byte)'o', ..] }, $"{cost}");
+        RestartAll();
+        Assert.Equal(cost.Bytes, Assert.Single(Forecast().Costs).Bytes);
+    }
+
+    [Fact]
     public void Other_data_under_the_prefix_queues_is_not_drawn_into_the_group_of_Sidekiq()
     {
         Play("SETRANGE queues-archive:@ 10000 x", 200);

@@ -27,6 +27,14 @@ internal sealed class CallStrains(NodeState node, CrossShardModule crossShard)
         Report(new StrainedCall(PortErrors.NameOf(row), ScriptSlots.KeysOf(row, call), Strain.Size) { IsRefused = used > limit });
     }
 
+    /// <summary>A command that copies values of this size to compute its result.</summary>
+    public void NoteCopying(ClientCall command, long bytes)
+    {
+        string name = PortErrors.NameOf(command.Row);
+        if (node.Statistics.RelatedKeys.Costs.Count(name, weight: 1, bytes, command.Database, largestKey: [], node.Now.Monotonic))
+            Report(new StrainedCall(name, KeysOf([command]), Strain.Copying));
+    }
+
     /// <summary>A command that becomes a transaction.</summary>
     public void NoteCommand(ClientCall command, Plan plan)
     {

@@ -84,6 +84,7 @@ internal sealed class Computation
         long limit = _copies.Strains.MaxBytes;
         _copies.Strains.NoteSize(_request.Row, _request.Whole.Arguments, bytes > maxBytes ? bytes : long.Min(bytes, limit), limit);
         if (bytes > maxBytes) return Plan.Refusal(PortErrors.TooLarge(_request.Row, maxBytes) + _copies.AdviceFor(_request));
+        _copies.Strains.NoteCopying(_request, bytes);
         CallKey[] existing = [.. sources.Where((_, i) => !RawReply.IsNull(sizes[i]))];
         TransactionCall[] reads = [.. existing.SelectMany(static key => new[] { key.Call("DUMP"), key.Call("PEXPIRETIME") })];
         return reads.Length == 0 ? WithValues([]) : Plan.ReadMore(reads, WithValues, replyBytes: bytes);

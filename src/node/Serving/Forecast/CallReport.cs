@@ -3,6 +3,7 @@
 //   failing0:the script 4f2a…, which calls KEYS
 //   NEED0:…,key_count=12,tagged=0     as related_keys0 of INFO, with the number of keys, and whether some would leave their hash tag
 //   NEED_unlisted:MULTI|4f2a…         calls with more prefixes than the list has
+//   call_cost0:…                      see CallCosts
 //   group_bytes_NAME:4096
 //   data_bytes:81920
 using System.Collections.Generic;
@@ -41,6 +42,7 @@ public static class CallReport
             if (calls[need].UnlistedText is { Length: > 0 } unlisted) text.Line($"{name}_unlisted", unlisted);
         }
 
+        calls.Costs.AddInfo(text);
         foreach (KeyGroup group in groups.All) text.Line($"group_bytes_{group.Name}", estimate.BytesOf(group));
         text.Line("data_bytes", estimate.TotalBytes);
     }

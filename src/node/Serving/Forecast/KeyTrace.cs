@@ -12,7 +12,8 @@ public sealed class KeyTrace(KeySlots slots)
 {
     private const int FewKeys = 16, MaxKeys = 64, MaxKeyBytes = 256, SiblingCount = 10;
 
-    private readonly KeyBuffer _kept = new();
+    private readonly KeyBuffer _kept = new(), _largest = new();
+    private long _largestBytes;
     private SlotIndex _firstSlot;
 
     public int Count => _kept.Count;
@@ -25,6 +26,9 @@ public sealed class KeyTrace(KeySlots slots)
     /// <summary>The memory of the keys that were added with their database.</summary>
     public long ValueBytes { get; private set; }
 
+    /// <summary>The key with most of that memory; empty without any.</summary>
+    public ReadOnlySpan<byte> LargestKey => _largestBytes > 0 ? _largest[0] : [];
+
     public KeyHashes Hashes { get; } = new();
 
     public ReadOnlySpan<byte> this[int index] => _kept[index];
@@ -33,7 +37,7 @@ public sealed class KeyTrace(KeySlots slots)
     {
         _kept.Clear();
         Hashes.Clear();
-        (SpansSlots, IsIncomplete, ValueBytes) = (false, false, 0);
+        (SpansSlots, IsIncomplete, ValueBytes, _largestBytes) = (false, false, 0, 0);
     }
 
     /// <summary>With a database, the values that the call reads are measured.</summary>
@@ -47,7 +51,7 @@ public sealed class KeyTrace(KeySlots slots)
     {
         bool isNew = Hashes.Add(key);
         if (!isNew && !Hashes.IsFull) return;
-        if (isNew && measured is { } database && database.PeekRaw(key) is { Found: true } entry) ValueBytes += database.MemoryUsage(entry);
+        if (isNew && measured is { } database && database.PeekRaw(key) is { Found: true } entry) AddValue(key, database.MemoryUsage(entry));
         if (Count == 0) _firstSlot = slots.Of(key);
         bool isFirstElsewhere = Count > 0 && !SpansSlots && slots.Of(key) != _firstSlot;
         SpansSlots |= isFirstElsewhere;
@@ -58,6 +62,15 @@ public sealed class KeyTrace(KeySlots slots)
     }
 
     public byte[][] ToArrays() => [.. Enumerable.Range(0, Count).Select(index => _kept[index].ToArray())];
+
+    private void AddValue(ReadOnlySpan<byte> key, long bytes)
+    {
+        ValueBytes += bytes;
+        if (bytes <= _largestBytes) return;
+        _largestBytes = bytes;
+        _largest.Clear();
+        _largest.Add(key[..Math.Min(key.Length, MaxKeyBytes)]);
+    }
 
     // A prefix ends before a number, and before a segment in which many keys differ.
     private bool HasSimilar(ReadOnlySpan<byte> key)

@@ -1,6 +1,7 @@
 // As text, each line is one of these. Names are escaped like prefixes, and a reader skips the lines that it does not know.
 //
 //   failing KIND NAME COMMAND
+//   cost CALL BYTES PER-SECOND DATABASE KEY
 //   NEED unlisted CALLS
 //   NEED keys PREFIXES USED-PREFIXES STRAINS CALLS EXAMPLES
 using System;
@@ -46,8 +47,11 @@ public sealed class ObservedCalls
 
     public IReadOnlyList<FailingCall> Failing => _failing;
 
+    public CallCosts Costs { get; } = new();
+
     /// <summary>Grows when the text may have changed.</summary>
-    public long ChangeCount => _failingChangeCount + _lists[0].ChangeCount + _lists[1].ChangeCount + _lists[2].ChangeCount;
+    public long ChangeCount =>
+        _failingChangeCount + Costs.ChangeCount + _lists[0].ChangeCount + _lists[1].ChangeCount + _lists[2].ChangeCount;
 
     public RelatedKeys this[GroupNeed need] => _lists[(int)need];
 
@@ -71,11 +75,13 @@ public sealed class ObservedCalls
         long before = ChangeCount;
         _failingChangeCount += _failing.RemoveAll(call => name is null || call.Name == name);
         foreach (RelatedKeys list in _lists) list.Forget(name);
+        Costs.Forget(name);
         return ChangeCount != before;
     }
 
     public IEnumerable<string> Encode() => _failing
         .Select(static call => $"failing {Escaped(call.Kind)} {Escaped(call.Name)} {Escaped(call.Command)}")
+        .Concat(Costs.Encode().Select(static line => $"cost {line}"))
         .Concat(Needs.SelectMany(need => this[need].Encode(MaxTextOfList).Select(line => $"{NameOf(need)} {line}")));
 
     /// <summary>Adds what <see cref="Encode"/> has written.</summary>
@@ -85,6 +91,7 @@ public sealed class ObservedCalls
         {
             if (words is ["failing", var kind, var name, var command])
                 Add(new FailingCall(Unescaped(kind), Unescaped(name), Unescaped(command)));
+            if (words[0] == "cost") Costs.Merge(words[1..]);
             foreach (GroupNeed need in Needs.Where(need => NameOf(need) == words[0])) this[need].Merge(words[1..]);
         }
     }

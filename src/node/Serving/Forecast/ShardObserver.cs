@@ -59,11 +59,12 @@ public sealed class ShardObserver(NodeState node, ServingModule serving)
         if (row.Has(Traits.TakesLastJob) && call.Count > 3 && call[1].StartsWith("queue:"u8) && !call[1].Contains((byte)'{'))
             _keys.Add("queues"u8, measured: null);
         _keys.Add(row, call, computes ? session.Db : null);
+        if (computes || isCounted) NoteCost(row.FullName, _keys, session, computes ? 1 : FrequentKeys.SampleOneIn);
         NoteTrace(row.FullName, bytes + _keys.ValueBytes, isCounted);
     }
 
     /// <summary>EXEC is about to run these calls.</summary>
-    public void NoteTransaction(Transaction transaction, bool isWatching)
+    public void NoteTransaction(Session session, Transaction transaction, bool isWatching)
     {
         bool isCounted = (transaction.Any & (Flags.Write | Flags.MayReplicate)) != 0 && _frequent.DrawSample();
         if (!IsLarge(transaction.MemoryBytes) && !(isCounted && MaySample(Multi, 2 * transaction.Calls.Count))) return;
@@ -71,10 +72,11 @@ public sealed class ShardObserver(NodeState node, ServingModule serving)
         long bytes = 0;
         foreach ((CommandRow row, SavedCall call) in CollectionsMarshal.AsSpan(transaction.Calls))
         {
-            _keys.Add(row, call.Words, measured: null);
+            _keys.Add(row, call.Words, row.AcrossSlots == AcrossSlots.Compute ? session.Db : null);
             bytes += call.Size;
         }
 
+        if (isCounted) NoteCost(Multi, _keys, session, FrequentKeys.SampleOneIn);
         // After WATCH, the limit holds also within one slot.
         if (isWatching && bytes > MaxBytes) Calls.Add(new FailingCall("a large transaction after", "watch"));
         else NoteTrace(Multi, bytes, isCounted);
@@ -90,6 +92,13 @@ public sealed class ShardObserver(NodeState node, ServingModule serving)
             list.Add(new StrainedCall(name, keys.ToArrays(), strain), node.KeySlots.Groups, node.Now.Monotonic);
         else if (!list.HasWithoutPrefixes(name))
             list.NoteUnlisted(name);
+    }
+
+    /// <summary>Counts a call whose values have been measured, or a sample that stands for several.</summary>
+    public void NoteCost(string name, KeyTrace keys, Session session, int weight)
+    {
+        if (keys.SpansSlots && Calls.Costs.Count(name, weight, keys.ValueBytes, session.Db.Index, keys.LargestKey, node.Now.Monotonic))
+            List(GroupNeed.Useful, name, keys, Strain.Copying);
     }
 
     public bool IsLarge(long bytes) => bytes >= MaxBytes / 4;

@@ -11,7 +11,9 @@ namespace Hexad.Serving;
 /// </summary>
 public sealed class FrequentKeys
 {
-    private const int SampleOneIn = 8, WindowMs = 10_000, FrequentCount = 12, MaxCounters = 1024, MaxKeysOfCall = 64;
+    public const int SampleOneIn = 8;
+
+    private const int WindowMs = 10_000, FrequentCount = 12, MaxCounters = 1024, MaxKeysOfCall = 64;
 
     private readonly Dictionary<uint, int> _countByHash = [];
 

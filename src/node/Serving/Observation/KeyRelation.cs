@@ -45,7 +45,7 @@ public sealed class KeyRelation
     internal MonotonicMs SeenAt { get; private set; }
 
     /// <summary>Refused calls rank above those that may be refused, and these above slow ones.</summary>
-    internal int Urgency => _refusals.Length > 0 ? 2 : _strains != Strain.Contention ? 1 : 0;
+    internal int Urgency => _refusals.Length > 0 ? 2 : (_strains & ~(Strain.Contention | Strain.Copying)) != 0 ? 1 : 0;
 
     public static bool ShareSlot(IReadOnlyList<byte[]> keys, KeyGroups groups) =>
         !keys.Select(key => groups.SlotOf(key).Value).Distinct().Skip(1).Any();

@@ -34,6 +34,9 @@ public enum Strain
 
     /// <summary>It would run on copies, or as a transaction across shards. Only a single shard lists a call for that alone.</summary>
     Apart = 32,
+
+    /// <summary>It is frequent, and copies large values each time. <see cref="CallCosts"/> has the figures.</summary>
+    Copying = 64,
 }
 
 /// <summary>A call by its command, function or SHA-1, with the keys that would have to share a slot.</summary>
@@ -74,6 +77,9 @@ public sealed class RelatedKeys
 
     /// <summary>The estimated memory of each prefix's keys on all shards, without those in groups. The prefixes are escaped.</summary>
     public IReadOnlyDictionary<string, long> BytesByPrefix { get; set; } = new Dictionary<string, long>();
+
+    /// <summary>On a node of several shards: what its calls copy.</summary>
+    public CallCosts Costs => field ??= new CallCosts();
 
     /// <summary>A call whose keys have one slot is ignored, if that is all it needs.</summary>
     public void Add(StrainedCall call, KeyGroups present, MonotonicMs now)
@@ -116,6 +122,7 @@ public sealed class RelatedKeys
         if (text.IsForMetrics) return;
         foreach ((int index, KeyRelation entry) in Current(present, now).Index())
             text.Line($"related_keys{index}", entry.Describe(text.Reader, BytesByPrefix, now));
+        Costs.AddInfo(text, name => _entries.Exists(entry => entry.HasCall(name)));
         if (_overflow is var (at, groups) && now - at < LifetimeMs && groups.Equals(present)) text.Line("related_keys_incomplete", true);
     }
 

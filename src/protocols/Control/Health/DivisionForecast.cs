@@ -47,7 +47,11 @@ public sealed class DivisionForecast
             if (!TryRequire(script)) unmended.Add(script);
         _failing.AddRange(Described(unmended).Select(static calls => $"{calls}, for which there is no key group"));
         FailingNames = [.. listedNames.Union(unmended.SelectMany(static relation => relation.Calls))];
-        Slower = [.. Described(_all.Except(unmended).Where(relation => _proposal.GroupOf(relation.Prefixes) is null))];
+        ReportedRelation[] apart = [.. _all.Where(relation => _proposal.GroupOf(relation.Prefixes) is null)];
+        Slower = [.. Described(apart.Except(unmended))];
+        Costs = [.. ReportedCost.AllOf(report).Where(cost => apart.Any(Has(cost)) || !_all.Any(Has(cost)))];
+
+        static Func<ReportedRelation, bool> Has(ReportedCost cost) => relation => relation.Calls.Contains(cost.Call);
     }
 
     public KeyGroups Present { get; }
@@ -77,6 +81,9 @@ public sealed class DivisionForecast
 
     /// <summary>The calls that would run on copies, or as transactions across shards.</summary>
     public IReadOnlyList<string> Slower { get; }
+
+    /// <summary>The frequent calls whose keys would still have several slots, the most costly first.</summary>
+    public IReadOnlyList<ReportedCost> Costs { get; }
 
     /// <summary>Some calls that have used more prefixes than the shard could list.</summary>
     public string[] Overflowed => [.. Unlisted("required").Union(Unlisted("useful")).Union(Unlisted("none"))];

@@ -17,6 +17,7 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         ("duration", "They run long on copies of their keys, which has a time limit."),
         ("restarts", "Scripts start again for each key that they find, and are refused if they find too many."),
         ("undeclared", "Scripts use undeclared keys after a write, and fail halfway unless they can run on copies."),
+        ("copying", "They are frequent, and copy whole values between shards each time."),
         ("contention", "Many of them lock the same keys, and wait for each other."),
     ];
 
@@ -33,6 +34,7 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         string[] recurring = [.. cluster.Reported.SelectMany(CallsRefusedAgainBy)];
         string reason = string.Join(' ', Reasons.Where(each => _relations.Any(relation => relation.Strains.Contains(each.Strain)))
             .Select(static each => each.Text));
+        reason += string.Concat(CopiedAmounts());
         if (IsIncomplete) reason += " They have more prefixes than a node can list. If the keys begin with ids, only hash tags help.";
         Severity severity = recurring.Length > 0 ? Severity.Fault : Severity.Note;
         return [new Finding(severity, FindingCode.KeysApart, "", Summarize(recurring), reason, Advise())];
@@ -72,6 +74,14 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         long intervalMs = agesMs[1] - agesMs[0];
         return intervalMs <= LongestIntervalMs && agesMs[0] < Math.Max(ShortestAlarmMs, 2 * intervalMs);
     }
+
+    // Each node reports the calls of its own clients.
+    private IEnumerable<string> CopiedAmounts() =>
+        from cost in cluster.Reported.SelectMany(static node => ReportedCost.AllOf(node.Info))
+        where _relations.Any(relation => relation.Strains.Contains("copying") && relation.Calls.Contains(cost.Call))
+        group cost by cost.Call into ofCall
+        select $" At its peak, {ofCall.Key} has copied {Size(ofCall.Sum(static it => (double)it.Bytes * it.PerSecond))} a second, "
+            + $"in {ofCall.Sum(static it => it.PerSecond)} calls.";
 
     private string Summarize(string[] recurring)
     {

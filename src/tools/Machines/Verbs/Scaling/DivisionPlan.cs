@@ -13,6 +13,7 @@ internal sealed class DivisionPlan(
     ScaleObservation observation, ObservedNode primary, DivisionForecast forecast, int shardCount, bool isForced)
 {
     private const int LabelWidth = 10;
+    private const double NotableCores = 0.5;
 
     private readonly ClusterSize _present = observation.Size;
 
@@ -32,6 +33,8 @@ internal sealed class DivisionPlan(
         Warnings = [.. Warnings()],
     };
 
+    private IReadOnlyList<CallCostEstimate> Costs { get; init; } = [];
+
     private ClusterSize Wanted => _present with { Shards = shardCount, Replicas = Replicas };
 
     private int MachineCount => observation.MachinesFor(shardCount, Replicas);
@@ -43,7 +46,10 @@ internal sealed class DivisionPlan(
         using var session = new NodeSession(line.Machine, [new Endpoint(primary.Host, primary.Port)]);
         var report = new InfoFields(session.Call("CLUSTER", "SINGLE-SHARD", "CHECK", "CALLS").Text);
         var forecast = new DivisionForecast(report, KeyGroupsField.Read(primary.Info["cluster_key_groups"]), shardCount);
-        return new DivisionPlan(observation, primary, forecast, shardCount, line.Has(ScaleVerb.Force));
+        return new DivisionPlan(observation, primary, forecast, shardCount, line.Has(ScaleVerb.Force))
+        {
+            Costs = CallCostEstimate.Measure(forecast.Costs, line.Machine, session, observation.State.Cluster),
+        };
     }
 
     private static IEnumerable<string> Labeled(string label, params IEnumerable<string> texts) =>
@@ -73,6 +79,7 @@ internal sealed class DivisionPlan(
         .. Labeled("Largest:", forecast.Groups.Take(1).Where(static it => it.Bytes > 0)
             .Select(it => $"the group {it.Group.Name} keeps {SizeOf(it)} on one shard").DefaultIfEmpty("no group has data")),
         .. Labeled("Slower:", forecast.Slower),
+        .. Costs.Count == 0 ? [] : Labeled("Costs:", Costs.Select(static cost => cost.Text)),
         .. Labeled("Failing:", forecast.Failing),
         $"The shard has watched its calls for {Duration(forecast.WatchedMs)}, and knows nothing of other calls. Let rare jobs run first.",
     ];
@@ -85,6 +92,12 @@ internal sealed class DivisionPlan(
                 + $"With {observation.MachinesFor(shardCount, _present.Replicas)} machines, "
                 + $"each shard would keep {_present.Copies} copies.";
             yield return ResizePlan.WaitWarning(Replicas);
+        }
+
+        foreach (CallCostEstimate cost in Costs.Where(static cost => cost.Cores >= NotableCores))
+        {
+            yield return $"At its rate, the copies for {cost.Observed.Call} would need {CallCostEstimate.Rounded(cost.Cores)} cores, and "
+                + "each node has one. Give its keys one hash tag first, or use larger machines instead of a division.";
         }
 
         if (forecast.Overflowed is [_, ..] calls)
@@ -108,6 +121,15 @@ internal sealed class DivisionPlan(
         foreach ((KeyGroup group, long bytes, bool isChanged, _) in forecast.Groups)
             yield return [("kind", "group"), ("name", group.Name), ("prefixes", group.PrefixText), ("bytes", bytes), ("added", isChanged)];
         foreach (string call in forecast.Slower) yield return [("kind", "slower"), ("text", call)];
+        foreach (CallCostEstimate cost in Costs)
+        {
+            yield return
+            [
+                ("kind", "cost"), ("call", cost.Observed.Call), ("bytes", cost.Observed.Bytes), ("per_second", cost.Observed.PerSecond),
+                ("now_us", (long?)(1000 * cost.NowMs)), ("then_us", (long)(1000 * cost.ThenMs)),
+            ];
+        }
+
         foreach (string call in forecast.Failing) yield return [("kind", "failing"), ("text", call)];
     }
 
