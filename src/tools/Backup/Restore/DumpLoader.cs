@@ -39,7 +39,7 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
         // A restore of a pattern needs an empty database.
         int databases = Math.Max(DefaultDatabases, _clusterDatabases + 1);
         var parts = new DumpParts(dump with { Options = options }, databases, RestoreMemory.LimitBytes(map.Nodes.Any(IsLocal)), log);
-        var contents = new Contents(request);
+        var contents = new Contents(request, map.Masters.First());
         _prepared[dump] = (parts, contents);
         if (request.OnlyDefinitions) parts.KeepOnlyDefinitions();
         var progress = new Progress(log, "parts tried", parts.Count);
@@ -130,7 +130,7 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     }
 
     /// <summary>What the parts of a dump have together.</summary>
-    private sealed class Contents(ClusterRequest request)
+    private sealed class Contents(ClusterRequest request, ClusterNode cluster)
     {
         private readonly long _startMs = Ambient.NowMs;
 
@@ -154,7 +154,9 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
             KeyCount += request.CountChosenKeys(source);
             Databases.UnionWith(InfoText.Databases(info.Text).Where(request.Chooses));
             long bytes = InfoText.Number(memory.Text, "used_memory");
-            Estimate = new RestoreEstimate(Ambient.NowMs - _startMs, KeyCount, Estimate.MemoryBytes + bytes);
+            long loadMs = Ambient.NowMs - _startMs, transferMs = InfoText.Databases(info.Text).Where(request.Chooses).Take(1).Sum(
+                first => RestoreEstimate.MeasureTransferMs(source, first, InfoText.Number(memory.Text, "used_memory_dataset"), cluster));
+            Estimate = new RestoreEstimate(loadMs, KeyCount, Estimate.MemoryBytes + bytes, Estimate.TransferMs + transferMs);
             IsKnown = true;
             return true;
         }
