@@ -166,8 +166,10 @@ public sealed class CutOverTests
         scene.Until(() => Ask(old[0].Endpoint, "SET b 1") == "OK");
         string import = $"import {scene.Cluster} --cluster-from redis://{old[4]}";
         scene.Start($"{import} --cluster-follow");
+        ITool refused = StopAt(scene.Start($"{import} --cluster-cut-over"), ">>> Closing");
         Ask(old[1].Endpoint, "ACL SETUSER default -config|set");
-        Assert.Contains($"{old[1]} cannot be made to refuse", Finish(scene.Start($"{import} --cluster-cut-over"), exitCode: 1));
+        refused.SetPaused(false);
+        Assert.Contains($"{old[1]} cannot be made to refuse", Finish(refused, exitCode: 1));
         Assert.DoesNotContain(old, IsClosed);
 
         Ask(old[1].Endpoint, "ACL SETUSER default +config|set");
@@ -260,35 +262,14 @@ public sealed class CutOverTests
     });
 
     [Fact]
-    public void The_service_refuses_before_the_pause_if_a_busy_value_is_slow_to_compare() => Play(static scene =>
-    {
-        scene.Write("CONFIG SET rdbcompression no", "SETRANGE a 1100000 x");
-        scene.Follow();
-        scene.Write("CONFIG RESETSTAT");
-        ITool tool = StopAt(StartServiceTool(scene, compares: true), ">>> Comparing");
-        for (string dumps = CallsOf(scene, "dump"); tool.ExitCode is null; Step(tool))
-        {
-            Assert.DoesNotContain(">>> Closing", tool.Output);
-            if (CallsOf(scene, "dump") == dumps) continue;
-            dumps = CallsOf(scene, "dump");
-            scene.Write("APPEND a y");
-            Ambient.Sleep(2000);
-        }
-
-        Assert.Contains("add --no-compare", Finish(tool, exitCode: 1));
-        Assert.Equal("1", CallsOf(scene, "scan"));
-        Finish(StartServiceTool(scene, compares: false));
-    });
-
-    [Fact]
     public void The_service_calls_off_within_three_seconds_if_a_late_page_hangs() => Play(static scene =>
     {
         scene.Follow();
         // These keys are marked, and fill two pages.
-        scene.Write([.. Enumerable.Range(0, 20).Select(static i => Unreplicated($"incr {i}"))]);
+        scene.Write([.. Enumerable.Range(0, 1020).Select(static i => Unreplicated($"incr {i}"))]);
         ITool tool = StopAt(StartServiceTool(scene, compares: true), ">>> Closing");
-        scene.Write([.. Enumerable.Range(0, 20).Select(static i => Unreplicated($"del {i}")), "CONFIG RESETSTAT"]);
-        StepUntil(tool, () => CallsOf(scene, "pexpiretime") == "16");
+        scene.Write([.. Enumerable.Range(0, 1020).Select(static i => Unreplicated($"del {i}")), "CONFIG RESETSTAT"]);
+        StepUntil(tool, () => CallsOf(scene, "pexpiretime") == "1000");
         Ambient.Sleep(1500);
         scene.Write("CLIENT PAUSE 3000 ALL");
         tool.SetPaused(false);
@@ -410,6 +391,19 @@ public sealed class CutOverTests
         scene.Follow();
         Assert.Contains("refuses CLIENT", scene.Follower.Output);
         Assert.Contains("refuses CLIENT", scene.CutOver(copies: 1));
+    });
+
+    [Fact]
+    public void A_source_that_shuts_down_does_not_wait_for_the_follower_which_has_its_last_write_and_counts_for_no_WAIT() => Play(scene =>
+    {
+        scene.Follow();
+        Assert.Equal("0", Ask(scene.Source.Endpoint, "SET a 1", "WAIT 1 1500"));
+        scene.Follower.SetPaused(true);
+        scene.Write("SET a 2");
+        scene.Source.Send(NodeSignal.Terminate);
+        scene.Follower.SetPaused(false);
+        Assert.True(Polling.Until(() => !scene.Source.IsRunning, 1000), scene.Source.Log);
+        scene.Until(() => Ask(scene.Cluster, "GET a") == "2");
     });
 
     private static Machine FollowAndDetachReplica(ImportScene scene)

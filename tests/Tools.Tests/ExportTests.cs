@@ -54,6 +54,24 @@ public sealed class ExportTests
         Assert.Equal("3", Ask(scene.Source.Endpoint, "DBSIZE"));
     });
 
+    [Fact, Trait("length", "long")]
+    public void What_only_the_target_has_is_reported_and_an_exact_export_deletes_it_after_a_question() => Play(static scene =>
+    {
+        Ask(scene.Cluster, "MSET a new b new", "HSET doc:1 title word", "FT.CREATE docs PREFIX 1 doc: SCHEMA title TEXT");
+        scene.Write("MSET a old paid 1", Library("old"), "FT.CREATE docs SCHEMA n NUMERIC", "FT.CREATE gone SCHEMA n NUMERIC", "SELECT 3",
+            "SET a 1");
+        const string Surplus = "2 keys (\"paid\" in database 0, \"a\" in database 3), the library";
+        Assert.Contains($"Only the target has {Surplus}", Export(scene, $"{Url} --cluster-replace"));
+        Assert.Contains($"deletes what only the target has: {Surplus}", Export(scene, $"{Url} --cluster-exact --cluster-dry-run"));
+        Finish(scene.World.StartTool(["--cluster", "export", $"{scene.Cluster}", Url, "--cluster-exact"], "no\n"), exitCode: 1);
+        Assert.Equal("1", Ask(scene.Source.Endpoint, "GET paid"));
+
+        Export(scene, $"{Url} --cluster-exact");
+        Assert.Equal(("3", "0"), (Ask(scene.Source.Endpoint, "DBSIZE"), Ask(scene.Source.Endpoint, "SELECT 3", "DBSIZE")));
+        Assert.Equal(("", "docs"), (Ask(scene.Source.Endpoint, "FUNCTION LIST"), Ask(scene.Source.Endpoint, "FT._LIST")));
+        scene.Until(() => Ask(scene.Source.Endpoint, "FT.SEARCH docs word NOCONTENT") == "1 doc:1");
+    });
+
     [Fact]
     public void No_key_library_or_file_is_overwritten_without_the_flag() => Play(static scene =>
     {
@@ -184,8 +202,12 @@ public sealed class ExportTests
     public void A_partial_export_is_completed_as_advised() => Play(static scene =>
     {
         Ask(scene.Cluster, "MSET a 1 b 2 c 3");
-        scene.Write("ACL SETUSER default resetkeys ~b");
-        Assert.Contains("again with --cluster-replace", Export(scene, Url, exitCode: 1));
+        var tool = (VirtualTool)scene.Start($"export {scene.Cluster} {Url}");
+        tool.BeforeSend = (_, request) =>
+        {
+            if (request.AsSpan().IndexOf("ABSTTL"u8) >= 0) scene.Write("ACL SETUSER default resetkeys ~b");
+        };
+        Assert.Contains("again with --cluster-replace", Finish(tool, exitCode: 1));
         scene.Write("ACL SETUSER default allkeys", "SET own 4");
         Export(scene, $"{Url} --cluster-replace");
         Assert.Equal("1 2 3 4", Ask(scene.Source.Endpoint, "MGET a b c own"));
@@ -217,7 +239,7 @@ public sealed class ExportTests
         tool.BeforeSend = (_, request) =>
         {
             bool hadSentKeys = hasSentKeys;
-            hasSentKeys = request.AsSpan().IndexOf("RESTORE"u8) >= 0;
+            hasSentKeys = request.AsSpan().IndexOf("ABSTTL"u8) >= 0;
             if (hadSentKeys) scene.Write($"REPLICAOF {successor.Host} {Machine.Port}");
         };
         Assert.Contains("has become a replica", Finish(tool, exitCode: 1));

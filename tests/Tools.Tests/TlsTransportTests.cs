@@ -74,6 +74,8 @@ public sealed class TlsTransportTests
 
         public override void RequireName(string host) => throw new NotSupportedException();
 
+        public override bool ServerHasName(string host) => throw new NotSupportedException();
+
         public override void Feed(ReadOnlySpan<byte> received) => throw new NotSupportedException();
 
         public override int Take(Span<byte> target) => throw new NotSupportedException();

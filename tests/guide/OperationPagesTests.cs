@@ -25,7 +25,9 @@ public sealed class OperationPagesTests : MachinesScene
         old --wait 60 mset stock 1 alice 100 bob 0
         hexad cli flushall
         (echo REDIS0011 | hexad import /dev/stdin 2>&1 || true) | grep 'is a pipe'
-        hexad import rediss://127.0.0.1:6401 --password-file password --cacert old.crt --cert old.crt --key old.key --with-settings
+        login='--password-file password --cacert old.crt --cert old.crt --key old.key'
+        for verb in import export; do refused "is not for '127.0.0.1'" hexad $verb rediss://127.0.0.1:6401 $login --dir b; done
+        hexad import rediss://127.0.0.1:6401 $login --server-name old --with-settings
         await sh -c 'cmp old.key b/secrets/import-*.key'
         rm old.key old.crt
         hexad service restart --yes
@@ -70,7 +72,7 @@ public sealed class OperationPagesTests : MachinesScene
     private static string[] Losses =>
     [
         .. TotalLoss, "grep 'single-shard yes' c/machine.conf",
-        .. LostMachines, .. Recipes("division"), .. Commands(Read("docs/start/export.md")),
+        .. LostMachines, .. Recipes("division"), .. Commands(Sections("docs/start/export.md")[0]),
     ];
 
     private static string[] Backups =>

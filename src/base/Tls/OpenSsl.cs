@@ -226,6 +226,9 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Crypto, EntryPoint = "X509_cmp_current_time")]
     internal static partial int CompareToNow(nint time);
 
+    [LibraryImport(Crypto, EntryPoint = "X509_check_ip")]
+    internal static partial int HasAddress(nint certificate, byte* address, nuint length, uint flags);
+
     [LibraryImport(Crypto, EntryPoint = "X509_check_host")]
     internal static partial int HasHost(nint certificate, byte* name, nuint length, uint flags, nint matched);
 

@@ -1,6 +1,7 @@
 // Costs: five calls of OpenSSL for a request and its reply, and a copy of each record on both ways. The input buffer grows to the longest
 // part that is fed, the output buffer to what is written before it is taken: keep both at the length of a record.
 using System;
+using System.Net;
 using System.Runtime.InteropServices;
 using Hexad.Core;
 
@@ -71,9 +72,23 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
 
     public override int OutputLength => (int)OpenSsl.LengthOf(_output);
 
-    // OpenSSL takes an empty name for none, and one with a leading dot for all names below it.
-    public override void RequireName(string host) =>
-        _hasBadName = host is "" or ['.', ..] || host.Contains('\0') || OpenSsl.SetExpectedHost(_ssl, host) != 1;
+    public override void RequireName(string host) => _hasBadName = IsBadName(host) || OpenSsl.SetExpectedHost(_ssl, host) != 1;
+
+    public override bool ServerHasName(string host)
+    {
+        nint certificate = IsBadName(host) ? 0 : OpenSsl.PeerCertificate(_ssl);
+        if (certificate == 0) return false;
+        byte[] name = IPAddress.TryParse(host, out IPAddress? address) ? address.GetAddressBytes() : LosslessUtf8.GetBytes(host);
+        int result;
+        fixed (byte* start = name)
+        {
+            result = address is null ? OpenSsl.HasHost(certificate, start, (nuint)name.Length, 0, 0)
+                : OpenSsl.HasAddress(certificate, start, (nuint)name.Length, 0);
+        }
+
+        OpenSsl.FreeCertificate(certificate);
+        return result == 1;
+    }
 
     public override void OmitTickets() => OpenSsl.SetTicketCountOf(_ssl, 0);
 
@@ -139,6 +154,9 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
         if (_sniContext != 0) OpenSsl.FreeContext(_sniContext);
         _ssl = _input = _output = _sniContext = 0;
     }
+
+    // OpenSSL takes an empty name for none, and one with a leading dot for all names below it.
+    private static bool IsBadName(string host) => host is "" or ['.', ..] || host.Contains('\0');
 
     // A resumed session was verified when it began. Its certificate may have expired since.
     private bool CheckPeer()

@@ -40,6 +40,8 @@ internal sealed class PortableConnection : TlsConnection
 
     public override void RequireName(string host) => _requiredName = host;
 
+    public override bool ServerHasName(string host) => _stream.RemoteCertificate is { } certificate && HasName(certificate, host);
+
     public override void Feed(ReadOnlySpan<byte> received) => _transport.Feed(received);
 
     public override int Take(Span<byte> target) => _transport.Take(target);
@@ -104,6 +106,9 @@ internal sealed class PortableConnection : TlsConnection
 
     public override void Dispose() => _stream.Dispose();
 
+    private static bool HasName(X509Certificate certificate, string host) =>
+        Uri.CheckHostName(host) != UriHostNameType.Unknown && ((X509Certificate2)certificate).MatchesHostname(host);
+
     // Whether a peer can cause an exception; then it is the fault.
     private bool Note(Exception failure)
     {
@@ -124,8 +129,7 @@ internal sealed class PortableConnection : TlsConnection
         {
             _distrust = $"certificate verify failed ({string.Join(", ", chain?.ChainStatus.Select(static each => each.Status) ?? [])})";
         }
-        else if (_requiredName is { } name
-            && (Uri.CheckHostName(name) == UriHostNameType.Unknown || !((X509Certificate2)certificate).MatchesHostname(name)))
+        else if (_requiredName is { } name && !HasName(certificate, name))
         {
             _distrust = "certificate verify failed (hostname mismatch)";
         }

@@ -56,6 +56,9 @@ public abstract class TlsConnection : IDisposable
     /// <summary>Before a client's handshake: the certificate of the server must have this host name or IP address.</summary>
     public abstract void RequireName(string host);
 
+    /// <summary>After a client's handshake: whether the certificate of the server has this host name or IP address.</summary>
+    public abstract bool ServerHasName(string host);
+
     /// <summary>Before a server's handshake: the peer never resumes a session, so tickets are not made, where that can be chosen.</summary>
     public virtual void OmitTickets()
     {

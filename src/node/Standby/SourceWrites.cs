@@ -112,9 +112,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     /// <summary>Runs a command that shows keys, a value or definitions, and adds its reply. Returns an error, or null.</summary>
     public string? Read(in Arguments call, int database, FieldWriter replies, int maxBytes)
     {
-        if (call.Count == 0
-            || node.Commands.Find(call) is not { FullName: "dump" or "pexpiretime" or "function|list" or "scan" or "ft._list" } row
-            || !row.Accepts(call.Count))
+        if (call.Count == 0 || node.Commands.Find(call) is not { } row || !IsForImport(row.FullName) || !row.Accepts(call.Count))
             return "An import cannot read with this command";
         if (database >= node.Databases.VisibleCount) return $"The source uses database {database}, which this node lacks";
         store.Session.Db = node.Databases[database].With(ExpiredKeys.Ignore);
@@ -147,6 +145,10 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
         foreach (byte[] source in sources) fault ??= RunOwn(0, "FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), source);
         return fault;
     }
+
+    private static bool IsForImport(string command) => command is "dump" or "pexpiretime" or "function|list" or "scan" or "ft._list"
+        or "type" or "strlen" or "getrange" or "llen" or "lrange" or "scard" or "smismember" or "zcard" or "zmscore" or "zrange"
+        or "hlen" or "hmget" or "hpexpiretime" or "xrange" or "xinfo|stream" or "xinfo|groups" or "xpending";
 
     private int SlotOf(StoredChange change, CommandRow row, in Arguments call)
     {

@@ -13,11 +13,17 @@ public sealed class ClientTls(TlsContextOptions options, string? serverName)
     /// <summary>Certificates and ciphers.</summary>
     public TlsContextOptions Options { get; } = options;
 
+    /// <summary>Null if any certificate of a trusted authority will do, as for the nodes of the own cluster.</summary>
+    public IHostNameCheck? HostNameCheck { get; private init; }
+
     // It is never freed, so all names share it.
     private ReloadingTlsContext Context { get; init; } = new(options);
 
     /// <summary>The same for a server of another name.</summary>
-    public ClientTls For(string name) => new(Options, name) { Typed = Typed, Context = Context };
+    public ClientTls For(string name) => new(Options, name) { Typed = Typed, Context = Context, HostNameCheck = HostNameCheck };
+
+    /// <summary>The same with a check of each server's name.</summary>
+    public ClientTls With(IHostNameCheck check) => new(Options, serverName) { Typed = Typed, Context = Context, HostNameCheck = check };
 
     /// <summary>The client's side of a new connection.</summary>
     /// <exception cref="ConnectionException">An option is invalid, or a file cannot be read.</exception>

@@ -127,7 +127,8 @@ public sealed class Connection : IDisposable
             try
             {
                 Socket socket = OpenSocket(address, options);
-                return new Connection(new SocketTransport(socket, options.Tls is null ? null : Secure(socket, options.Tls)), endpoint);
+                TlsTransport? tls = options.Tls is null ? null : Secure(socket, options.Tls, endpoint.Host);
+                return new Connection(new SocketTransport(socket, tls), endpoint);
             }
             catch (SocketException e)
             {
@@ -378,11 +379,15 @@ public sealed class Connection : IDisposable
     /// <summary>Closes the connection.</summary>
     public void Dispose() => _transport.Dispose();
 
-    private static TlsTransport Secure(Socket socket, ClientTls options)
+    private static TlsTransport Secure(Socket socket, ClientTls options, string host)
     {
         try
         {
-            return TlsTransport.OfClient(socket, options.Connect());
+            Tls.TlsConnection connection = options.Connect();
+            var transport = TlsTransport.OfClient(socket, connection);
+            if (options.HostNameCheck?.Refusal(host, connection.ServerHasName) is not { } refusal) return transport;
+            transport.Dispose();
+            throw new ConnectionException(ConnectionFault.Refused, refusal);
         }
         catch
         {

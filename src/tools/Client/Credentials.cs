@@ -18,6 +18,9 @@ public sealed record Credentials(string? User, string? Password)
     /// <summary>The TLS options; null: without TLS.</summary>
     public ClientTls? Tls { get; init; }
 
+    /// <summary>The login for the sentinel that leads to the server; null if that needs none, or takes this one.</summary>
+    public Credentials? Sentinel { get; init; }
+
     /// <summary>The machine from whose directory they are; null if the user has given them.</summary>
     public MachineAccess? Machine { get; init; }
 

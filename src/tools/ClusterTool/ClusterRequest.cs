@@ -190,7 +190,7 @@ public sealed record ClusterRequest
     public bool Simulate { get; init; }
 
     /// <summary>Whether to replace existing keys at the target.</summary>
-    public bool Replace { get => field || (Exact && Command == "restore"); init; }
+    public bool Replace { get => field || (Exact && Command is ("restore" or "export")); init; }
 
     /// <summary>Whether restore leaves the keys that the cluster has as they are.</summary>
     public bool OnlyMissing { get => field || KeepConflicts; init; }

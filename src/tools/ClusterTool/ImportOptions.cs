@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Net;
 using Hexad.Client;
 
@@ -39,6 +40,12 @@ public sealed record ImportOptions
 
     public string? KeyFile { get; init; }
 
+    /// <summary>The name that the other side's certificate must have, in place of the host of its address.</summary>
+    public string? ServerName { get; init; }
+
+    /// <summary>The names of keys that the comparison leaves out, in any database.</summary>
+    public IReadOnlyList<byte[]> UnverifiedKeys { get; init; } = [];
+
     /// <summary>
     /// Turns a URL in <see cref="ClusterRequest.From"/> into an address and a login. A plain address keeps the TLS of the cluster, as in
     /// redis-cli, unless the source has files of its own. Returns an error, or null.
@@ -46,10 +53,10 @@ public sealed record ImportOptions
     public static string? ResolveSource(ref ClusterRequest request)
     {
         Credentials login = request.FromCredentials;
-        bool hasFiles = request.Import is not { AuthorityFile: null, CertificateFile: null, KeyFile: null };
+        bool hasFiles = request.Import is not { AuthorityFile: null, CertificateFile: null, KeyFile: null, ServerName: null };
         if (request.From?.Contains("://", StringComparison.Ordinal) != true)
         {
-            if (hasFiles) request = request with { FromCredentials = login with { Tls = request.Import.TlsFor(serverName: null) } };
+            if (hasFiles) request = request with { FromCredentials = login with { Tls = request.Import.TlsFor(host: null) } };
             return null;
         }
 
@@ -63,14 +70,16 @@ public sealed record ImportOptions
             From = $"{new Endpoint(uri.Host ?? "127.0.0.1", uri.Port ?? 6379)}",
             FromCredentials = new Credentials(login.User ?? (uri.User is "" ? null : uri.User), login.Password ?? uri.Password)
             {
-                Tls = uri.UsesTls ? request.Import.TlsFor(IPAddress.TryParse(uri.Host, out _) ? null : uri.Host) : null,
+                Tls = uri.UsesTls ? request.Import.TlsFor(uri.Host) : null,
+                Sentinel = login.Sentinel,
             },
         };
         return null;
     }
 
-    private ClientTls TlsFor(string? serverName)
+    private ClientTls TlsFor(string? host)
     {
+        string? serverName = IPAddress.TryParse(ServerName ?? host, out _) ? null : ServerName ?? host;
         var tls = new TlsArguments { IsOn = true };
         (string, string?)[] options = [("--cacert", AuthorityFile), ("--cert", CertificateFile), ("--key", KeyFile), ("--sni", serverName)];
         foreach ((string name, string? value) in options)

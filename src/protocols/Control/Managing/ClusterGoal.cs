@@ -65,6 +65,9 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     public const string Prefix = "manager:", Entry = Prefix + "goal";
     public const int FewestMachines = 3, MaxNodes = 300;
 
+    /// <summary>Only a cluster of <c>hexad create</c> has this entry. Guards that would break a released set-up refuse there.</summary>
+    public const string CreatedEntry = Prefix + "created";
+
     /// <summary>For each shard.</summary>
     public int Replicas { get; init; } = 1;
 

@@ -99,6 +99,7 @@ public static class ClusterOptions
         "from-cacert" or "to-cacert" => request with { Import = request.Import with { AuthorityFile = value } },
         "from-cert" or "to-cert" => request with { Import = request.Import with { CertificateFile = value } },
         "from-key" or "to-key" => request with { Import = request.Import with { KeyFile = value } },
+        "from-server-name" or "to-server-name" => request with { Import = request.Import with { ServerName = value } },
         "from-user" => request with { FromCredentials = request.FromCredentials with { User = value } },
         "from-pass" => request with { FromCredentials = request.FromCredentials with { Password = value } },
         _ => null,

@@ -83,8 +83,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         (Succession.Request, [var address]) when JoinToken.IsAddress(address) => Succession.Answer(machine, address),
         (PortRequests.Request, _) => PortRequests.Answer(machine, arguments),
         (ImportRequests.Check, _) => ImportRequests.AnswerCheck(arguments),
-        (SourceAccess.WatchRequest, [var url, var authority, var certificate, var key]) =>
-            ImportRequests.AnswerWatch(machine, new SourceAccess(url, authority, certificate, key)),
+        (SourceAccess.WatchRequest, [var url, var authority, var certificate, var key, .. var rest]) =>
+            ImportRequests.AnswerWatch(machine, new(url, authority, certificate, key) { ServerName = rest.FirstOrDefault("") }),
         ("STORE", _) => Store(ServiceProtocol.SecretsIn(arguments)),
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {ServiceProtocol.UnknownRequest}"),
     };

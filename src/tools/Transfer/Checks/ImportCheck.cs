@@ -22,6 +22,15 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
             throw new ImportException("The source is this cluster itself. Nothing was changed.");
         (_findings.Method, _findings.KeyCount) = (method, source.KeyCount);
         RequireDatabases(source.Primaries.SelectMany(static server => server.Databases).Where(isImported));
+        var rights = new SourceRights(source, method, _findings);
+        if (source.View is { } view)
+        {
+            if (ImportAdvice.ForClusterClients(view, Entrance.IsSingleShard, log) is { } warning)
+                _findings.Add("cluster-clients", ImportSeverity.Warning, warning);
+            rights.CheckMembers(view, request.FromCredentials);
+        }
+
+        Try("rights-unknown", "whether the login may read all keys", rights.CheckReads);
         KeyGroups groups = GroupsWith(source.Primaries[0].Groups);
         var estimate = new DataEstimate(groups);
         Try("room-unknown", "whether the data fits", () =>
@@ -33,8 +42,6 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
         Try("settings-unknown", "which settings differ",
             () => new ImportedSettings(source.Primaries[0]).Compare(map, request, log, _findings));
         if (method == ImportMethod.Scan) Try("definitions-unknown", "which functions and indexes exist", () => CheckDefinitions(source));
-        if (method == ImportMethod.Stream && source.Primaries.Select(static it => it.Node).FirstOrDefault(RefusesClient) is { } node)
-            _findings.Add("client-refused", ImportSeverity.Warning, MemberFence.WithoutRights(node.Endpoint));
         NameOwnDefinitions();
         // Without following, the transfer names them.
         if (request.Follow && !Entrance.IsSingleShard)
@@ -53,6 +60,7 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
         _findings.Method = ImportMethod.File;
         var estimate = new DataEstimate(GroupsWith(source.Groups));
         var check = new DumpCheck(estimate, _findings);
+        foreach (string dump in source.Dumps) AppendOnlyFiles.CheckBeside(dump, source.IsDirectory, log, _findings);
         check.Run(source, log);
         RequireDatabases(check.Databases);
         Judge(estimate);
@@ -63,11 +71,6 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
 
     private static bool IsSame(ScannedServer server, ClusterNode node) => InfoText.Field(server.Info, "run_id") is { } id
         && node.TryRequest(out Reply info, out _, "INFO", "server") && InfoText.Field(info.Text, "run_id") == id;
-
-    // No client has that id.
-    private static bool RefusesClient(ClusterNode node) => !node.TryRequest(out _, out _, "CLIENT", "SETNAME", "")
-        || !node.TryRequest(out _, out _, "CLIENT", "LIST", "ID", $"{long.MaxValue}")
-        || !node.TryRequest(out _, out _, "CLIENT", "KILL", "ID", $"{long.MaxValue}");
 
     private void Try(string code, string subject, Action check)
     {

@@ -11,7 +11,7 @@ namespace Hexad.Transfer;
 /// Learns which keys the source changes. The follower may be another process, so this joins the stream of each primary at its end, which
 /// costs the source no snapshot.
 /// </summary>
-internal sealed class ChangedKeys(ScratchServer scratch) : IDisposable
+internal sealed class ChangedKeys(ScratchServer scratch, ValueComparer values) : IDisposable
 {
     // A stream names its database only when that changes.
     private const int UnknownDatabase = -1;
@@ -28,10 +28,9 @@ internal sealed class ChangedKeys(ScratchServer scratch) : IDisposable
         HashSet<int> databases = [.. copy.Shards.Select(static shard => shard.Position!.Database)];
         foreach (SourceInfo primary in view.Primaries)
         {
-            Connection connection = source.Connect(primary.Address);
-            var link = new ReplicaLink(connection) { IsToValkey = primary.IsValkey };
+            var link = new ReplicaLink(source, primary);
             _links.Add(link);
-            var now = new SourceInfo(primary.Address, connection.Call("INFO").Text);
+            SourceInfo now = link.Describe();
             databases.UnionWith(InfoText.Databases(now.Text));
             if (now.ReplicationId != primary.ReplicationId) throw Lost("it has had a failover or a restart");
             if (link.Begin(new SourcePosition(now.ReplicationId!, now.Offset, UnknownDatabase)) is { } refusal) throw Lost(refusal);
@@ -59,6 +58,7 @@ internal sealed class ChangedKeys(ScratchServer scratch) : IDisposable
 
         KeySet taken = _keys;
         _keys = new KeySet();
+        values.BeginRound();
         return taken;
     }
 
@@ -82,8 +82,14 @@ internal sealed class ChangedKeys(ScratchServer scratch) : IDisposable
         if (write.Name == "SWAPDB") throw Lost("it has swapped databases");
         foreach (SourceKey key in scratch.KeysOf(write))
         {
-            if (key.Database != UnknownDatabase) _keys.Add(key);
-            else foreach (int database in _databases) _keys.Add(key with { Database = database });
+            if (key.Database != UnknownDatabase) Note(key, write);
+            else foreach (int database in _databases) Note(key with { Database = database }, write);
         }
+    }
+
+    private void Note(SourceKey key, SourceCommand write)
+    {
+        _keys.Add(key);
+        values.Note(key, write);
     }
 }

@@ -33,7 +33,7 @@ internal static class ClientWrites
         if (InfoText.Number(now.Text, "repl_backlog_first_byte_offset") > offset + 1) return true;
         try
         {
-            using var link = new ReplicaLink(source.Connect(now.Address)) { IsToValkey = now.IsValkey };
+            using var link = new ReplicaLink(source, now);
             if (link.Begin(new SourcePosition(now.ReplicationId!, offset, Database: 0)) is not null) return true;
             if (link.Snapshot is not null) return true;
             long removals = 0;

@@ -13,7 +13,7 @@ namespace Hexad.Transfer;
 
 internal sealed class Comparison : IDisposable
 {
-    private const int MaxRounds = 20, MaxSlowRounds = 3, ShortRoundMs = 100, MaxRepairs = 50, NamedKeys = 10, ExistsKeys = 2000;
+    private const int MaxRounds = 20, ShortRoundMs = 100, MaxRepairs = 50, NamedKeys = 10, ExistsKeys = 2000;
 
     private readonly SourceServer _source;
     private readonly SourceView _view;
@@ -23,31 +23,48 @@ internal sealed class Comparison : IDisposable
     private readonly ScratchServer _scratch;
     private readonly PrimaryReader _reader;
     private readonly ChangedKeys _changes;
+    private readonly ValueSides _sides;
     private readonly ValueComparer _values;
+    private readonly Action<SourceView> _awaitOffsets;
     private readonly int _timeoutMs;
     private readonly List<SourceKey> _firstRepaired = [];
     private KeySet _marked = new();
     private long _repairedCount, _keyCount, _libraryCount;
 
-    public Comparison(SourceServer source, SourceView view, ImportTarget target, ClusterRequest request, ClusterLog log)
+    /// <summary><paramref name="awaitOffsets"/> returns when the cluster has reached a view.</summary>
+    public Comparison(
+        SourceServer source, SourceView view, ImportTarget target, Action<SourceView> awaitOffsets, ClusterRequest request, ClusterLog log)
     {
+        _awaitOffsets = awaitOffsets;
         (_source, _view, _target, _log, _progress) = (source, view, target, log, request.Import.Progress);
         _timeoutMs = request.TimeoutMs > 0 ? request.TimeoutMs : int.MaxValue;
         _scratch = new ScratchServer(databases: 1, log);
         _reader = new PrimaryReader(view);
-        _changes = new ChangedKeys(_scratch);
-        _values = new ValueComparer(_reader, target, _scratch);
+        _sides = new ValueSides(_reader, target, _scratch) { Working = NoteChanges };
+        _values = new ValueComparer(_sides, request.Import.UnverifiedKeys, () => awaitOffsets(_reader.Describe()));
+        _changes = new ChangedKeys(_scratch, _values);
     }
+
+    /// <summary>After <see cref="Narrow"/>: how long the part in the pause will take, by the last round.</summary>
+    public long ExpectedPauseMs { get; private set; }
+
+    public static ImportException PauseTooShort(SourceKey[] keys, ImportFault fault) =>
+        new($"The pause is too short to compare the keys that have just been written, such as {keys[0]}. "
+            + $"Cut over when they have fewer writes, add --no-compare, or leave just these out with {Accepting(keys)}", fault);
+
+    /// <summary>The options with which the comparison leaves keys out.</summary>
+    public static string Accepting(SourceKey[] keys) =>
+        string.Join(' ', keys.Select(static key => $"--accept-unverified {Invocation.Word(QuotedText.Escape(key.Name))}"));
 
     public void NoteChanges() => _changes.Receive();
 
-    /// <summary>Compares all keys once. <paramref name="awaitOffsets"/> returns when the cluster has reached a view.</summary>
-    public void Mark(Action<SourceView> awaitOffsets) => WithSource(() =>
+    /// <summary>Compares all keys once.</summary>
+    public void Mark() => WithSource(() =>
     {
         _reader.Connect(_source);
         _reader.SetTimeout(_timeoutMs);
         _changes.Begin(_source, _view, _target.Copy);
-        awaitOffsets(_reader.Describe());
+        _awaitOffsets(_reader.Describe());
         (long done, long total) = (0, _view.KeyCount);
         var progress = new Progress(_log, "keys", total);
         Advance(0);
@@ -70,41 +87,48 @@ internal sealed class Comparison : IDisposable
 
     /// <summary>The rounds just before the pause, which go on while they get shorter.</summary>
     /// <exception cref="ImportException">The large values that keep changing take longer than <paramref name="pauseMs"/>.</exception>
-    public void Narrow(Action<SourceView> awaitOffsets, long pauseMs) => WithSource(() =>
+    public void Narrow(long pauseMs) => WithSource(() =>
     {
         _progress.Step = "comparing the keys that have changed meanwhile";
-        for (long round = 0, slowRounds = 0, lastMs = long.MaxValue; round < MaxRounds; round++)
+        for (long round = 0, lastMs = long.MaxValue; round < MaxRounds; round++)
         {
             long beganMs = Ambient.NowMs;
-            SourceKey[] busy = MarkAgain(awaitOffsets);
-            slowRounds = busy.Sum(_values.MeasuredMsOf) < pauseMs ? 0 : slowRounds + 1;
-            if (slowRounds == MaxSlowRounds) throw PauseTooShort(busy.MaxBy(_values.MeasuredMsOf)!, ImportFault.Fatal);
+            MarkAgain();
             long tookMs = Ambient.NowMs - beganMs;
-            if (slowRounds == 0 && (tookMs < ShortRoundMs || tookMs >= lastMs)) break;
-            lastMs = tookMs;
+            ExpectedPauseMs = tookMs + TimeOfBusyValues(pauseMs);
+            // The second round shows whether a value that the first has read again is still changing.
+            if (round > 0 && (tookMs < ShortRoundMs || tookMs >= lastMs)) break;
+            lastMs = round > 0 ? tookMs : lastMs;
         }
+    });
+
+    /// <summary>For a dry run, since the pause compares them too.</summary>
+    public void CompareLibraries() => WithSource(() =>
+    {
+        SourceView now = _reader.Describe();
+        _awaitOffsets(now);
+        CompareLibraries(now);
     });
 
     /// <summary>The part in the pause.</summary>
     /// <param name="readClosed">Returns the present offsets, and throws unless the source has been closed all the time.</param>
-    /// <param name="awaitOffsets">As for <see cref="Mark"/>.</param>
     /// <param name="endMs">It throws if it cannot compare all keys by this time.</param>
-    public void Repair(Func<SourceView> readClosed, Action<SourceView> awaitOffsets, long endMs) => WithSource(() =>
+    public void Repair(Func<SourceView> readClosed, long endMs) => WithSource(() =>
     {
+        _sides.PauseEndMs = endMs;
         using KeySet keys = _changes.Take(readClosed(), TimeoutUntil(endMs));
         // A marked key that no later write explains needs a repair, and may take all of the pause.
-        foreach (SourceKey[] page in _values.Pages(_marked.Read().Where(key => !keys.HasRecently(key))))
-            RepairPage(page, readClosed, awaitOffsets, endMs);
-        foreach (SourceKey[] page in _values.Pages(keys.Read()))
+        foreach (SourceKey[] page in _marked.Read().Where(key => !keys.HasRecently(key)).Chunk(ValueComparer.PageKeys))
+            RepairPage(page, readClosed, endMs);
+        foreach (SourceKey[] page in keys.Read().Chunk(ValueComparer.PageKeys))
         {
-            // A large value is the last of its page.
-            if (Ambient.NowMs + _values.MeasuredMsOf(page[^1]) >= endMs) throw PauseTooShort(page[^1], ImportFault.Stale);
-            RepairPage(page, readClosed, awaitOffsets, endMs);
+            if (Ambient.NowMs >= endMs) throw PauseTooShort([page[0]], ImportFault.Stale);
+            RepairPage(page, readClosed, endMs);
         }
 
         // Keys still expire, so the cluster's count lies between two of the source.
         SourceView before = readClosed();
-        awaitOffsets(before);
+        _awaitOffsets(before);
         _keyCount = _target.Shards.Sum(static shard => shard.KeyCount);
         long least = readClosed().KeyCount - _reader.StrayKeys;
         if (_keyCount > before.KeyCount || _keyCount < least)
@@ -117,7 +141,9 @@ internal sealed class Comparison : IDisposable
     {
         if (_repairedCount > 0)
             _log.Warn($"*** {_repairedCount} keys differed, and were repaired. Among them: {string.Join(", ", _firstRepaired)}");
-        _log.Good($"[OK] All {_keyCount} keys and {_libraryCount} function libraries are equal.");
+        if (_values.Unverified.Count > 0)
+            _log.Warn($"*** These keys were not compared: {string.Join(", ", _values.Unverified)}");
+        _log.Good($"[OK] All {(_values.Unverified.Count > 0 ? "other" : _keyCount)} keys and {_libraryCount} function libraries are equal.");
     }
 
     public void Dispose()
@@ -127,10 +153,6 @@ internal sealed class Comparison : IDisposable
         _marked.Dispose();
         _scratch.Dispose();
     }
-
-    private static ImportException PauseTooShort(SourceKey key, ImportFault fault) =>
-        new($"The pause is too short to compare the keys that have just been written, such as {key}. "
-            + "Cut over when they have fewer writes, or add --no-compare.", fault);
 
     private static void WithSource(Action work)
     {
@@ -146,7 +168,7 @@ internal sealed class Comparison : IDisposable
 
     private void MarkDiffering(IEnumerable<SourceKey> keys, Action<int>? compared)
     {
-        foreach (SourceKey[] page in _values.Pages(keys))
+        foreach (SourceKey[] page in keys.Chunk(ValueComparer.PageKeys))
         {
             Array.ForEach(_values.Differing(page), _marked.Add);
             compared?.Invoke(page.Length);
@@ -155,22 +177,30 @@ internal sealed class Comparison : IDisposable
     }
 
     // The cluster has each write that was taken. So one that it lacks during this round is among the changes of the next.
-    // Returns the keys of the large values that have changed.
-    private SourceKey[] MarkAgain(Action<SourceView> awaitOffsets)
+    private void MarkAgain()
     {
         using KeySet keys = _changes.Take(_reader.Describe(), _timeoutMs);
-        awaitOffsets(_reader.Describe());
-        SourceKey[] busy = [.. _values.LargeKeys.Where(keys.HasRecently)];
+        _awaitOffsets(_reader.Describe());
         foreach (SourceKey key in _marked.Read()) keys.Add(key);
         _marked.Dispose();
         _marked = new KeySet();
         MarkDiffering(keys.Read(), compared: null);
-        return busy;
+    }
+
+    // It throws with the slowest ones, without which the others would fit.
+    private long TimeOfBusyValues(long pauseMs)
+    {
+        LargeValue[] busy = [.. _values.LeftForPause];
+        long totalMs = busy.Sum(static value => value.FullReadMs), leftMs = totalMs;
+        if (totalMs < pauseMs) return totalMs;
+        int count = 0;
+        while (leftMs >= pauseMs) leftMs -= busy[count++].FullReadMs;
+        throw PauseTooShort(Array.ConvertAll(busy[..count], static value => value.Key), ImportFault.Fatal);
     }
 
     private int TimeoutUntil(long endMs) => (int)Math.Min(_timeoutMs, Math.Max(endMs - Ambient.NowMs, 5 * ShortRoundMs));
 
-    private void RepairPage(SourceKey[] keys, Func<SourceView> readClosed, Action<SourceView> awaitOffsets, long endMs)
+    private void RepairPage(SourceKey[] keys, Func<SourceView> readClosed, long endMs)
     {
         HashSet<SourceKey> repaired = [];
         _reader.SetTimeout(TimeoutUntil(endMs));
@@ -180,8 +210,9 @@ internal sealed class Comparison : IDisposable
             bool counts = attempt > 1;
             if (attempt == MaxRepairs || (counts && !_target.CanScan()))
                 throw new ImportException($"The cluster has another value or expiration for {keys[0]}.");
+            if (counts) _values.PrepareRepair(keys);
             if (counts) _reader.HoldStreams();
-            awaitOffsets(readClosed());
+            _awaitOffsets(readClosed());
             _reader.SetTimeout(TimeoutUntil(endMs));
             if (!counts) continue;
             // A shard takes these values only at the mark that it had before they were read, so they overwrite nothing newer.

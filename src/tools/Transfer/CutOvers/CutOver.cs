@@ -24,12 +24,13 @@ internal sealed class CutOver(
     public void Run()
     {
         // The terminal may be gone before the source is reopened.
-        log.Console.OutlivesOutput = true;
+        log.Console.OutlivesOutput |= !request.DryRun;
         for (int number = 1; ; number++)
         {
             try
             {
-                if (_pauses == 0 && FinishInterrupted()) log.Good("[OK] All shards accept writes now.");
+                if (request.DryRun) Rehearse();
+                else if (_pauses == 0 && FinishInterrupted()) log.Good("[OK] All shards accept writes now.");
                 else Attempt();
                 return;
             }
@@ -67,12 +68,31 @@ internal sealed class CutOver(
         SourceView view = attempt.Prepare();
         log.Step(">>> Closing the source");
         long pauseMs = Pause(attempt, view);
-        foreach (AbsentMember member in view.Shards.SelectMany(static shard => shard.Absent))
-            log.Warn($"*** The replica {member.Address} would accept writes after a failover, so stop it: {member.Problem}");
+        WarnOfAbsentMembers(view);
         attempt.Report();
         long keyCount = target.Shards.Sum(static shard => shard.KeyCount);
         log.Report.Results.Add([("keys", keyCount), ("pause_ms", pauseMs)]);
         log.Good($"[OK] The cluster has {keyCount} keys, and accepts writes after a pause of {pauseMs} ms. Give the clients its address.");
+    }
+
+    private void Rehearse()
+    {
+        using var watched = new ImportTarget(entrance, request);
+        using var attempt = new CutOverAttempt(watched, source, advice, request, log);
+        SourceView view = attempt.Prepare();
+        long pauseMs = attempt.EndRehearsal();
+        WarnOfAbsentMembers(view);
+        if (ImportAdvice.ForClusterClients(view, target.IsSingleShard, log) is { } warning) log.Warn($"*** {warning}");
+        Endpoint[] members = CutOverAttempt.MembersOf(view);
+        log.Line($"The cut-over would close {(members.Length == 0 ? "no server" : string.Join<Endpoint>(", ", members))}. "
+            + $"By what it has measured now, writes would pause for about {Math.Max(1, (pauseMs + 99) / 100) * 100} ms.");
+        log.Report.Results.Add([("servers", members.Select(static member => $"{member}")), ("expected_pause_ms", pauseMs)]);
+    }
+
+    private void WarnOfAbsentMembers(SourceView view)
+    {
+        foreach (AbsentMember member in view.Shards.SelectMany(static shard => shard.Absent))
+            log.Warn($"*** The replica {member.Address} would accept writes after a failover, so stop it: {member.Problem}");
     }
 
     // Returns its length. Nothing is printed while both sides refuse writes, since a terminal can block.

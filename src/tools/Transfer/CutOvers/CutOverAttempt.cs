@@ -26,7 +26,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     private SourceView _view = new(SourceKind.Server, []);
     private Comparison? _comparison;
     private bool _isSourceLost;
-    private long _run, _answeredAtMs = Ambient.NowMs, _callOffAtMs = long.MaxValue;
+    private long _run, _caughtUpInMs, _answeredAtMs = Ambient.NowMs, _callOffAtMs = long.MaxValue;
     private volatile bool _isInterrupted;
 
     public long ClosedAtMs { get; private set; }
@@ -67,18 +67,28 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         }
 
         _run = target.Shards[0].Mark.Run;
+        CheckFence();
         if (request.Import.Compares)
         {
             log.Step(">>> Comparing all data");
-            _comparison = new Comparison(source, _view, target, request, log);
-            _comparison.Mark(AwaitOffsets);
+            _comparison = new Comparison(source, _view, target, AwaitOffsets, request, log);
+            _comparison.Mark();
         }
 
         request.Import.Progress.Step = "waiting until the cluster has caught up";
         CatchUp();
         // This comes last: an observation waits for silent members, and all later changes are left for the pause.
-        _comparison?.Narrow(AwaitOffsets, LimitsPause ? ComparesUntilMs : long.MaxValue);
+        _comparison?.Narrow(LimitsPause ? ComparesUntilMs : long.MaxValue);
         return _view;
+    }
+
+    /// <summary>Follows <see cref="Prepare"/> in a dry run. Returns how long the pause would be, by the last catch-up and round.</summary>
+    public long EndRehearsal()
+    {
+        _comparison?.CompareLibraries();
+        _risks.ForEach(risk => log.Warn($"*** {risk}"));
+        // The pause waits for the last writes, and again for their count.
+        return _isSourceLost ? DrainedMs : (2 * _caughtUpInMs) + (_comparison?.ExpectedPauseMs ?? 0);
     }
 
     /// <summary>Returns the run that has the last write.</summary>
@@ -94,15 +104,10 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         target.Waiting = CheckPause;
         SourceFence.Try(fence.Members, static member => member.Close(), TimeoutMs);
         RequireConnected(primaries);
-        foreach (MemberFence open in primaries.Where(static primary => primary.Failure is not null))
-        {
-            Accept($"{open.Address} cannot be made to refuse writes ({open.Failure!.Message}). "
-                + "Stop its writers, since later writes are lost.");
-        }
-
+        foreach (MemberFence open in primaries.Where(static primary => primary.Failure is not null)) Accept(StaysOpen(open));
         if (_isSourceLost) return Drain(ReadClosed(primaries));
         AwaitOffsets(ReadClosed(primaries));
-        _comparison?.Repair(() => ReadClosed(primaries), AwaitOffsets, LimitsPause ? ClosedAtMs + ComparesUntilMs : long.MaxValue);
+        _comparison?.Repair(() => ReadClosed(primaries), LimitsPause ? ClosedAtMs + ComparesUntilMs : long.MaxValue);
         // A replica may have taken over, and taken writes, before it was closed.
         if (Array.Find(MembersOf(Observe(TimeoutMs)), member => fence.At(member) is not { IsConnected: true }) is { } unclosed)
             throw Changed($"{unclosed} has joined it, or is back");
@@ -127,6 +132,24 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             throw new ImportException($"The primary {lost.Address} does not answer: {lost.Failure!.Message}.", ImportFault.Stale);
     }
 
+    private static string StaysOpen(MemberFence primary) =>
+        $"{primary.Address} cannot be made to refuse writes ({primary.Failure!.Message}). Stop its writers, since later writes are lost.";
+
+    // Otherwise a refusal would come only after the comparison, and after the other members were closed.
+    private void CheckFence()
+    {
+        using var fence = new SourceFence(source, MembersOf(_view));
+        fence.Check();
+        MemberFence[] primaries = [.. _view.Primaries.Select(primary => fence.At(primary.Address)!)];
+        RequireConnected(primaries);
+        if (request.DryRun || !request.AcceptLoss)
+            foreach (MemberFence open in primaries.Where(static primary => primary.Failure is not null)) Accept(StaysOpen(open));
+        if (!request.DryRun) return;
+        _risks.AddRange(fence.Members.Except(primaries).Where(static member => member.Failure is not null)
+            .Select(static member => $"{member.Address} cannot be closed ({member.Failure!.Message}), so stop it after the cut-over."));
+        _risks.AddRange(fence.Shortcomings());
+    }
+
     private void CatchUp()
     {
         for (int count = 0; count < MaxCatchUps; count++)
@@ -134,7 +157,8 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             _view = Observe(SourceFence.TimeoutMs);
             long beganMs = Ambient.NowMs;
             AwaitOffsets(_view);
-            if (Ambient.NowMs - beganMs < KeepsUpMs) return;
+            _caughtUpInMs = Ambient.NowMs - beganMs;
+            if (_caughtUpInMs < KeepsUpMs) return;
         }
 
         log.Warn("*** The cluster stays behind, so writes will pause for longer.");

@@ -18,6 +18,7 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
     public const string Count = "min-replicas-to-write";
 
     private const string MaxLag = "min-replicas-max-lag", ClientName = "hexad-cut-over", ProbeKey = "hexad:probe";
+    private const string ScriptsWrite = "its scripts can still write";
     private const long Added = 1_000_000;
 
     private Connection? _connection;
@@ -39,6 +40,9 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
     public static string WithoutRights(Endpoint server) => $"{server} refuses CLIENT SETNAME, LIST or KILL to this login. "
         + "Without them, a cut-over that hangs can later reopen or close the source, and clients may stay connected to it.";
 
+    /// <summary>The value of the option before a cut-over has closed the server.</summary>
+    public static long FormerOf(long count) => count % Added;
+
     /// <summary>Connects, and notes the connections of other runners.</summary>
     public void Connect(SourceServer source)
     {
@@ -50,6 +54,22 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
             IsExclusive &= !list.IsError;
             _earlierRunners = [.. list.Text.Split('\n').Where(static it => it.Contains($" name={ClientName} ", StringComparison.Ordinal))
                 .Select(static line => line.Split(' ', '=')[1])];
+        }
+        catch (ConnectionException e)
+        {
+            Failure = e;
+        }
+    }
+
+    /// <summary>Connects without becoming a runner, and finds out whether the login could be one.</summary>
+    public void ConnectToCheck(SourceServer source)
+    {
+        try
+        {
+            _connection = source.Connect(address);
+            // No client has that id.
+            IsExclusive = !Ask("CLIENT", "SETNAME", "").IsError && !Ask("CLIENT", "LIST", "ID", $"{long.MaxValue}").IsError
+                && !Ask("CLIENT", "KILL", "ID", $"{long.MaxValue}").IsError;
         }
         catch (ConnectionException e)
         {
@@ -90,8 +110,24 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
         // In early releases of Redis 6.2, scripts pass this refusal.
         Reply probe = WriteByScript(ProbeKey);
         if (probe.IsError && probe.StartsWith("MOVED "u8) && OwnKey() is { } key) probe = WriteByScript(key);
-        if (!probe.IsError) throw new ConnectionException(ConnectionFault.Refused, "its scripts can still write");
+        if (!probe.IsError) throw new ConnectionException(ConnectionFault.Refused, ScriptsWrite);
     }
+
+    /// <summary>Throws what <see cref="Close"/> would, and changes nothing.</summary>
+    public void CheckClosable()
+    {
+        Option(MaxLag);
+        // Setting the present number again could reopen a server that a cut-over has just closed.
+        Reply refusal = Ask("CONFIG", "SET", Count, "none");
+        if (!refusal.Text.Contains("integer", StringComparison.Ordinal))
+            throw new ConnectionException(ConnectionFault.Refused, refusal.Text);
+        if (Describe().LetsScriptsPassFence && !PermissionProbe.IsRefusal(Ask("EVAL", "return 1", "0")))
+            throw new ConnectionException(ConnectionFault.Refused, ScriptsWrite);
+    }
+
+    /// <summary>Why the refusal of writes would end with a restart; null if the server can store it.</summary>
+    public string? WhyNoRewrite() => InfoText.Field(Describe().Text, "config_file") is "" ? "it has no configuration file"
+        : PermissionProbe.RefusalOf(_connection!, SourceCommand.Words("CONFIG REWRITE"));
 
     public bool IsClosed() => Option(Count) >= Added;
 

@@ -18,6 +18,9 @@ internal sealed class PrimaryReader(SourceView view) : IDisposable
     /// <summary>Redis 6.2 has no PEXPIRETIME, and propagates relative times. Only whether a key expires can be compared there.</summary>
     public bool HasDeadlines { get; private set; }
 
+    /// <summary>Whether the fields of a hash can expire.</summary>
+    public bool HasFieldDeadlines { get; private set; }
+
     /// <summary>The keys that the scan has found on a primary without their slot. No client can read them.</summary>
     public long StrayKeys { get; private set; }
 
@@ -30,6 +33,8 @@ internal sealed class PrimaryReader(SourceView view) : IDisposable
         }
 
         HasDeadlines = _connections.TrueForAll(static it => it.Call("COMMAND", "INFO", "PEXPIRETIME").Elements is not [{ IsNull: true }]);
+        HasFieldDeadlines =
+            _connections.TrueForAll(static it => it.Call("COMMAND", "INFO", "HPEXPIRETIME").Elements is [{ IsNull: false }]);
     }
 
     public void SetTimeout(int timeoutMs) => _connections.ForEach(connection => connection.ReplyTimeoutMs = timeoutMs);
@@ -62,9 +67,27 @@ internal sealed class PrimaryReader(SourceView view) : IDisposable
     }
 
     public IEnumerable<SourceKey> Missing(SourceKey[] keys) =>
-        keys.Zip(Ask(keys, "EXISTS")).Where(static it => it.Second[0].Integer == 0).Select(static it => it.First);
+        keys.Zip(Ask(keys, Checked, "EXISTS")).Where(static it => it.Second[0].Integer == 0).Select(static it => it.First);
 
-    public DumpedValue[] Read(SourceKey[] keys) => Array.ConvertAll(Ask(keys, "DUMP", HasDeadlines ? "PEXPIRETIME" : "PTTL"),
+    /// <summary>The memory of each key, by a sample of its elements. Null if the source does not tell.</summary>
+    public long?[] SizesOf(SourceKey[] keys) =>
+        Array.ConvertAll(Ask(keys, static reply => reply, "MEMORY USAGE"), static it => it[0].IsError ? (long?)null : it[0].Integer);
+
+    /// <summary>Null if the source does not tell.</summary>
+    public string? TypeOf(SourceKey key) => Ask([key], static reply => reply, "TYPE")[0][0] is { IsError: false } type ? type.Text : null;
+
+    /// <inheritdoc cref="AskSide"/>
+    public Reply[] Ask(SourceKey key, SourceCommand[] questions)
+    {
+        int shard = ShardOf(key);
+        if (Select(shard, key.Database)) Checked(_connections[shard].Read());
+        foreach (SourceCommand question in questions) _connections[shard].Write(question.Arguments);
+        // All replies are read before any throws, since the comparison can go on after a refusal.
+        Reply[] replies = Array.ConvertAll(questions, _ => _connections[shard].Read());
+        return Array.ConvertAll(replies, static reply => IsAboutKey(reply) ? reply : Checked(reply));
+    }
+
+    public DumpedValue[] Read(SourceKey[] keys) => Array.ConvertAll(Ask(keys, Checked, "DUMP", HasDeadlines ? "PEXPIRETIME" : "PTTL"),
         it => new DumpedValue(it[0], HasDeadlines || it[1].Integer < 0 ? it[1] : Reply.Number(Ambient.UnixMs + it[1].Integer)));
 
     /// <summary>The elements of FUNCTION LIST, from all primaries.</summary>
@@ -87,6 +110,9 @@ internal sealed class PrimaryReader(SourceView view) : IDisposable
         throw new ImportException($"The source replies: {reply.Text}.", fault) { IsReplyOfSource = true };
     }
 
+    private static bool IsAboutKey(Reply reply) =>
+        reply.StartsWith("WRONGTYPE "u8) || reply.StartsWith("NOGROUP "u8) || reply.StartsWith("ERR no such key"u8);
+
     private int ShardOf(SourceKey key) => _shardOfSlot[SlotIndex.Of(key.Name).Value];
 
     // Returns whether a reply is due.
@@ -99,14 +125,14 @@ internal sealed class PrimaryReader(SourceView view) : IDisposable
     }
 
     // The replies to these commands for each key.
-    private Reply[][] Ask(SourceKey[] keys, params string[] commands)
+    private Reply[][] Ask(SourceKey[] keys, Func<Reply, Reply> check, params string[] commands)
     {
         List<(Connection Connection, bool HasSelected)> asked = [];
         foreach (SourceKey key in keys)
         {
             int shard = ShardOf(key);
             asked.Add((_connections[shard], Select(shard, key.Database)));
-            foreach (string command in commands) _connections[shard].Write(key.Command(command).Arguments);
+            foreach (string command in commands) _connections[shard].Write([.. SourceCommand.Words(command), key.Name]);
         }
 
         _connections.ForEach(static connection => connection.Flush());
@@ -114,7 +140,7 @@ internal sealed class PrimaryReader(SourceView view) : IDisposable
         foreach ((Connection connection, bool hasSelected) in asked)
         {
             if (hasSelected) Checked(connection.Read());
-            replies.Add(Array.ConvertAll(commands, _ => Checked(connection.Read())));
+            replies.Add(Array.ConvertAll(commands, _ => check(connection.Read())));
         }
 
         return [.. replies];

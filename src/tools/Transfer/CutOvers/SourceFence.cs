@@ -42,6 +42,26 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
         Try(Members, static member => member.DisconnectEarlierRunners());
     }
 
+    /// <summary>Connects, and tries all that closing needs, without a change. A member that would stay open has a failure.</summary>
+    public void Check()
+    {
+        InParallel(Members, member => member.ConnectToCheck(source));
+        Try(Members, static member => member.CheckClosable());
+    }
+
+    /// <summary>After <see cref="Check"/>: what <see cref="Finish"/> could not do on the members that can be closed.</summary>
+    public IEnumerable<string> Shortcomings()
+    {
+        MemberFence[] closable = Array.FindAll(Members, static member => member.Failure is null);
+        IReadOnlyDictionary<Endpoint, string?> reasons = Ask(closable, static member => member.WhyNoRewrite());
+        foreach (MemberFence member in closable)
+        {
+            if (!member.IsExclusive) yield return MemberFence.WithoutRights(member.Address);
+            if (reasons.GetValueOrDefault(member.Address) is { } reason)
+                yield return $"{member.Address} will accept writes again if it is restarted after the cut-over: {reason}.";
+        }
+    }
+
     /// <summary>Runs a step on all these members at once. Each notes its own failure.</summary>
     public static void Try(IEnumerable<MemberFence> members, Action<MemberFence> step, int timeoutMs = TimeoutMs) =>
         InParallel(members, member => member.Try(step, timeoutMs));

@@ -13,7 +13,7 @@ namespace Hexad.Transfer;
 internal sealed class ExportCheck(ExportTarget target, ExportContents contents, ClusterRequest request, ClusterLog log)
 {
     private const int ClockToleranceSeconds = 5;
-    private const string OwnIndexOption = "UNICODEWORDS";
+    private const string OwnIndexOption = "UNICODEWORDS", OtherLogin = "Use a login that may run this.";
 
     private bool _hasObstacle;
 
@@ -21,7 +21,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
     public List<byte[][]> Definitions { get; } = [.. contents.Definitions];
 
     /// <summary>Prints the findings. Returns whether the operator has accepted all that need it.</summary>
-    public bool Run(ClusterSnapshot snapshot)
+    public bool Run(ClusterSnapshot snapshot, TargetSurplus? surplus)
     {
         CheckKeys();
         CheckDefinitions();
@@ -29,9 +29,12 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             Warn("ambiguous-library", $"The shards have different libraries named {name}. That of the first shard is exported.");
         foreach (TargetPrimary primary in target.Server?.Primaries ?? []) CheckMemory(primary, snapshot.MemoryBytes);
         if (target.Receiver is not { } server) return !_hasObstacle;
+        log.Line($"The export writes to {string.Join(", ", server.Primaries.Select(static primary => primary.Address))}.");
         foreach (TargetPrimary primary in server.Primaries) CheckWritable(primary);
         CheckOverwrites(server);
+        CheckSurplus(surplus!);
         CheckIndexesOf(server);
+        foreach (TargetPrimary primary in server.Primaries) CheckPermissions(primary);
         CheckClock(server);
         if (server.IsCluster && !server.Software.IsHexad)
         {
@@ -138,12 +141,56 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             || primary.Call("CONFIG GET min-replicas-to-write").Elements is not [_, var needed]
             || CNumber.Integer(good) >= CNumber.Integer(needed.Text)) return;
         Obstacle("closed", $"{primary.Address} refuses writes, since it has {good} of {needed.Text} replicas.", isAccepted: false,
-            "If a cut-over has closed it, run CONFIG SET min-replicas-to-write 0 and CONFIG REWRITE there and on its replicas.");
+            $"If a cut-over has closed it, run CONFIG SET min-replicas-to-write {MemberFence.FormerOf(CNumber.Integer(needed.Text))} "
+            + "and CONFIG REWRITE there and on its replicas.");
+    }
+
+    // An empty payload or library is refused after the permissions have been checked, and changes nothing.
+    private void CheckPermissions(TargetPrimary primary)
+    {
+        List<byte[][]> probes =
+            contents.Samples.GetValueOrDefault(primary, []).ConvertAll(static key => key.Command("RESTORE", [(byte)'0'], []).Arguments);
+        if (contents.Libraries.Count > 0) probes.Add([.. SourceCommand.Words("FUNCTION LOAD"), []]);
+        if (probes.Select(probe => primary.Call(probe)).FirstOrDefault(PermissionProbe.IsRefusal) is { } refusal)
+            Obstacle("permission", $"{primary.Address} refuses the writes: {refusal.Text.TrimEnd('.', ' ')}.", false, OtherLogin);
+        foreach (byte[][] definition in Definitions.DistinctBy(static command => TextOf(command[0])))
+        {
+            if (primary.RefusalOf(definition) is { } reason)
+                Warn("definition-permission", $"{primary.Address} will refuse {TextOf(definition[0])}: {reason}.");
+        }
+    }
+
+    private void CheckSurplus(TargetSurplus surplus)
+    {
+        surplus.Find(contents);
+        string[] parts =
+        [
+            .. surplus.Keys.Count > 0 ? [$"{surplus.Keys}"] : (string[])[],
+            .. surplus.Libraries.Select(static name => $"the library {name}"),
+        ];
+        if (!request.Exact)
+        {
+            if (surplus.ScanRefusal is { } refusal) Warn("other-keys-unknown", $"The target may have other keys too, but {refusal}.");
+            if (parts.Length == 0) return;
+            Warn("other-keys", $"Only the target has {string.Join(", ", parts)}. They stay, even if clients have deleted them in the "
+                + $"cluster. {log.Option("exact")} deletes them.");
+            return;
+        }
+
+        if (parts.Length > 0) Warn("deletion", $"This deletes what only the target has: {string.Join(", ", parts)}.");
+        if (surplus.Indexes.Count > 0)
+        {
+            IEnumerable<string> names = surplus.Indexes.Select(static name => QuotedText.Quote(name));
+            Warn("deletion", $"This drops the target's indexes {string.Join(", ", names)}, and creates those of the cluster.");
+        }
+
+        if ((surplus.ScanRefusal ?? surplus.FindRefusal()) is { } reason) Obstacle("permission", $"{reason}.", false, OtherLogin);
     }
 
     private void CheckOverwrites(TargetServer server)
     {
-        string remedy = $"{log.Option("replace")} overwrites them.";
+        string remedy = request.Exact ? "They are overwritten."
+            : $"{log.Option("replace")} overwrites them, and {log.Option("exact")} also deletes all that the cluster lacks.";
         if (contents.Existing.Count > 0)
             Obstacle("existing-keys", $"The target already has {contents.Existing}.", request.Replace, remedy);
         if (contents.Libraries.Count == 0) return;
@@ -172,7 +219,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
 
     private void CheckIndexesOf(TargetServer server)
     {
-        if (Definitions.Count == 0) return;
+        if (Definitions.Count == 0 || request.Exact) return;
         HashSet<string?> existing = [.. server.Primaries[0].Call("FT._LIST").Elements.Select(static name => TextOf(name.Bytes))];
         foreach (byte[][] creation in Definitions.FindAll(static command => TextOf(command[0]) == "FT.CREATE"))
         {

@@ -29,7 +29,7 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
     {
         try
         {
-            using var target = ExportTarget.Open(destination, request, log);
+            using var target = ExportTarget.Open(destination, cluster, request, log);
             if (target.Receiver is { Software.IsHexad: true } server) RequireOther(cluster, server);
             using var snapshot = new ClusterSnapshot(cluster, request, log);
             log.Step(">>> Taking a snapshot of all shards");
@@ -67,7 +67,8 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
         log.Report.Results.Add([("target", $"{target}"), ("keys", contents.KeyCount), ("left_out", contents.LeftOutCount),
             ("one_moment", request.DryRun ? null : snapshot.IsOfOneMoment)]);
         var check = new ExportCheck(target, contents, request, log);
-        if (!check.Run(snapshot))
+        using TargetSurplus? surplus = target.Receiver is { } receiver ? new TargetSurplus(receiver, request.Exact) : null;
+        if (!check.Run(snapshot, surplus) || !IsDeletionAccepted(surplus))
         {
             log.Line(Unchanged);
             return 1;
@@ -79,6 +80,8 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
             + $"definitions to {target}{(contents.LeftOutCount > 0 ? $", without {contents.LeftOutCount} other keys" : "")}";
         if (request.DryRun)
         {
+            // The draft shows whether the directory takes a file.
+            if (target.File is { } path) new DumpWriter(path, VersionOfFile(target.Software, needs), [], request.Replace).Dispose();
             log.Line($"This would export {summary}. {Unchanged}");
             return 0;
         }
@@ -92,16 +95,34 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
         }
         else
         {
-            _outcome = $"The target has a part of the data. To complete it, run this command again with {log.Option("replace")}.";
+            _outcome = "The target has a part of the data. To complete it, run this command again"
+                + (request.Exact ? "." : $" with {log.Option("replace")}.");
+            if (request.Exact) surplus!.Delete();
             using var writer = new ServerWriter(target.Server!, request.Replace);
             Copy(snapshot, contents, check.Definitions, writer);
             if (!HasKeptAll(target.Server!, writer)) return 1;
+            if (request.Exact) RequireNoOtherKeys(target.Server!, contents);
         }
 
         if (snapshot.IsOfOneMoment) log.Line("The data is of one moment. Later writes, users and options are not exported.");
         else log.Warn("*** The shards' snapshots are of different moments. If clients were writing, stop them and export again.");
         log.Good($"[OK] Exported {summary}.");
         return 0;
+    }
+
+    private bool IsDeletionAccepted(TargetSurplus? surplus) => !request.Exact || request.Yes || request.DryRun
+        || surplus is { Keys.Count: 0, Libraries.Count: 0, Indexes.Count: 0 }
+        || Question.IsAccepted(log, "Delete that from the target? (type 'yes' to accept): ");
+
+    // The count alone cannot tell, since it includes expired keys.
+    private static void RequireNoOtherKeys(TargetServer server, ExportContents contents)
+    {
+        long count = server.Primaries.Select(static primary => primary.ReadInfo())
+            .Sum(static info => InfoText.Databases(info).Sum(database => InfoText.KeyCount(info, database, "keys")));
+        if (count <= contents.KeyCount) return;
+        using var rest = new TargetSurplus(server, isToBeDeleted: false);
+        rest.Find(contents);
+        if (rest.Keys.Count > 0) throw new ImportException($"Clients have written {rest.Keys} to the target meanwhile. Stop them.");
     }
 
     private void DescribeFile(ValueNeed[] needs, int lastDatabase)

@@ -18,6 +18,8 @@ internal sealed class KeyTally
 
     public long Count { get; private set; }
 
+    public IReadOnlyList<SourceKey> Examples => _examples;
+
     public void Add(SourceKey key)
     {
         if (Count++ < ExampleCount) _examples.Add(key);
@@ -34,8 +36,10 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
 {
     // What Redis needs for a key beside its name and its value.
     private const int KeyOverheadBytes = 50;
+    private const int SampleCount = 100;
 
     private readonly ValueConverter _converter = new(target.Software.RdbVersion);
+    private readonly KeyHashSet _exported = new();
     private bool _isHeld;
     private long _valueBytes;
 
@@ -68,6 +72,9 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
     public long LargestValueBytes { get; private set; }
 
     public KeyTally Existing { get; } = new();
+
+    /// <summary>The first keys that each primary of a server gets. A dump has its keys in no order.</summary>
+    public Dictionary<TargetPrimary, List<SourceKey>> Samples { get; } = [];
 
     /// <summary>The code of each library by its name, as the first shard with it has it.</summary>
     public Dictionary<string, byte[]> Libraries { get; } = [];
@@ -106,7 +113,14 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
 
     public void Flush() => target.Server?.Flush();
 
-    public void Dispose() => _converter.Dispose();
+    /// <summary>Whether a server gets this key.</summary>
+    public bool Exports(SourceKey key) => _exported.Has(key);
+
+    public void Dispose()
+    {
+        _converter.Dispose();
+        _exported.Dispose();
+    }
 
     // Returns whether the target has the key's database and type.
     private bool Classify(SourceKey key, ValueNeed? need)
@@ -149,7 +163,11 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
         KeyCount++;
         if (target.Server?.OwnerOf(key.Name) is not { } owner) return;
         NewBytes[owner] = NewBytes.GetValueOrDefault(owner) + bytes;
-        if (target.Receiver?.KeyCount > 0) owner.Begin("EXISTS"u8, key, otherArguments: 0, TakeReply);
+        if (!Samples.TryGetValue(owner, out List<SourceKey>? samples)) Samples[owner] = samples = [];
+        if (samples.Count < SampleCount) samples.Add(key);
+        if (target.Receiver is not { } receiver) return;
+        _exported.Add(key);
+        if (receiver.KeyCount > 0) owner.Begin("EXISTS"u8, key, otherArguments: 0, TakeReply);
 
         void TakeReply(Reply count)
         {

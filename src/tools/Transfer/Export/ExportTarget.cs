@@ -15,21 +15,22 @@ internal sealed record ExportTarget(string? File, TargetServer? Server, TargetSo
     public TargetServer? Receiver => File is null ? Server : null;
 
     /// <summary>Connects to a URL or to HOST:PORT, or checks a path.</summary>
-    public static ExportTarget Open(string name, ClusterRequest request, ClusterLog log)
+    public static ExportTarget Open(string name, Endpoint cluster, ClusterRequest request, ClusterLog log)
     {
         if (IsServer(name))
         {
-            return request.ExportFor is null ? Connect(file: null, name, request)
+            return request.ExportFor is null ? Connect(file: null, name, cluster, request, log)
                 : throw new ImportException($"{log.Option("for")} is an option for files. A server is asked what it can hold.");
         }
 
         if (!name.EndsWith(".rdb", StringComparison.Ordinal) || Files.FolderExists(name))
             throw new ImportException("Name a server, as in redis://HOST:PORT, or a file that ends in .rdb.");
+        if (request.Exact) throw new ImportException($"{log.Option("exact")} is an option for servers. A file has no other data.");
         if (ProcessArguments.FaultOfPath(name) is { } fault) throw new ImportException(fault);
         if (!Files.FolderExists(DumpWriter.FolderOf(name))) throw new ImportException($"The directory of {name} does not exist.");
         if (Files.Exists(name) && !request.Replace) throw new ImportException($"{name} exists. {log.Option("replace")} overwrites it.");
         if (request.ExportFor is not { } loader) return new(name, null, TargetSoftware.Newest);
-        return IsServer(loader) ? Connect(name, loader, request) : new(name, null, TargetSoftware.Named(loader));
+        return IsServer(loader) ? Connect(name, loader, cluster, request, log) : new(name, null, TargetSoftware.Named(loader));
     }
 
     public void Dispose() => Server?.Dispose();
@@ -41,13 +42,13 @@ internal sealed record ExportTarget(string? File, TargetServer? Server, TargetSo
         text.Contains("://", StringComparison.Ordinal) || (!text.AsSpan().ContainsAny('@', '/') && Endpoint.TryParse(text, out _));
 
     // The URL and the files for TLS mean what they do for the other server of an import.
-    private static ExportTarget Connect(string? file, string url, ClusterRequest request)
+    private static ExportTarget Connect(string? file, string url, Endpoint cluster, ClusterRequest request, ClusterLog log)
     {
         ClusterRequest other = request with { From = url };
         string? error = ImportOptions.ResolveSource(ref other);
         if (error is not null || !Endpoint.TryParse(other.From!, out Endpoint address))
             throw new ImportException($"The URL of the target is invalid: {error ?? "It has no usable address"}.");
-        var server = new TargetServer(address, other.FromCredentials);
+        var server = new TargetServer(address, HostNameGuard.AddTo(other, cluster, log).FromCredentials);
         return new(file, server, server.Software);
     }
 }

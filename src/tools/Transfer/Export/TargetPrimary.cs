@@ -41,6 +41,14 @@ internal sealed class TargetPrimary : IDisposable
         return _connection.Call(command);
     }
 
+    /// <inheritdoc cref="PermissionProbe.RefusalOf"/>
+    public string? RefusalOf(byte[][] command)
+    {
+        Flush();
+        ReconnectIfClosed();
+        return PermissionProbe.RefusalOf(_connection, command);
+    }
+
     /// <summary>Waits for the reply, since after a refusal the next commands would run in another database.</summary>
     public bool TrySelect(int database)
     {

@@ -1,3 +1,4 @@
+using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -35,7 +36,7 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
         return log.Commands.Tool($"import {cluster}{Valued("from", source is null ? request.From : scheme + source)}"
             + Valued("from-user", login.User) + (login.Password is null ? "" : $" {log.Option("from-askpass")}")
             + Valued("from-cacert", files.AuthorityFile) + Valued("from-cert", files.CertificateFile) + Valued("from-key", files.KeyFile)
-            + $" {log.Option(option)}");
+            + Valued("from-server-name", files.ServerName) + $" {log.Option(option)}");
     }
 
     private string Valued(string option, string? value) => value is null ? "" : $" {log.Option(option)} {Invocation.Word(value)}";
@@ -52,14 +53,26 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
                     + log.Commands.MachineFrame.Around("service restart"));
     }
 
+    /// <summary>The warning if the source's clients cannot just be given the cluster's address; otherwise null.</summary>
+    public static string? ForClusterClients(SourceView source, bool isSingleShard, ClusterLog log)
+    {
+        if (!isSingleShard || !source.Primaries.Any(static primary => InfoText.Number(primary.Text, "cluster_enabled") == 1)) return null;
+        const string Problem = "The source is a cluster, and clients in cluster mode cannot use a single shard. ";
+        return Problem + (log.Commands.IsOnMachine
+            ? $"Before the cut-over, switch them to the settings that this prints: {log.Commands.MachineFrame.Around("connect")}\n"
+                + $"    Or import into a cluster with several shards, where they keep their mode: {Invocation.Command} create --sharded"
+            : "Switch them to the mode for one server before the cut-over, or import into a cluster with several shards.");
+    }
+
     /// <summary>The error if no primary of a source has answered.</summary>
-    public static string ForSilentSource(SourceView view, ClusterLog log)
+    public static string ForSilentSource(SourceView view, Credentials login, ClusterLog log)
     {
         string problem = $"{view.Problem}".TrimEnd('.');
+        if (login.Tls?.HostNameCheck is HostNameGuard { HasRefused: true }) return $"The source cannot be used at {problem}.";
         return problem.Split(' ') is [_, "NOAUTH" or "WRONGPASS", ..]
             ? $"The source refuses the login at {problem}. Name it as redis://USER:PASSWORD@HOST:PORT"
                 + (log.Commands is { IsOnMachine: true, Form: not CommandLineForm.RedisCli }
-                    ? ", or add --user and --password-file." : ".")
+                    ? ", or add --user and --password-file. If a sentinel has its own password, add --sentinel-password-file." : ".")
             : $"The source does not answer at {problem}. Its address begins with rediss:// for TLS, and redis:// without.";
     }
 }

@@ -130,6 +130,13 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         return values;
     }
 
+    /// <inheritdoc cref="AskSide"/>
+    public Reply[] Ask(SourceKey key, SourceCommand[] questions)
+    {
+        ImportOrder order = OrderFor(_shardOfSlot[SlotOf(key)], ImportStep.Read);
+        return [.. AllRepliesIn(Send([order with { Commands = Array.ConvertAll(questions, static it => it.Encode()) }])[0])];
+    }
+
     /// <summary>Applies writes beside the follower's. A shard that has had a batch since its last report ignores them.</summary>
     public void Repair(SourceCommand[] writes)
     {
@@ -173,31 +180,38 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
     }
 
     /// <summary>Whether all primaries know <see cref="Scan"/>, unlike version 0.6.0.</summary>
-    public bool CanScan()
+    public bool CanScan() => CanRead("SCAN 0");
+
+    /// <summary>Whether all primaries can show the parts of a value, unlike version 0.7.0.</summary>
+    public bool CanReadPieces() => CanRead("TYPE any");
+
+    public void Dispose() => _client.Dispose();
+
+    private static SourceCommand ScanFrom(string cursor, int database) => new(database, SourceCommand.Words($"SCAN {cursor} COUNT 4096"));
+
+    private static IEnumerable<Reply> RepliesIn(ImportReport report) => AllRepliesIn(report).Select(static reply =>
+        reply.IsError ? throw new ImportException($"A shard replies: {reply.Text}", ImportFault.FailedWrite) : reply);
+
+    private static IEnumerable<Reply> AllRepliesIn(ImportReport report)
+    {
+        var reader = new ReplyReader();
+        reader.Append(report.Replies.Span);
+        while (reader.TryRead(out Reply reply)) yield return reply;
+    }
+
+    private bool CanRead(string question)
     {
         // Its failure must not pass for the answer.
         AwaitBatch();
         try
         {
-            AskAll(new SourceCommand(0, SourceCommand.Words("SCAN 0")));
+            AskAll(new SourceCommand(0, SourceCommand.Words(question)));
             return true;
         }
         catch (ImportException e) when (e.Fault == ImportFault.FailedWrite)
         {
             return false;
         }
-    }
-
-    public void Dispose() => _client.Dispose();
-
-    private static SourceCommand ScanFrom(string cursor, int database) => new(database, SourceCommand.Words($"SCAN {cursor} COUNT 4096"));
-
-    private static IEnumerable<Reply> RepliesIn(ImportReport report)
-    {
-        var reader = new ReplyReader();
-        reader.Append(report.Replies.Span);
-        while (reader.TryRead(out Reply reply))
-            yield return reply.IsError ? throw new ImportException($"A shard replies: {reply.Text}", ImportFault.FailedWrite) : reply;
     }
 
     private ImportReport ReadShard(int slot) => Send([new ImportOrder(slot, ImportStep.Read, ImportOrder.AnyRun)])[0];

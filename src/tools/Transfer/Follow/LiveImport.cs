@@ -43,7 +43,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         catch (Exception e) when (e is ImportException or IOException or UnauthorizedAccessException)
         {
             log.Fail(e is ImportException ? e.Message : $"A temporary file has failed. TMPDIR chooses their directory: {e.Message}");
-            if (target.Shards is [{ IsImporting: true }, ..])
+            if (target.Shards is [{ IsImporting: true }, ..] && !request.DryRun)
                 log.Line($"The cluster refuses writes, and this command can be repeated. To give the import up: {_advice.Cancel}");
             return 1;
         }
@@ -77,7 +77,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
     private int Follow(ImportTarget target, SourceServer source, int databases)
     {
         SourceView view = source.Observe(target.Copy);
-        if (!view.Primaries.Any()) return log.Fail(ImportAdvice.ForSilentSource(view, log));
+        if (!view.Primaries.Any()) return log.Fail(ImportAdvice.ForSilentSource(view, source.Login, log));
         source.CheckTyped(view, log);
         if (view.Primaries.SelectMany(static it => InfoText.Databases(it.Text)).DefaultIfEmpty().Max() is var last && last >= databases)
             return log.Fail(ImportAdvice.ForMissingDatabase(last, databases, target.IsSingleShard, request, log));
@@ -99,11 +99,22 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         // An empty cluster may have a follower that still waits for its snapshot.
         if (!hasImport && (request.DryRun || Array.Exists(target.Shards, static shard => shard.KeyCount > 0)))
             return log.Fail("This cluster imports nothing: the cut-over is done, or no import has begun.");
-        if (request.DryRun) return ShowPlan("Make the source refuse writes, open the cluster, and disconnect the source's clients");
+        var cutOver = new CutOver(entrance, target, store, new SourceServer(from!, request.FromCredentials), _advice, request, log);
+        if (request.DryRun) return Rehearse(cutOver, target, store);
         if (request.Credentials.Machine is { } machine && (hasImport || AwaitImport(target)))
             SourceAccess.Entrust(machine, from!, request, log);
-        new CutOver(entrance, target, store, new SourceServer(from!, request.FromCredentials), _advice, request, log).Run();
+        cutOver.Run();
         return 0;
+    }
+
+    private int Rehearse(CutOver cutOver, ImportTarget target, CutOverStore store)
+    {
+        if (target.IsOpening || store.Read().Record is { Phase: not CutOverPhase.Reopening })
+            log.Note("*** Another cut-over is running or was interrupted, so this one is not rehearsed. It would first end that.");
+        else if (!target.Copy.HasAllSlots) log.Note("*** The copy is not whole yet, so the cut-over is not rehearsed. It would wait.");
+        else cutOver.Run();
+        string source = request.Import.ChoosesWay ? $"{(request.FromCredentials.Tls is null ? "redis" : "rediss")}://{from}" : "the source";
+        return ShowPlan($"Make {source} refuse writes, open the cluster, and disconnect the source's clients");
     }
 
     // The service keeps a login only while the cluster imports.

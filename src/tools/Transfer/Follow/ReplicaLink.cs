@@ -13,11 +13,14 @@ namespace Hexad.Transfer;
 /// <summary>
 /// One connection to the source as its replica. What arrives goes to temporary files first, so that the source need not buffer it while
 /// the cluster is slower. It acknowledges no offset: WAIT and FAILOVER at the source must not count this tool as a copy.
+/// A source that shuts down would wait for that in vain, so the link then takes the last writes and disconnects.
 /// </summary>
-internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStreamTarget, IDisposable
+internal sealed class ReplicaLink(SourceServer source, SourceInfo primary) : ISnapshotSink, IStreamTarget, IDisposable
 {
     private const int SilenceMs = 60_000, AcknowledgeMs = 500, MaxReadsAtOnce = 4096, RoundBytes = 512 * 1024, MaxLineBytes = 4096;
 
+    private readonly Connection _connection = source.Connect(primary.Address);
+    private readonly ShutdownWatch _shutdown = new(timeoutMs => source.Connect(primary.Address, timeoutMs));
     private readonly Spool _stream = new();
     private readonly byte[] _buffer = new byte[RoundBytes];
     private SnapshotReceiver? _receiver;
@@ -25,10 +28,7 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
     private bool _isSnapshotRead, _hasAnnouncedVersion;
     private byte[] _reply = [];
     private List<SourceCommand> _commands = [];
-    private long _heardAtMs = Ambient.NowMs, _acknowledgeAtMs;
-
-    /// <summary>Whether the source is a Valkey.</summary>
-    public bool IsToValkey { get; init; }
+    private long _heardAtMs = Ambient.NowMs, _acknowledgeAtMs, _receivedOffset;
 
     /// <summary>The RDB file before the stream; null if the source continues an earlier stream.</summary>
     public Spool? Snapshot { get; private set; }
@@ -56,6 +56,9 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
 
     private StreamApplier Parser => field ??= new StreamApplier(this);
 
+    /// <summary>Before the request: the present state of the server that has accepted this connection.</summary>
+    public SourceInfo Describe() => SourceServer.Describe(_connection);
+
     /// <summary>Asks for the stream after a position, or for a snapshot. Returns the error of the source, or null.</summary>
     public string? Begin(SourcePosition? after)
     {
@@ -68,27 +71,29 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
     public void Request(SourcePosition? after)
     {
         // Older servers refuse these, and work without them. Hexad and Valkey send newer types only to a replica that knows them.
-        connection.Call("REPLCONF", "capa", "eof", "capa", "psync2",
+        _connection.Call("REPLCONF", "capa", "eof", "capa", "psync2",
             "capa", "hexad", "capa", $"features={RdbSplitter.KnownFeatures}", "capa", "original-names");
-        _hasAnnouncedVersion = !connection.Call("REPLCONF", "version", "9.0.0").IsError;
-        connection.Write("PSYNC", after?.ReplicationId ?? "?", $"{after?.Offset + 1 ?? -1}");
-        connection.Flush();
+        _hasAnnouncedVersion = !_connection.Call("REPLCONF", "version", "9.0.0").IsError;
+        _connection.Write("PSYNC", after?.ReplicationId ?? "?", $"{after?.Offset + 1 ?? -1}");
+        _connection.Flush();
         _after = after;
     }
 
     /// <summary>Stores what has arrived, and keeps the connection alive.</summary>
     public void Receive(int waitMs = 0)
     {
+        waitMs = Math.Min(waitMs, ShutdownWatch.EveryMs);
         try
         {
-            for (int i = 0; i < MaxReadsAtOnce && Failure is null && HasRoom && connection.WaitReadable(i == 0 ? waitMs : 0); i++)
-                Store(connection.ReadRaw(int.MaxValue));
+            for (int i = 0; i < MaxReadsAtOnce && Failure is null && HasRoom && _connection.WaitReadable(i == 0 ? waitMs : 0); i++)
+                Store(_connection.ReadRaw(int.MaxValue));
+            if (Failure is null && _shutdown.Poll() is { } lastOffset) LeaveAt(lastOffset);
             if (!HasRoom) _heardAtMs = Ambient.NowMs;
             if (Ambient.NowMs - _heardAtMs > SilenceMs) End("the server is silent");
             if (Failure is not null || !IsAccepted || AwaitsSnapshot || Ambient.NowMs < _acknowledgeAtMs) return;
             _acknowledgeAtMs = Ambient.NowMs + AcknowledgeMs;
-            connection.Write("REPLCONF", "ACK", "0");
-            connection.Flush();
+            _connection.Write("REPLCONF", "ACK", "0");
+            _connection.Flush();
         }
         catch (ConnectionException e)
         {
@@ -125,14 +130,15 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
 
     public void Dispose()
     {
-        connection.Dispose();
+        _connection.Dispose();
+        _shutdown.Dispose();
         _stream.Dispose();
         Snapshot?.Dispose();
     }
 
     void ISnapshotSink.Payload(ReadOnlySpan<byte> bytes) => Snapshot!.Write(bytes);
 
-    void ISnapshotSink.Stream(ReadOnlySpan<byte> bytes) => _stream.Write(bytes);
+    void ISnapshotSink.Stream(ReadOnlySpan<byte> bytes) => StoreStream(bytes);
 
     ApplyOutcome IStreamTarget.Apply(in Arguments call, int size)
     {
@@ -160,7 +166,21 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
         if (progress == SnapshotProgress.Faulty) End(_receiver!.Fault);
         if (progress != SnapshotProgress.Complete) return;
         _receiver = null;
-        if (used < bytes.Length) _stream.Write(bytes[used..]);
+        if (used < bytes.Length) StoreStream(bytes[used..]);
+    }
+
+    private void StoreStream(ReadOnlySpan<byte> bytes)
+    {
+        _stream.Write(bytes);
+        _receivedOffset += bytes.Length;
+    }
+
+    // A snapshot or a full spool could take longer than the source may wait. Then it is copied again after its restart.
+    private void LeaveAt(long lastOffset)
+    {
+        if (IsAccepted && !AwaitsSnapshot && HasRoom && _receivedOffset < lastOffset) return;
+        End("it is shutting down");
+        _connection.Dispose();
     }
 
     // Returns the bytes after the reply to PSYNC. Empty lines before it keep the connection alive.
@@ -175,7 +195,8 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
             (Position, Snapshot, _receiver) = (new(id, CNumber.Integer(offset), 0), new Spool(), new SnapshotReceiver(this));
         else if (_after is null || line.Split(' ') is not ["+CONTINUE", .. var rest]) End(Refusal = line.TrimStart('-'));
         else Position = rest is [var next, ..] ? _after with { ReplicationId = next } : _after;
-        if (IsAccepted && IsToValkey && _hasAnnouncedVersion) WithdrawVersion();
+        _receivedOffset = Position.Offset;
+        if (IsAccepted && primary.IsValkey && _hasAnnouncedVersion) WithdrawVersion();
         return bytes[end..];
     }
 
@@ -183,7 +204,7 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
     // A replica must cause no reply, and GETACK suppresses that.
     private void WithdrawVersion()
     {
-        connection.Write("REPLCONF", "version", "7.2.0", "GETACK", "*");
-        connection.Flush();
+        _connection.Write("REPLCONF", "version", "7.2.0", "GETACK", "*");
+        _connection.Flush();
     }
 }

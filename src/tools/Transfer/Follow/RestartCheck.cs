@@ -84,8 +84,8 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         if (commonCount <= CountUnexpired(missing)) return false;
         if (stream.Copy.HasKeptItsFile(primary) || primary.LoadedKeyCount > 0) return true;
         using var scratch = new ScratchServer(databases: 1, log);
-        var values = new ValueComparer(reader, target, scratch);
-        SourceKey[] differing = [.. values.Pages(sample).SelectMany(values.Differing)];
+        ValueComparer values = ComparerOf(reader, scratch);
+        SourceKey[] differing = [.. sample.Chunk(ValueComparer.PageKeys).SelectMany(values.Differing)];
         return sample.Length - differing.Length > CountUnexpired(differing);
     }
 
@@ -93,9 +93,9 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
     {
         if (!target.CanScan()) return false;
         using var scratch = new ScratchServer(databases: 1, log);
-        var values = new ValueComparer(reader, target, scratch);
+        ValueComparer values = ComparerOf(reader, scratch);
         bool hasEqualKey = false;
-        foreach (SourceKey[] page in values.Pages(KeysOf(stream)))
+        foreach (SourceKey[] page in KeysOf(stream).Chunk(ValueComparer.PageKeys))
         {
             SourceKey[] differing = values.Differing(page);
             if (CountUnexpired(differing) > 0) return false;
@@ -107,6 +107,10 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
 
         bool HasNone(string list) => target.AskAll(new SourceCommand(0, SourceCommand.Words(list)))[0].Elements.Count == 0;
     }
+
+    // The copy stands still, so there are no writes to wait for.
+    private ValueComparer ComparerOf(PrimaryReader reader, ScratchServer scratch) =>
+        new(new ValueSides(reader, target, scratch), unverified: [], catchUp: static () => { });
 
     private IEnumerable<SourceKey> KeysOf(ShardStream stream) => target.Scan().Where(key => stream.Owns(key.Name));
 

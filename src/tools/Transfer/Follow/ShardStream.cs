@@ -81,11 +81,11 @@ internal sealed class ShardStream(ShardCopy copy) : IDisposable
         (Primary, Problem, _askedAtMs) = (primary, null, Ambient.NowMs);
         try
         {
-            Connection connection = source.Connect(primary.Address);
-            Link = new ReplicaLink(connection) { IsToValkey = primary.IsValkey };
+            Link = new ReplicaLink(source, primary);
             // The snapshot must come from the history that has been judged.
-            SourceInfo now = SourceServer.Describe(connection);
+            SourceInfo now = Link.Describe();
             if (now.RunId != primary.RunId || now.ReplicationId != primary.ReplicationId) Close($"{primary.Address} has just changed");
+            else if (now.IsShuttingDown) Close($"{primary.Address} is shutting down");
             else Link.Request(Copy.State == CopyState.Following ? Copy.Position : null);
         }
         catch (ConnectionException e)

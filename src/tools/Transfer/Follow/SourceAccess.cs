@@ -26,6 +26,12 @@ public sealed class SourceAccess(string location, string authority = "", string 
 
     public string Key => key;
 
+    /// <summary>See <see cref="ImportOptions.ServerName"/>; empty for none.</summary>
+    public string ServerName { get; init; } = "";
+
+    /// <summary>A URL with the login of the sentinel; empty if that has none of its own.</summary>
+    public string Sentinel { get; init; } = "";
+
     /// <summary>Null for a dump.</summary>
     public RedisUri? Url => RedisUri.Parse(location, out RedisUri url) is null ? url : null;
 
@@ -37,12 +43,17 @@ public sealed class SourceAccess(string location, string authority = "", string 
     {
         (Credentials login, ImportOptions files) = (request.FromCredentials, request.Import);
         static string Read(string? file) => string.IsNullOrEmpty(file) ? "" : Files.ReadAllText(file);
-        string user = login.Password is null ? "" : $"{Escaped(login.User ?? "")}:{Escaped(login.Password)}@";
-        return new SourceAccess($"{SchemeOf(login.Tls is not null)}{user}{source}",
-            Read(files.AuthorityFile), Read(files.CertificateFile), Read(files.KeyFile));
+        string UrlWith(Credentials its) =>
+            SchemeOf(login.Tls is not null) + (its.Password is null ? "" : $"{Escaped(its.User ?? "")}:{Escaped(its.Password)}@") + source;
+        return new SourceAccess(UrlWith(login), Read(files.AuthorityFile), Read(files.CertificateFile), Read(files.KeyFile))
+        {
+            ServerName = files.ServerName ?? "",
+            Sentinel = login.Sentinel is { } sentinel ? UrlWith(sentinel) : "",
+        };
     }
 
-    public string[] Encode() => [location, authority, certificate, key];
+    /// <summary>Older services take only the first four.</summary>
+    public string[] Encode() => [location, authority, certificate, key, .. ServerName.Length == 0 ? [] : (string[])[ServerName]];
 
     /// <summary>Sends the <see cref="WatchRequest"/> for the cluster tool.</summary>
     internal static void Entrust(MachineAccess machine, Endpoint source, ClusterRequest request, ClusterLog log)

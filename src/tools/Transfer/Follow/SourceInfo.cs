@@ -44,6 +44,13 @@ internal sealed record SourceInfo(Endpoint Address, string Text)
     /// <summary>It grows with each write, and falls with each dump.</summary>
     public long UnsavedChanges => InfoText.Number(Text, "rdb_changes_since_last_save");
 
+    /// <summary>Whether it has paused its writers, and waits for its replicas before it exits.</summary>
+    public bool IsShuttingDown => InfoText.Field(Text, "shutdown_in_milliseconds") is not null;
+
+    /// <summary>Whether its scripts ignore min-replicas-to-write.</summary>
+    public bool LetsScriptsPassFence =>
+        Version.TryParse(InfoText.Field(Text, "redis_version"), out Version? version) && version < new Version(6, 2, 7);
+
     public bool IsSentinel => InfoText.Field(Text, "sentinel_masters") is not null;
 
     public bool IsValkey => InfoText.Field(Text, "valkey_version") is not null;

@@ -57,7 +57,8 @@ internal sealed class SourceServer(Endpoint typed, Credentials login)
         try
         {
             // A sentinel often needs no login, although its servers do.
-            return login.Authenticate(connection) is not { } error || new SourceInfo(address, connection.Call("INFO").Text).IsSentinel
+            Credentials own = address == typed ? login.Sentinel ?? login : login;
+            return own.Authenticate(connection) is not { } error || new SourceInfo(address, connection.Call("INFO").Text).IsSentinel
                 ? connection : throw Refusal(error);
         }
         catch (ConnectionException)

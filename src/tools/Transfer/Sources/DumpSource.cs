@@ -16,6 +16,8 @@ public sealed class DumpSource(string path)
     /// <summary>The files, in the order of their names.</summary>
     internal IReadOnlyList<string> Dumps => field ??= List();
 
+    internal bool IsDirectory => Files.FolderExists(path);
+
     internal KeyGroups Groups => FactsOf(Dumps[0]).KeyGroups;
 
     /// <summary>Whether the source of an import is meant as a path, and not as the address of a server.</summary>
@@ -75,6 +77,7 @@ public sealed class DumpSource(string path)
         if (new HistoryFolder(path).Exists || DumpServer.ManifestIn(path) is not null)
             throw new ImportException($"{path} has a continuous backup or an append-only file. The command restore takes these.");
         string[] dumps = [.. Files.ListFiles(path).Where(IsDump).Order(StringComparer.Ordinal)];
-        return dumps.Length > 0 ? dumps : throw new ImportException($"{path} has no file whose name ends with .rdb.");
+        return dumps.Length > 0 ? dumps : throw new ImportException($"{path} has no file whose name ends with .rdb."
+            + (AppendOnlyFiles.In(path) is { } files ? $" It has append-only files at {files}, which the command restore takes." : ""));
     }
 }

@@ -31,6 +31,9 @@ internal sealed class ScanSource : IDisposable
     /// <summary>One server for each shard.</summary>
     public IReadOnlyList<ScannedServer> Primaries => _primaries;
 
+    /// <summary>All its members; null if only one server was named, and not asked for others.</summary>
+    public SourceView? View { get; private init; }
+
     public long KeyCount => _primaries.Sum(static server => server.KeyCount);
 
     /// <summary>Whether <see cref="FindWrites"/> may have missed some, since a server hides its counters.</summary>
@@ -41,15 +44,14 @@ internal sealed class ScanSource : IDisposable
     {
         var entrance = new SourceServer(address, login);
         SourceView view = entrance.Observe(SourceCopy.None);
-        if (view.Servers.Count == 0) throw new ImportException(ImportAdvice.ForSilentSource(view, log));
+        if (view.Servers.Count == 0) throw new ImportException(ImportAdvice.ForSilentSource(view, login, log));
 
         // A firewall may leave only the primary-port of Hexad, which has all keys.
-        if (view.Servers is [{ IsPrimary: true } port] && InfoText.Number(port.Text, "cluster_enabled") == 0)
-            return OpenOne(address, login, log);
-        if (view.Problem is { } problem && !(allowsMoves && view.Shards.All(static shard => shard.Primary is not null)))
+        bool isOneServer = view.Servers is [{ IsPrimary: true } port] && InfoText.Number(port.Text, "cluster_enabled") == 0;
+        if (!isOneServer && view.Problem is { } problem && !(allowsMoves && view.Shards.All(static shard => shard.Primary is not null)))
             throw new ImportException($"The source cannot be read now: {problem}.");
-        var source = new ScanSource(login, log) { _found = (entrance, view) };
-        source.Connect(view.Primaries.Select(static primary => primary.Address), entrance);
+        var source = new ScanSource(login, log) { View = view, _found = isOneServer ? null : (entrance, view) };
+        source.Connect(isOneServer ? [address] : view.Primaries.Select(static primary => primary.Address), entrance);
         return source;
     }
 

@@ -31,8 +31,11 @@ internal sealed class VirtualTransport : IByteTransport, IStation
         tool.Resources.Add(this);
         _socket.Dial(new(endpoint.Host, endpoint.Port), options.ConnectTimeoutMs);
         tool.Wait(() => !_socket.IsDialling, -1);
-        if (_socket.IsOpen) return;
+        string? refusal = !_socket.IsOpen ? null
+            : options.Tls?.HostNameCheck?.Refusal(endpoint.Host, name => tls!.Presented?.Names.Contains(name) == true);
+        if (_socket.IsOpen && refusal is null) return;
         Dispose();
+        if (refusal is not null) throw new ConnectionException(ConnectionFault.Refused, refusal);
         throw _fault switch
         {
             LinkFault.Refused => new ConnectionException(ConnectionFault.Refused, "Connection refused") { IsAbsent = true },

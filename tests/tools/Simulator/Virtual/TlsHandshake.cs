@@ -7,7 +7,11 @@ namespace Hexad.Simulator.Virtual;
 /// <param name="Identity">That of the client.</param>
 /// <param name="TimeoutMs">For the handshake; 0 means none.</param>
 /// <param name="RequiredName">The name that the server's certificate must have, or null.</param>
-public sealed record TlsRequest(TlsIdentity Identity, int TimeoutMs, string? RequiredName = null);
+public sealed record TlsRequest(TlsIdentity Identity, int TimeoutMs, string? RequiredName = null)
+{
+    /// <summary>What the server has presented, once the handshake is done.</summary>
+    public Certificate? Presented { get; internal set; }
+}
 
 // Nothing is encrypted. A handshake delays its connection, costs both machines CPU time, and checks authority, name and expiration:
 //
@@ -76,6 +80,7 @@ internal sealed class TlsHandshake(World world, Socket client, IAcceptor server,
 
     private void Open()
     {
+        client.Tls!.Presented = _presented!.Own;
         client.ConnectTo(server, listener, delayUs: 0);
         client.Outgoing!.HoldUntil(There.Compute(ServerStepUs));
     }

@@ -57,6 +57,9 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
 
     public bool SkipsComparison { get; init; }
 
+    /// <summary>The keys that the comparison leaves out, each escaped as the prefix of a key group, with commas between them.</summary>
+    public string Unverified { get; init; } = "";
+
     /// <summary>The operator's consent to one new copy from a source with another history.</summary>
     public bool DropsCopy { get; init; }
 
@@ -86,6 +89,7 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
             Attempt = fields.Number("attempt") ?? 0,
             AcceptsLoss = fields.Has("accept-loss"),
             SkipsComparison = fields.Has("no-compare"),
+            Unverified = fields["unverified"] ?? "",
             CopiesSettings = fields.Has("with-settings"),
             DropsCopy = fields.Has("drop-copy"),
             Outcome = fields["outcome"] ?? "",
@@ -95,7 +99,8 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
 
     public string Encode() => Unknown.EncodeWith(("stage", Stage), ("id", Id), ("source", Source), ("method", Method),
         ("machine", Machine), ("home", Home), ("attempt", Attempt), ("accept-loss", AcceptsLoss), ("no-compare", SkipsComparison),
-        ("with-settings", CopiesSettings), ("drop-copy", DropsCopy), ("outcome", Outcome));
+        ("with-settings", CopiesSettings), ("drop-copy", DropsCopy), ("unverified", Unverified is "" ? null : Unverified),
+        ("outcome", Outcome));
 
     public ImportGoal In(ImportStage next, string outcome = "")
     {

@@ -1,6 +1,8 @@
 using System;
+using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Core;
 using Hexad.Transfer;
 
 namespace Hexad.Machines;
@@ -17,6 +19,19 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
 
     private ClusterRequest Request => SourceSecrets.RequestFor(machine, goal)
         ?? throw new MachineException($"{machine.Settings.Address} lacks the login of the source.");
+
+    /// <summary>The request for the cut-over that a goal orders, or for its dry run.</summary>
+    public static ClusterRequest ForCutOver(ClusterRequest source, ImportGoal goal) => source with
+    {
+        AcceptLoss = goal.AcceptsLoss,
+        Import = source.Import with
+        {
+            CutsOver = true,
+            Compares = !goal.SkipsComparison,
+            UnverifiedKeys =
+                [.. goal.Unverified.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(KeyGroup.Unescape).OfType<byte[]>()],
+        },
+    };
 
     /// <summary>Copies the source. If that has a stream, this returns only when the import is over.</summary>
     public ImportWorkResult Copy(ImportProgress progress, Action whenClosed, ClusterLog log)
@@ -46,9 +61,9 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
     private ImportWorkResult CutOver(ImportProgress progress, ClusterLog log)
     {
         if (StageIfOver(log) is { } over) return new(over);
-        ClusterRequest request = Request with { AcceptLoss = goal.AcceptsLoss };
-        ImportOptions options = request.Import with { CutsOver = true, Compares = !goal.SkipsComparison, Progress = progress };
-        if (Transfer(request with { Import = options }, log) is not { } error) return new(ImportStage.Done);
+        ClusterRequest request = ForCutOver(Request, goal);
+        request = request with { Import = request.Import with { Progress = progress } };
+        if (Transfer(request, log) is not { } error) return new(ImportStage.Done);
         return new(Observe().IsOpening || Shards is not { IsImporting: true, IsOpening: false } ? null : ImportStage.Running, error);
     }
 
@@ -67,7 +82,7 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
     // Returns Watching if the import is not over yet.
     private ImportWorkResult Watch(ClusterLog log)
     {
-        ClusterError? error = Observe().HasOpenCutOver ? CutOverWatch.Recover(node, Request, log) : null;
+        ClusterError? error = Observe().HasOpenCutOver ? CutOverWatch.Recover(node, HostNameGuard.AddTo(Request, node, log), log) : null;
         error?.PrintTo(log);
         return new(StageIfOver(log) ?? (error is null ? ImportStage.Watching : null), error);
     }

@@ -2,6 +2,7 @@
 //
 //   import-ID                                    the source's URL with its login, or the path of a file
 //   import-ID.ca, import-ID.crt, import-ID.key   its TLS files
+//   import-ID.name, import-ID.sentinel           the name in its certificate, and a URL with the sentinel's own login
 //
 // No name is used twice. So each machine erases them by itself when the import is over, and cannot hit those of the next.
 using System;
@@ -48,6 +49,8 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
             [$"{name}.ca"] = access.Authority,
             [$"{name}.crt"] = access.Certificate,
             [$"{name}.key"] = access.Key,
+            [$"{name}.name"] = access.ServerName,
+            [$"{name}.sentinel"] = access.Sentinel,
         };
         SecretChange.ForRegion(machine, node).Store(secrets.Where(static secret => secret.Value.Length > 0).ToDictionary());
         return id;
@@ -70,7 +73,14 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
         request = request with
         {
             From = location,
-            Import = request.Import with { AuthorityFile = FileOf(".ca"), CertificateFile = FileOf(".crt"), KeyFile = FileOf(".key") },
+            FromCredentials = Credentials.None with { Sentinel = LoginIn(machine.FindSecret($"{name}.sentinel")) },
+            Import = request.Import with
+            {
+                AuthorityFile = FileOf(".ca"),
+                CertificateFile = FileOf(".crt"),
+                KeyFile = FileOf(".key"),
+                ServerName = machine.FindSecret($"{name}.name"),
+            },
         };
         if (ImportOptions.ResolveSource(ref request) is not null) return null;
         if (request.FromCredentials is { Tls: { } tls } login)
@@ -96,6 +106,9 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
         .Select(static file => Path.GetFileName(file)).Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal));
 
     public void Dispose() => _node.Dispose();
+
+    private static Credentials? LoginIn(string? url) => url is not null && RedisUri.Parse(url, out RedisUri parsed) is null
+        ? new Credentials(parsed.User is "" ? null : parsed.User, parsed.Password) : null;
 
     private static string IdOf(string name) => name[Prefix.Length..].Split('.')[0];
 

@@ -14,17 +14,20 @@ internal static class ExportVerb
         [
             new("--for", "SERVER", "What loads the file: a URL, or a name such as redis-7.2 (default: the oldest Redis that can)"),
             new("--replace", "", "Overwrites the file, or keys and function libraries of the same names"),
+            new("--exact", "", "Also deletes the keys, libraries and indexes that only the target has, after a question"),
             new("--accept-loss", "", "Leaves out what the target cannot hold, and lets it lose a replica"),
             new("--allow-eviction", "", "Goes on although the target's memory may not suffice"),
             new("--user", "NAME", "The user at the target, if the URL has none"),
             new("--password-file", "FILE", "Has the target's password"),
+            new("--server-name", "NAME", "The name that the target's certificate must have (default: the host of the URL)"),
             new("--cacert", "FILE", "The authority that verifies a target at rediss://"),
             new("--cert", "FILE", "A client certificate for the target"),
             new("--key", "FILE", "Its private key"),
             new("--dry-run", "", "Shows the report, and changes nothing"),
+            Consent.Yes,
             VerbRun.Json,
         ], Run)
-    { Example = "redis://10.0.0.9:6379 --password-file target-password\ndump.rdb --for valkey-9.1" };
+    { Example = "redis://10.0.0.9:6379 --password-file target-password\nredis://10.0.0.9:6379 --exact\ndump.rdb --for valkey-9.1" };
 
     private static int Run(CommandLine line)
     {
@@ -42,9 +45,12 @@ internal static class ExportVerb
                 AuthorityFile = line.Value("--cacert"),
                 CertificateFile = line.Value("--cert"),
                 KeyFile = line.Value("--key"),
+                ServerName = line.Value("--server-name"),
             },
             ExportFor = line.Value("--for"),
             Replace = line.Has("--replace"),
+            Exact = line.Has("--exact"),
+            Yes = line.Has(Consent.Yes.Name),
             AcceptLoss = line.Has("--accept-loss"),
             AllowEviction = line.Has("--allow-eviction"),
             DryRun = line.Has("--dry-run"),

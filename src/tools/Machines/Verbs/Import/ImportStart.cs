@@ -61,7 +61,8 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         request = request with
         {
             From = line.Argument,
-            FromCredentials = new Credentials(line.Value("--user"), ReadPassword()),
+            FromCredentials = new Credentials(line.Value("--user"), ReadPassword()) { Sentinel = ReadSentinelLogin() },
+            Yes = line.Has("--yes"),
             Follow = true,
             Copy = line.Has("--scan"),
             AcceptLoss = line.Has("--accept-loss"),
@@ -71,6 +72,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
                 AuthorityFile = line.Value("--cacert"),
                 CertificateFile = line.Value("--cert"),
                 KeyFile = line.Value("--key"),
+                ServerName = line.Value("--server-name"),
                 IsForced = line.Has("--force"),
                 BeginsAfterwards = !line.Has("--dry-run"),
             },
@@ -87,6 +89,10 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
 
     private string? ReadPassword() =>
         PasswordOption.Read(line) ?? (line.Has("--askpass") ? CliProgram.AskPassword(log.Console, "Password of the source: ") : null);
+
+    private Credentials? ReadSentinelLogin() => PasswordOption.Read(line, "--sentinel-password-file") is { } password
+        ? new Credentials(line.Value("--sentinel-user"), password)
+        : line.Has("--sentinel-user") ? throw MachineException.Usage("--sentinel-user needs --sentinel-password-file.") : null;
 
     // A change of the cluster's goal, such as the renewal of a hold, only calls for another check.
     private void Submit(ImportObservation observation, ImportGoal goal)

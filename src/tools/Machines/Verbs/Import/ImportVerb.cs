@@ -3,6 +3,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Core;
 using Hexad.Transfer;
 
 namespace Hexad.Machines;
@@ -10,11 +11,16 @@ namespace Hexad.Machines;
 /// <summary><c>hexad import</c> changes the <see cref="ImportGoal"/>, and shows what the service makes of it.</summary>
 internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog log)
 {
+    private const string AcceptUnverified = "--accept-unverified";
+
     private static readonly Flag[] OfSource =
     [
         new("--user", "NAME", "The user at the source, if the URL has none"),
         new("--password-file", "FILE", "Has the source's password"),
         new("--askpass", "", "Asks for that password"),
+        new("--sentinel-user", "NAME", "The user at the sentinel that the URL names"),
+        new("--sentinel-password-file", "FILE", "Has that sentinel's password, if it differs from that of its servers"),
+        new("--server-name", "NAME", "The name that the source's certificate must have (default: the host of the URL)"),
         new("--cacert", "FILE", "The authority that verifies a source at rediss://"),
         new("--cert", "FILE", "A client certificate for the source"),
         new("--key", "FILE", "Its private key"),
@@ -38,8 +44,9 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         [
             .. OfSource, .. Orders,
             new("--no-compare", "", "Cuts over without comparing the data"),
+            new(AcceptUnverified, "KEY", "Leaves this key out of the cut-over's comparison; can be repeated"),
             new("--accept-loss", "", "Cuts over although the source is lost or cannot be closed, or ends a scan although it changes"),
-            new("--dry-run", "", "Shows the report or the plan, and changes nothing"),
+            new("--dry-run", "", "Shows the report, or rehearses the cut-over with its comparison, and changes nothing"),
             Consent.Yes,
             VerbRun.Json,
         ], Run)
@@ -64,7 +71,8 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         if (line.Argument is not null && Given(Orders) is [var order])
             throw MachineException.Usage($"{order} takes no source, since the cluster knows it. Run: {line.Typed($"import {order}")}");
         if (line.Argument is null && Given(OfSource) is [var ofSource, ..]) throw MachineException.Usage($"{ofSource} needs a URL.");
-        if (line.Has("--no-compare") && !line.Has("--cut-over")) throw MachineException.Usage("--no-compare belongs to --cut-over.");
+        if (Array.Find(["--no-compare", AcceptUnverified], line.Has) is { } ofCutOver && !line.Has("--cut-over"))
+            throw MachineException.Usage($"{ofCutOver} belongs to --cut-over.");
     }
 
     private int Continue()
@@ -127,12 +135,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             throw new MachineException($"The import has not begun to copy, or is being cancelled. {see}");
         if (line.Has("--dry-run")) return PlanCutOver(observation, goal);
 
-        ImportGoal next = goal.In(ImportStage.CuttingOver) with
-        {
-            AcceptsLoss = line.Has("--accept-loss"),
-            DropsCopy = false,
-            SkipsComparison = line.Has("--no-compare"),
-        };
+        ImportGoal next = WithOptions(goal.In(ImportStage.CuttingOver));
         // A worker that is busy with another order has to begin again.
         if (next != goal) next = observation.Store(node, goal.Stage == ImportStage.Running ? next : next.On(goal.Machine));
         log.Step(">>> Cutting over. The service finishes or undoes that, also if this command is ended.");
@@ -152,8 +155,27 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             if (!Shards().HasWholeCopy) return log.Fail("The cut-over would be held up, since the cluster has no whole copy.");
         }
 
+        if (goal.CanBeReadOn(Address) && SourceSecrets.RequestFor(line.Machine, goal) is { } request)
+        {
+            request = ImportWork.ForCutOver(request, WithOptions(goal)) with { DryRun = true, Yes = line.Has("--yes") };
+            return new ClusterImport(request, log).Run(node.Node);
+        }
+
+        log.Note($"*** This machine cannot reach the source, so nothing is rehearsed. Run the dry run on {goal.Home ?? goal.Machine}.");
         return ShowPlan($"Make {goal.Source} refuse writes, open the cluster, and disconnect the source's clients");
     }
+
+    private ImportGoal WithOptions(ImportGoal goal) => goal with
+    {
+        AcceptsLoss = line.Has("--accept-loss"),
+        DropsCopy = false,
+        SkipsComparison = line.Has("--no-compare"),
+        Unverified = string.Join(',', line.Values(AcceptUnverified).Select(static name => KeyGroup.Escape(KeyNamed(name)))),
+    };
+
+    // Messages print other bytes as in a quoted argument of the client.
+    private static byte[] KeyNamed(string name) =>
+        QuotedText.Unquote(LosslessUtf8.GetBytes($"\"{name}\"")) ?? LosslessUtf8.GetBytes(name);
 
     private int CallOff(ImportObservation observation, ImportGoal goal)
     {
