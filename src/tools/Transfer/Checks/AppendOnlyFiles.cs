@@ -35,7 +35,9 @@ internal static class AppendOnlyFiles
     {
         if (In(Path.GetDirectoryName(Path.GetFullPath(dump))!) is not { } files) return;
         DateTime written = FilesAt(files).Max(Files.WriteTimeOf);
-        bool isStale = new DateTimeOffset(written).ToUnixTimeSeconds() > DumpSource.FactsOf(dump).CreatedAtSeconds;
+        // The dump records its time only to the second, and a copy of its file may have a later one.
+        bool isStale = written > Files.WriteTimeOf(dump)
+            || new DateTimeOffset(written).ToUnixTimeSeconds() > DumpSource.FactsOf(dump).CreatedAtSeconds;
         findings.Add("append-only-files", isStale && isDirectoryNamed ? ImportSeverity.Obstacle : ImportSeverity.Warning,
             $"The append-only files at {files} are not imported, although a server with 'appendonly yes' loads only these. "
             + (isStale ? $"They were written after {dump}. " : $"They are not newer than {dump}. ") + Advice(files, log));
