@@ -87,16 +87,14 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void A_takeover_gives_up_no_spares_that_may_vote_for_another_shard()
+    public void A_takeover_gives_up_no_spares_while_a_replica_is_left_that_they_could_elect()
     {
-        TestNetwork network = WithSpares(Scene.Cluster(2, 1), 1);
-        TestNode heir = network.Nodes[2];
-        network.Nodes[0].Crash();
-        network.Isolate(heir);
+        TestNetwork network = WithSpares(Scene.Cluster(1, 2), 2);
+        foreach (int lost in (int[])[0, 3, 4]) network.Nodes[lost].Crash();
         network.Run(5_000);
-        Assert.Null(heir.Do(op => op.Failover(force: true, takeover: true)));
+        Assert.Null(network.Nodes[2].Do(op => op.Failover(force: true, takeover: true)));
         network.Run(40_000);
-        Assert.Equal(5, heir.Machine.Voters.Members.Length);
+        Assert.Equal(5, network.Nodes[2].Machine.Voters.Members.Length);
     }
 
     [Fact]

@@ -68,11 +68,12 @@ internal sealed class LostVoters(ClusterState state)
 
     private bool HaveOthersReplied(MonotonicMs since)
     {
-        // Nobody has confirmed that a spare is stopped. Its vote is harmless only if no member of a shard is left on its side.
+        // Nobody has confirmed that a spare is stopped. Its vote is harmless only if no replica is left that it could elect.
         bool haveReplied = true, needsMembers = false;
         foreach (ClusterNode node in state.Nodes.Each) needsMembers |= IsSpare(node) && state.Voters.Has(node) && Has(node);
         foreach (ClusterNode node in state.Nodes.Each)
         {
+            if (needsMembers && !node.IsPrimary && !Has(node)) return false;
             bool isNeeded = state.Voters.Has(node) || (needsMembers && !IsSpare(node));
             if (node.IsMyself || !isNeeded || node.AnsweredPingSent >= since) continue;
             haveReplied &= Has(node);
