@@ -46,6 +46,8 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         // Added keys are ordinary writes, which readers and standbys follow.
         PlanStep[] newEra = request.Replace && attempt.HadKeys ? new ChangesCommand(request, log).NewEra(_map) : [];
         bool stopsStandby = newEra.Length > 0 && !Compatibility.RestoreStopsStandby.IsOn && _map.Masters.Any(HasStandby);
+        string consequences = (request.Exact ? "All later writes will be lost. " : "")
+            + (stopsStandby ? "The standby will stop, and need a new copy. " : "");
         List<PlanStep> steps =
         [
             .. attempt.InStage(RestoreStage.Groups, adoption),
@@ -58,8 +60,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         {
             // The number of keys after a replay, or without a manifest, is known only when a file is loaded.
             Unit = source.Replay is null && request.Databases is null && !source.IsOfOneNode ? "keys" : null,
-            Question = stopsStandby ? "The standby will stop, and need a new copy. Go on? (type 'yes' to accept): "
-                : request.Exact ? "All later writes will be lost. Go on? (type 'yes' to accept): " : null,
+            Question = consequences.Length > 0 ? $"{consequences}Go on? (type 'yes' to accept): " : null,
         };
     }
 
