@@ -52,15 +52,15 @@ public sealed class ShardObserver(NodeState node, ServingModule serving)
         if (row.Has(Traits.SwapsDatabases) && serving.ChangeLog is not null) Calls.Add(new FailingCall("the command", row.FullName));
         if (call.Count < 3) return;
         long bytes = serving.Dispatcher.RunningBytes;
-        bool computes = row.AcrossSlots == AcrossSlots.Compute, isCounted = row.MayWrite && _frequent.DrawSample();
-        if (!IsLarge(bytes) && !((computes || isCounted) && MaySample(row.FullName, call.Count))) return;
+        bool computes = row.AcrossSlots == AcrossSlots.Compute, isSample = _frequent.DrawSample();
+        if (!IsLarge(bytes) && !((computes || isSample) && MaySample(row.FullName, call.Count))) return;
         _keys.Clear();
         // Pipelines are not observed. Sidekiq sends SADD queues with each job, which would cost a second commit in another slot.
         if (row.Has(Traits.TakesLastJob) && call.Count > 3 && call[1].StartsWith("queue:"u8) && !call[1].Contains((byte)'{'))
             _keys.Add("queues"u8, measured: null);
         _keys.Add(row, call, computes ? session.Db : null);
-        if (computes || isCounted) NoteCost(row.FullName, _keys, session, computes ? 1 : FrequentKeys.SampleOneIn);
-        NoteTrace(row.FullName, bytes + _keys.ValueBytes, isCounted);
+        if (computes || isSample) NoteCost(row.FullName, _keys, session, computes ? 1 : FrequentKeys.SampleOneIn);
+        NoteTrace(row.FullName, bytes + _keys.ValueBytes, isCounted: isSample && row.MayWrite);
     }
 
     /// <summary>EXEC is about to run these calls.</summary>

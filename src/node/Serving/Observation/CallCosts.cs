@@ -16,7 +16,7 @@ public sealed class CallCosts
     // Even without values, a call across shards costs about as much as copying this.
     private const long OverheadBytes = 16 << 10;
 
-    // That is about a hundredth of a core: a copy of 1 MB each second, or 64 small calls.
+    // That is about a hundredth of a core. A call that copies less is listed if it comes ten times a second.
     private const long LeastBytesPerSecond = 1 << 20;
 
     // Below this, most of a call's cost is not its copies.
@@ -45,9 +45,9 @@ public sealed class CallCosts
         if (window.Count < LeastCount * weight || now - window.LookedAt < LookEveryMs) return false;
         window.LookedAt = now;
         var cost = new Cost(window.Bytes / window.Count, window.Count * 1000 / Math.Max(LookEveryMs, now - window.BeganAt), 0, []);
-        if (cost.Volume < LeastBytesPerSecond) return false;
+        if (cost.Volume < LeastBytesPerSecond && cost.PerSecond < LeastCount) return false;
         if (IsMuchHigher(name, cost)) Keep(name, cost with { Database = database, Key = ShortKey(largestKey) });
-        return cost.Bytes >= LeastCopiedBytes && bytes >= LeastCopiedBytes;
+        return cost.Volume >= LeastBytesPerSecond && cost.Bytes >= LeastCopiedBytes && bytes >= LeastCopiedBytes;
     }
 
     /// <summary>A key is shown only to a user who may read it.</summary>

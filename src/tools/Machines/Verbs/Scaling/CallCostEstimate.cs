@@ -52,7 +52,7 @@ internal sealed record CallCostEstimate(ReportedCost Observed, double? NowMs, do
     public static string Rounded(double value) =>
         value.ToString(value >= 10 ? "F0" : value >= 1 ? "0.#" : "0.###", CultureInfo.InvariantCulture);
 
-    private static string SizeOf(long bytes) => bytes < 1 << 20 ? $"{bytes >> 10} KB" : SizeText.Of(bytes);
+    private static string SizeOf(long bytes) => bytes < 1 << 20 ? $"{bytes >> 10} KB" : $"{Rounded(bytes / (double)(1 << 20))} MB";
 
     private static double PingMs(Connection connection)
     {
