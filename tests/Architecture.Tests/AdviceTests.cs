@@ -75,6 +75,7 @@ public sealed partial class AdviceTests
         ["protocols/Control/Health/StandbyText.cs"] = (3, "A_cluster_gives_up_its_keys_for_a_new_copy"),
         ["protocols/Control/Planning/SwitchPlan.cs"] = (1, "The_old_side_becomes_the_standby_after_it_has_listed"),
         ["tools/ClusterTool/Standby/LostCommand.cs"] = (1, "The_old_side_becomes_the_standby_after_it_has_listed"),
+        ["tools/Transfer/Export/ExportCheck.cs"] = (1, "What_only_the_target_has_is_reported"),
         ["tools/Transfer/Export/ExportCommand.cs"] = (1, "A_partial_export_is_completed_as_advised"),
         ["tools/Transfer/Follow/FollowerStatus.cs"] = (1, "The_consent_covers_one_loss"),
         ["tools/Transfer/Follow/LiveImport.cs"] = (1, "Dumps_arrive_whole_and_a_damaged"),

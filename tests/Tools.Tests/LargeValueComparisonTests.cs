@@ -60,7 +60,8 @@ public sealed class LargeValueComparisonTests
     {
         Fill(scene, fill, Elements);
         scene.Follow();
-        Fill(scene, Unreplicated(hidden), 1);
+        Fill(scene, $"{Unreplicated(hidden)}; ACL SETUSER default -command", 1);
+        Assert.Contains("1 keys differ, and would be repaired", Finish(StartCutOver(scene, isDryRun: true)));
         Assert.Contains("1 keys differed", Finish(StartCutOver(scene)));
         Assert.Equal(Ask(scene.Source.Endpoint, Expand(question, 0)), Ask(scene.Cluster, Expand(question, 0)));
     });
@@ -109,6 +110,21 @@ public sealed class LargeValueComparisonTests
             tool.BeforeSend = static (_, bytes) => Ambient.Sleep(bytes.AsSpan().IndexOf("LRANGE"u8) >= 0 ? 100 : 0);
             KeepWriting(scene, tool, "RPUSH big @");
             return tool;
+        }
+    });
+
+    [Fact]
+    public void Differences_that_are_too_slow_to_repair_are_all_named_before_the_pause() => Play(static scene =>
+    {
+        Fill(scene, "RPUSH one @#; RPUSH two @#", Elements);
+        scene.Follow();
+        Fill(scene, $"{Unreplicated("lset one 7 x")}; {Unreplicated("lset two 7 x")}", 1);
+        foreach (bool isDryRun in (bool[])[true, false])
+        {
+            VirtualTool tool = StartCutOver(scene, isDryRun);
+            tool.BeforeSend = static (_, bytes) => Ambient.Sleep(bytes.AsSpan().IndexOf("LRANGE"u8) >= 0 ? 20 : 0);
+            Assert.Matches("keep those values with( --accept-unverified (one|two)){2}", Finish(tool, exitCode: 1));
+            Assert.DoesNotContain(">>> Closing", tool.Output);
         }
     });
 

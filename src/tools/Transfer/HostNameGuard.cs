@@ -56,7 +56,8 @@ public sealed class HostNameGuard : IHostNameCheck
         string[] names = host == _typedHost || host == expected ? [expected] : [host, expected];
         if (names.Any(hasName)) return null;
         string mismatch = $"certificate of {host} is not for {string.Join(" or ", names.Select(static name => $"'{name}'"))}";
-        string remedy = $"If the server has another name, as behind a tunnel, give that with {Option} NAME";
+        string remedy = _request.Import.ServerName is not null ? $"Check the address, and the name after {Option}"
+            : $"If the server has another name, as behind a tunnel, give that with {Option} NAME";
         using (_deciding.Enter())
         {
             if (_policy == Policy.Undecided) _policy = Decide($"*** The {mismatch}, so this may be another server. {remedy}.");

@@ -1,3 +1,4 @@
+using System;
 using Hexad.Client;
 
 namespace Hexad.Transfer;
@@ -21,4 +22,11 @@ internal static class PermissionProbe
 
     /// <summary>Whether the login may not run a command, or the server does not have it. Other errors may pass.</summary>
     public static bool IsRefusal(Reply reply) => reply.IsError && (reply.StartsWith("NOPERM "u8) || reply.StartsWith("ERR unknown "u8));
+
+    /// <summary>The same, unless only its key is forbidden.</summary>
+    public static bool IsRefusalOfCommand(Reply reply) => IsRefusal(reply) && !reply.Text.Contains("to access", StringComparison.Ordinal);
+
+    /// <summary>The same, or the server takes no writes at present.</summary>
+    public static bool IsRefusalOfWrite(Reply reply) => IsRefusal(reply)
+        || (reply.IsError && reply.Text.Split(' ')[0] is "NOREPLICAS" or "MISCONF" or "READONLY" or "CLUSTERDOWN");
 }

@@ -10,7 +10,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class DryRunTests
 {
-    private const string CutOver = "import --cut-over";
+    private const string CutOver = "import --cut-over", Exact = " --exact --yes";
 
     [Fact]
     public void Of_an_import() => Play(static machines =>
@@ -34,13 +34,14 @@ public sealed class DryRunTests
         old.Call("ACL", "SETUSER", "default", "+dump", "-config");
         Assert.Matches("(?s)reads from 10.2.0.1:6379.*for min-replicas-to-write.*cannot make 10.2.0.1:6379 refuse writes",
             machines.Type(1, $"{import} --dry-run"));
+        Assert.Contains("--with-settings cannot copy these", machines.Type(1, $"{import} --dry-run --with-settings"));
         old.Call("ACL", "SETUSER", "default", "+config");
 
         machines.Type(1, "cli set a 1");
         machines.Type(1, "export /dump.rdb");
         machines.Type(1, "cli del a");
         byte[] dump = machines[1].Disk.Peek("/dump.rdb")!;
-        machines[1].Disk.Place("/damaged.rdb", dump[..^12]);
+        machines[1].Disk.Place("/damaged.rdb", dump.AsSpan(..^12));
         Refused(machines, "import /damaged.rdb", "cannot be imported");
         Ambient.Sleep(2000);
         machines[1].Disk.Place("/data/dump.rdb", dump);
@@ -60,13 +61,14 @@ public sealed class DryRunTests
         var replica = new OldServers(machines.World, ["10.2.0.2"]);
         replica.Call("REPLICAOF", "10.2.0.1", "6379");
         old.Call("SET", "a", "1");
+        old.Call("FUNCTION", "LOAD", "#!lua name=one\nredis.register_function('f', function() return 1 end)");
         Refused(machines, CutOver, "imports nothing");
         machines.Type(1, $"import {old.Url}");
         Assert.Matches(@"would close 10.2.0.1:6379, 10.2.0.2:6379\. .* about \d+ ms", machines.Type(2, $"{CutOver} --dry-run"));
-        foreach (string right in (string[])["config|set", "config|get", "dump", "scan"])
+        foreach (string right in (string[])["config|set", "config|get", "dump", "scan", "function|list"])
         {
             old.Call("ACL", "SETUSER", "default", $"-{right}");
-            Refused(machines, CutOver, right.Contains('|') ? "cannot be made to refuse" : "NOPERM");
+            Refused(machines, CutOver, right[0] == 'c' ? "cannot be made to refuse" : "NOPERM");
             old.Call("ACL", "SETUSER", "default", $"+{right}");
         }
 
@@ -101,8 +103,11 @@ public sealed class DryRunTests
             ("ACL SETUSER default -restore", "ACL SETUSER default +restore", "", "refuses the writes"),
             ("ACL SETUSER default resetkeys ~other:*", "ACL SETUSER default allkeys", "", "refuses the writes"),
             ("REPLICAOF 10.2.0.9 1", "REPLICAOF NO ONE", "", "is a replica"),
-            ("SET own 1;ACL SETUSER default -unlink", "ACL SETUSER default +unlink", " --exact --yes", "refuses UNLINK"),
-            ("ACL SETUSER default -scan", "ACL SETUSER default +scan", " --exact --yes", "refuses SCAN"),
+            ("CONFIG SET min-replicas-to-write 1;ACL SETUSER default -config|get", "CONFIG SET min-replicas-to-write 0", "", "NOREPLICAS"),
+            ("SET own 1;ACL SETUSER default -unlink -multi", "ACL SETUSER default +@all", Exact, "refuses UNLINK"),
+            ("ACL SETUSER default -scan", "ACL SETUSER default +scan", Exact, "refuses SCAN"),
+            ("ACL SETUSER default resetkeys ~a", "ACL SETUSER default allkeys", Exact, "refuses the key \"own\""),
+            ("ACL SETUSER default -ft._list", "ACL SETUSER default +@all", Exact, "refuses FT._LIST"),
         ];
         foreach ((string cause, string remedy, string flags, string text) in ofTarget)
         {
@@ -124,6 +129,17 @@ public sealed class DryRunTests
         }
 
         Assert.Equal(1, old.Call("DBSIZE").Integer);
+        machines.Type(1, "cli -e ft.create docs schema title text");
+        foreach ((string right, string text) in ((string, string)[])[("select", "may not run SELECT"), ("ft.create", "refuse FT.CREATE")])
+        {
+            old.Call("ACL", "SETUSER", "default", "+@all", $"-{right}");
+            Refused(machines, $"{export}{Exact} --accept-loss", text);
+        }
+
+        old.Call("ACL", "SETUSER", "default", "+@all");
+        old.Call("SET", "large", "old");
+        machines.Type(1, $"{export}{Exact} --accept-loss");
+        Assert.Equal(("old", 0), (old.Call("GET", "large").Text, old.Call("EXISTS", "own").Integer));
     });
 
     [Fact]
@@ -155,7 +171,8 @@ public sealed class DryRunTests
         OperationFaults.Form(machines, "create");
         machines.Type(1, "cli -e setrange online 2000000 x");
         machines.Type(1, "cli -e -r 40 -i 0.05 bitop and both friends online");
-        Assert.Matches(@"Costs: +bitop, \d+ times a second, would copy [12]\.?\d* MB each time: about",
+        machines.Type(1, "cli -e -r 400 -i 0.01 mget a b");
+        Assert.Matches(@"(?s)Costs: +bitop, \d+ times a second, would copy [12]\.?\d* MB each time: about.*mget, \d+ times a second: ",
             machines.Type(2, "scale --shards 2 --dry-run", exitCode: 1));
     });
 
@@ -182,6 +199,7 @@ public sealed class DryRunTests
             VirtualTool tool = machines.Begin(1, command + flag);
             Assert.True(tool.WaitForExit(300_000) && tool.ExitCode != 0 && tool.Output.Contains(text, StringComparison.Ordinal),
                 $"'{command}{flag}' has exit code {tool.ExitCode}, and should refuse with '{text}':\n{tool.Output}");
+            Assert.DoesNotMatch(">>> (Closing|Writing)", tool.Output);
         }
     }
 }

@@ -16,7 +16,7 @@ internal static class AppendOnlyFiles
         try
         {
             return Array.Find(Files.ListVisible(folder), static path => Files.FolderExists(path)
-                ? HasManifest(path) : path.EndsWith(".aof", StringComparison.Ordinal) && Files.LengthOf(path) > 0);
+                ? HasManifest(path) : path.EndsWith(".aof", StringComparison.Ordinal) && HasData(path));
         }
         catch (UnauthorizedAccessException)
         {
@@ -41,6 +41,19 @@ internal static class AppendOnlyFiles
         findings.Add("append-only-files", isStale && isDirectoryNamed ? ImportSeverity.Obstacle : ImportSeverity.Warning,
             $"The append-only files at {files} are not imported, although a server with 'appendonly yes' loads only these. "
             + (isStale ? $"They were written after {dump}. " : $"They are not newer than {dump}. ") + Advice(files, log));
+    }
+
+    private static bool HasData(string file)
+    {
+        try
+        {
+            return Files.LengthOf(file) > 0;
+        }
+        catch (IOException)
+        {
+            // A link may lead nowhere.
+            return false;
+        }
     }
 
     private static string[] FilesAt(string path)

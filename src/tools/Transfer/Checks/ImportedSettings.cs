@@ -33,6 +33,12 @@ internal sealed class ImportedSettings
             else findings.Add(code, ImportSeverity.Warning, $"{text} To copy it, add {log.Option("with-settings")}.");
         }
 
+        if (unknown.Count > 0 && request.WithSettings)
+        {
+            findings.Add("settings-not-copied", ImportSeverity.Warning, $"{log.Option("with-settings")} cannot copy these, since the "
+                + $"source refuses CONFIG GET or ACL LIST: {string.Join(", ", unknown.Distinct())}. Allow that, or set them here.");
+        }
+
         if (unknown.Count > 0)
         {
             findings.Add("settings-unknown", ImportSeverity.Unknown,

@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Backup;
@@ -55,18 +54,20 @@ internal sealed class SourceRights(ScanSource source, ImportMethod method, Impor
         }
     }
 
-    private static string? RefusalOfReads(ScannedServer server)
+    private string? RefusalOfReads(ScannedServer server)
     {
         List<byte[][]> probes =
         [
             .. ((string[])["DUMP", "EXISTS", server.ExpirationCommand]).Select(static name => (byte[][])[SourceCommand.Word(name), Absent]),
             .. server.Databases.Where(static it => it > 0).Take(1).SelectMany(static it => (string[])[$"SELECT {it}", "SELECT 0"])
                 .Select(SourceCommand.Words),
+            .. method == ImportMethod.Stream && InfoText.Number(server.Info, "number_of_libraries") > 0
+                ? [SourceCommand.Words("FUNCTION LIST")] : (byte[][][])[],
             SourceCommand.Words($"SCAN 0 COUNT {SampleKeys}"),
         ];
         List<Reply> replies = server.CallAll(probes);
         // A login that is limited to the application's keys may not name the absent one. The real ones decide.
-        Reply? refusal = replies.Find(static it => PermissionProbe.IsRefusal(it) && !it.Text.Contains("to access", StringComparison.Ordinal));
+        Reply? refusal = replies.Find(PermissionProbe.IsRefusalOfCommand);
         IEnumerable<byte[]> keys = replies[^1].Elements is [_, var names] ? names.Elements.Select(static name => name.Bytes) : [];
         return (refusal ?? server.CallForEach("EXISTS", keys).Find(PermissionProbe.IsRefusal))?.Text;
     }

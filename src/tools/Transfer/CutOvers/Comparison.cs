@@ -13,7 +13,7 @@ namespace Hexad.Transfer;
 
 internal sealed class Comparison : IDisposable
 {
-    private const int MaxRounds = 20, ShortRoundMs = 100, MaxRepairs = 50, NamedKeys = 10, ExistsKeys = 2000;
+    private const int MaxRounds = 20, ShortRoundMs = 100, MaxRepairs = 50, NamedKeys = 10, ExistsKeys = 2000, MaxUnexplained = 10_000;
 
     private readonly SourceServer _source;
     private readonly SourceView _view;
@@ -28,6 +28,9 @@ internal sealed class Comparison : IDisposable
     private readonly Action<SourceView> _awaitOffsets;
     private readonly int _timeoutMs;
     private readonly List<SourceKey> _firstRepaired = [];
+
+    // The keys that have differed in the last two rounds, without a write between them.
+    private readonly List<SourceKey> _unexplained = [];
     private KeySet _marked = new();
     private long _repairedCount, _keyCount, _libraryCount;
 
@@ -64,7 +67,10 @@ internal sealed class Comparison : IDisposable
         _reader.Connect(_source);
         _reader.SetTimeout(_timeoutMs);
         _changes.Begin(_source, _view, _target.Copy);
-        _awaitOffsets(_reader.Describe());
+        SourceView now = _reader.Describe();
+        // A login that cannot read them must fail before the pause.
+        _libraryCount = _reader.Libraries(now).Count();
+        _awaitOffsets(now);
         (long done, long total) = (0, _view.KeyCount);
         var progress = new Progress(_log, "keys", total);
         Advance(0);
@@ -92,19 +98,27 @@ internal sealed class Comparison : IDisposable
         _progress.Step = "comparing the keys that have changed meanwhile";
         for (long round = 0, lastMs = long.MaxValue; round < MaxRounds; round++)
         {
-            long beganMs = Ambient.NowMs;
+            long beganMs = _sides.WorkedMs;
             MarkAgain();
-            long tookMs = Ambient.NowMs - beganMs;
-            ExpectedPauseMs = tookMs + TimeOfBusyValues(pauseMs);
+            long tookMs = _sides.WorkedMs - beganMs, busyMs = TimeOfBusyValues(pauseMs);
+            // A key can differ for a moment when it expires, so one round does not prove a difference.
+            ExpectedPauseMs = tookMs + busyMs + (round > 0 ? _values.TimeOfRepair([.. _unexplained], pauseMs - busyMs) : 0);
             // The second round shows whether a value that the first has read again is still changing.
             if (round > 0 && (tookMs < ShortRoundMs || tookMs >= lastMs)) break;
             lastMs = round > 0 ? tookMs : lastMs;
         }
     });
 
-    /// <summary>For a dry run, since the pause compares them too.</summary>
-    public void CompareLibraries() => WithSource(() =>
+    /// <summary>For a dry run: what the pause would repair, leave out or refuse.</summary>
+    public void ReportRehearsal() => WithSource(() =>
     {
+        if (_unexplained.Count > 0)
+        {
+            _log.Warn($"*** {(_unexplained.Count < MaxUnexplained ? "" : "At least ")}{_unexplained.Count} keys differ, and would be "
+                + $"repaired in the pause. Among them: {string.Join(", ", _unexplained.Take(NamedKeys))}");
+        }
+
+        ReportUnverified();
         SourceView now = _reader.Describe();
         _awaitOffsets(now);
         CompareLibraries(now);
@@ -141,9 +155,9 @@ internal sealed class Comparison : IDisposable
     {
         if (_repairedCount > 0)
             _log.Warn($"*** {_repairedCount} keys differed, and were repaired. Among them: {string.Join(", ", _firstRepaired)}");
-        if (_values.Unverified.Count > 0)
-            _log.Warn($"*** These keys were not compared: {string.Join(", ", _values.Unverified)}");
-        _log.Good($"[OK] All {(_values.Unverified.Count > 0 ? "other" : _keyCount)} keys and {_libraryCount} function libraries are equal.");
+        ReportUnverified();
+        string count = _values.Unverified.Count > 0 ? "other" : $"{_keyCount}";
+        _log.Good($"[OK] All {count} keys and {_libraryCount} function libraries are equal.");
     }
 
     public void Dispose()
@@ -166,6 +180,11 @@ internal sealed class Comparison : IDisposable
         }
     }
 
+    private void ReportUnverified()
+    {
+        if (_values.Unverified.Count > 0) _log.Warn($"*** These keys were not compared: {string.Join(", ", _values.Unverified)}");
+    }
+
     private void MarkDiffering(IEnumerable<SourceKey> keys, Action<int>? compared)
     {
         foreach (SourceKey[] page in keys.Chunk(ValueComparer.PageKeys))
@@ -181,10 +200,18 @@ internal sealed class Comparison : IDisposable
     {
         using KeySet keys = _changes.Take(_reader.Describe(), _timeoutMs);
         _awaitOffsets(_reader.Describe());
-        foreach (SourceKey key in _marked.Read()) keys.Add(key);
+        _unexplained.Clear();
+        foreach (SourceKey key in _marked.Read())
+        {
+            if (!keys.HasRecently(key) && _unexplained.Count < MaxUnexplained) _unexplained.Add(key);
+            keys.Add(key);
+        }
+
         _marked.Dispose();
         _marked = new KeySet();
         MarkDiffering(keys.Read(), compared: null);
+        HashSet<SourceKey> unread = [.. _values.LeftForPause.Where(static it => it.HasUnreadWrites).Select(static it => it.Key)];
+        _unexplained.RemoveAll(key => !_marked.HasRecently(key) || unread.Contains(key));
     }
 
     // It throws with the slowest ones, without which the others would fit.

@@ -85,10 +85,12 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     /// <summary>Follows <see cref="Prepare"/> in a dry run. Returns how long the pause would be, by the last catch-up and round.</summary>
     public long EndRehearsal()
     {
-        _comparison?.CompareLibraries();
-        _risks.ForEach(risk => log.Warn($"*** {risk}"));
+        _comparison?.ReportRehearsal();
         // The pause waits for the last writes, and again for their count.
-        return _isSourceLost ? DrainedMs : (2 * _caughtUpInMs) + (_comparison?.ExpectedPauseMs ?? 0);
+        long pauseMs = _isSourceLost ? DrainedMs : (2 * _caughtUpInMs) + (_comparison?.ExpectedPauseMs ?? 0);
+        if (LimitsPause && pauseMs > PauseLimitMs) _risks.Add("At this load, the pause would be too long, and be called off.");
+        _risks.ForEach(risk => log.Warn($"*** {risk}"));
+        return pauseMs;
     }
 
     /// <summary>Returns the run that has the last write.</summary>
@@ -190,6 +192,8 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             losses = loss is null || request is { Import.ChoosesWay: false, AcceptLoss: false } ? 0 : losses + 1;
             if (losses < LossPolls && !isGone && !isLate) continue;
             if (problem.Text is not { } reason) throw NoProgress();
+            if (loss is not null && !isGone && !request.AcceptLoss)
+                log.Note($"*** If the source has all data, copy it again instead of cutting over: {advice.DropCopy}");
             Accept($"The source {(isGone ? "does not answer" : "cannot be followed")} ({reason.TrimEnd('.')}). "
                 + "If it is lost, the cluster may lack its last writes, or parts of them.");
             _isSourceLost = true;

@@ -32,9 +32,10 @@ internal sealed class PrimaryReader(SourceView view) : IDisposable
             _connections.Add(source.Connect(shard.Primary!.Address));
         }
 
-        HasDeadlines = _connections.TrueForAll(static it => it.Call("COMMAND", "INFO", "PEXPIRETIME").Elements is not [{ IsNull: true }]);
-        HasFieldDeadlines =
-            _connections.TrueForAll(static it => it.Call("COMMAND", "INFO", "HPEXPIRETIME").Elements is [{ IsNull: false }]);
+        (HasDeadlines, HasFieldDeadlines) = (Knows("PEXPIRETIME"), Knows("HPEXPIRETIME"));
+
+        // A login may lack COMMAND. A server checks the name of a command before its arguments and permissions.
+        bool Knows(string command) => _connections.TrueForAll(it => !it.Call(command).StartsWith("ERR unknown command"u8));
     }
 
     public void SetTimeout(int timeoutMs) => _connections.ForEach(connection => connection.ReplyTimeoutMs = timeoutMs);

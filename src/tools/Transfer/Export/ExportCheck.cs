@@ -30,11 +30,11 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         foreach (TargetPrimary primary in target.Server?.Primaries ?? []) CheckMemory(primary, snapshot.MemoryBytes);
         if (target.Receiver is not { } server) return !_hasObstacle;
         log.Line($"The export writes to {string.Join(", ", server.Primaries.Select(static primary => primary.Address))}.");
-        foreach (TargetPrimary primary in server.Primaries) CheckWritable(primary);
+        TargetPrimary[] writable = [.. server.Primaries.Where(CheckWritable)];
         CheckOverwrites(server);
         CheckSurplus(surplus!);
         CheckIndexesOf(server);
-        foreach (TargetPrimary primary in server.Primaries) CheckPermissions(primary);
+        foreach (TargetPrimary primary in writable) CheckPermissions(primary);
         CheckClock(server);
         if (server.IsCluster && !server.Software.IsHexad)
         {
@@ -83,7 +83,11 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
                 + $"{contents.WithLateFields}. They need Valkey 9.");
         }
 
-        if (contents.InMissingDatabases.Count > 0)
+        if (contents.InMissingDatabases.Count > 0 && target.Server!.Primaries.Any(static primary => primary.ForbidsSelect))
+        {
+            Forbidden("databases", $"The login may not run SELECT, which it needs for {contents.InMissingDatabases}.");
+        }
+        else if (contents.InMissingDatabases.Count > 0)
         {
             Loss("databases", $"The target lacks the databases of {contents.InMissingDatabases}. " + (target.Server!.IsCluster
                 ? $"A Redis Cluster has only database 0, and others need 'cluster-databases {contents.LastDatabase + 1}'."
@@ -135,14 +139,16 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         }
     }
 
-    private void CheckWritable(TargetPrimary primary)
+    private bool CheckWritable(TargetPrimary primary)
     {
         if (InfoText.Field(primary.Info, "min_slaves_good_slaves") is not { } good
             || primary.Call("CONFIG GET min-replicas-to-write").Elements is not [_, var needed]
-            || CNumber.Integer(good) >= CNumber.Integer(needed.Text)) return;
+            || CNumber.Integer(good) >= CNumber.Integer(needed.Text)) return true;
+        long former = MemberFence.FormerOf(CNumber.Integer(needed.Text));
         Obstacle("closed", $"{primary.Address} refuses writes, since it has {good} of {needed.Text} replicas.", isAccepted: false,
-            $"If a cut-over has closed it, run CONFIG SET min-replicas-to-write {MemberFence.FormerOf(CNumber.Integer(needed.Text))} "
-            + "and CONFIG REWRITE there and on its replicas.");
+            $"{former}" == needed.Text ? "Start its replicas, or lower its min-replicas-to-write."
+            : $"A cut-over has closed it, so run CONFIG SET min-replicas-to-write {former} and CONFIG REWRITE there and on its replicas.");
+        return false;
     }
 
     // An empty payload or library is refused after the permissions have been checked, and changes nothing.
@@ -151,12 +157,19 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         List<byte[][]> probes =
             contents.Samples.GetValueOrDefault(primary, []).ConvertAll(static key => key.Command("RESTORE", [(byte)'0'], []).Arguments);
         if (contents.Libraries.Count > 0) probes.Add([.. SourceCommand.Words("FUNCTION LOAD"), []]);
-        if (probes.Select(probe => primary.Call(probe)).FirstOrDefault(PermissionProbe.IsRefusal) is { } refusal)
-            Obstacle("permission", $"{primary.Address} refuses the writes: {refusal.Text.TrimEnd('.', ' ')}.", false, OtherLogin);
+        if (probes.Select(probe => primary.Call(probe)).FirstOrDefault(PermissionProbe.IsRefusalOfWrite) is { } refusal)
+        {
+            bool isOfLogin = PermissionProbe.IsRefusal(refusal);
+            Obstacle(isOfLogin ? "permission" : "closed", $"{primary.Address} refuses the writes: {refusal.Text.TrimEnd('.', ' ')}.",
+                isAccepted: false, isOfLogin ? OtherLogin : "Let it accept writes first.");
+        }
+
         foreach (byte[][] definition in Definitions.DistinctBy(static command => TextOf(command[0])))
         {
-            if (primary.RefusalOf(definition) is { } reason)
-                Warn("definition-permission", $"{primary.Address} will refuse {TextOf(definition[0])}: {reason}.");
+            if (primary.RefusalOf(definition) is not { } reason) continue;
+            // An exact export would first drop the target's own index.
+            Obstacle("definition-permission", $"{primary.Address} will refuse {TextOf(definition[0])}: {reason}.",
+                isAccepted: !request.Exact, OtherLogin);
         }
     }
 
@@ -170,7 +183,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         ];
         if (!request.Exact)
         {
-            if (surplus.ScanRefusal is { } refusal) Warn("other-keys-unknown", $"The target may have other keys too, but {refusal}.");
+            if (surplus.Gap is { } gap) Warn("other-keys-unknown", $"It is unknown what else the target has, since {gap}.");
             if (parts.Length == 0) return;
             Warn("other-keys", $"Only the target has {string.Join(", ", parts)}. They stay, even if clients have deleted them in the "
                 + $"cluster. {log.Option("exact")} deletes them.");
@@ -184,7 +197,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             Warn("deletion", $"This drops the target's indexes {string.Join(", ", names)}, and creates those of the cluster.");
         }
 
-        if ((surplus.ScanRefusal ?? surplus.FindRefusal()) is { } reason) Obstacle("permission", $"{reason}.", false, OtherLogin);
+        if ((surplus.Gap ?? surplus.FindRefusal()) is { } reason)
+            Obstacle("not-exact", $"The export cannot be exact, since {reason}.", isAccepted: false, "Change that first.");
     }
 
     private void CheckOverwrites(TargetServer server)
@@ -200,8 +214,10 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             Reply libraries = primary.Call("FUNCTION LIST WITHCODE");
             if (libraries.IsError)
             {
-                Loss("functions", $"{primary.Address} cannot take the libraries {string.Join(", ", contents.Libraries.Keys)}: "
-                    + $"{libraries.Text.TrimEnd('.', ' ')}.");
+                string text = $"{primary.Address} cannot take the libraries {string.Join(", ", contents.Libraries.Keys)}: "
+                    + $"{libraries.Text.TrimEnd('.', ' ')}.";
+                if (libraries.StartsWith("NOPERM "u8)) Forbidden("functions", text);
+                else Loss("functions", text);
                 contents.Libraries.Clear();
                 return;
             }
@@ -243,6 +259,13 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             Warn("clock", $"The clock of {primary.Address} differs from this machine's, so keys expire {Math.Abs(aheadSeconds)} s "
                 + $"{(aheadSeconds > 0 ? "earlier" : "later")} there.");
         }
+    }
+
+    // An exact export accepts only what the target itself cannot hold.
+    private void Forbidden(string code, string text)
+    {
+        if (request.Exact) Obstacle(code, text, isAccepted: false, OtherLogin);
+        else Loss(code, $"{text} {OtherLogin}");
     }
 
     private void Loss(string code, string text) =>

@@ -39,7 +39,7 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
     private const int SampleCount = 100;
 
     private readonly ValueConverter _converter = new(target.Software.RdbVersion);
-    private readonly KeyHashSet _exported = new();
+    private readonly KeyHashSet _names = new();
     private bool _isHeld;
     private long _valueBytes;
 
@@ -95,6 +95,7 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
         LastDatabase = Math.Max(LastDatabase, key.Database);
         bool isExported = _isHeld && HoldsFieldDeadlines(name) && FitsOneCommand(name);
         Selection.Add(isExported);
+        if (target.Receiver is not null) _names.Add(name);
         if (isExported) Count(name, bytes);
         else LeftOutCount++;
     }
@@ -113,13 +114,13 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
 
     public void Flush() => target.Server?.Flush();
 
-    /// <summary>Whether a server gets this key.</summary>
-    public bool Exports(SourceKey key) => _exported.Has(key);
+    /// <summary>For a server: whether the cluster has this key, even if that is left out.</summary>
+    public bool Has(SourceKey key) => _names.Has(key);
 
     public void Dispose()
     {
         _converter.Dispose();
-        _exported.Dispose();
+        _names.Dispose();
     }
 
     // Returns whether the target has the key's database and type.
@@ -165,9 +166,7 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
         NewBytes[owner] = NewBytes.GetValueOrDefault(owner) + bytes;
         if (!Samples.TryGetValue(owner, out List<SourceKey>? samples)) Samples[owner] = samples = [];
         if (samples.Count < SampleCount) samples.Add(key);
-        if (target.Receiver is not { } receiver) return;
-        _exported.Add(key);
-        if (receiver.KeyCount > 0) owner.Begin("EXISTS"u8, key, otherArguments: 0, TakeReply);
+        if (target.Receiver?.KeyCount > 0) owner.Begin("EXISTS"u8, key, otherArguments: 0, TakeReply);
 
         void TakeReply(Reply count)
         {

@@ -31,6 +31,9 @@ internal sealed class TargetPrimary : IDisposable
     /// <summary>Its INFO before the export.</summary>
     public string Info { get; }
 
+    /// <summary>Whether SELECT has failed for lack of the permission, and not of the database.</summary>
+    public bool ForbidsSelect { get; private set; }
+
     /// <summary>Runs a command after those in the pipeline.</summary>
     public Reply Call(string text, params byte[][] rest) => Call([.. SourceCommand.Words(text), .. rest]);
 
@@ -52,8 +55,11 @@ internal sealed class TargetPrimary : IDisposable
     /// <summary>Waits for the reply, since after a refusal the next commands would run in another database.</summary>
     public bool TrySelect(int database)
     {
-        if (database != _database && !Call($"SELECT {database}").IsError) _database = database;
-        return database == _database;
+        if (database == _database) return true;
+        Reply reply = Call($"SELECT {database}");
+        ForbidsSelect |= reply.StartsWith("NOPERM "u8);
+        if (!reply.IsError) _database = database;
+        return !reply.IsError;
     }
 
     /// <summary>

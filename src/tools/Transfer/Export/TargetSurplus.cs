@@ -12,15 +12,15 @@ namespace Hexad.Transfer;
 /// </summary>
 internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : IDisposable
 {
-    private const int ScanKeys = 1000;
+    private const int ScanKeys = 1000, RandomNameBytes = 16;
 
     private readonly KeySet _keys = new();
 
     /// <summary>A scan can count a key twice.</summary>
     public KeyTally Keys { get; } = new();
 
-    /// <summary>Why the keys are not known; null if they are.</summary>
-    public string? ScanRefusal { get; private set; }
+    /// <summary>Why it may have missed something; null if it has not.</summary>
+    public string? Gap { get; private set; }
 
     public SortedSet<string> Libraries { get; } = new(StringComparer.Ordinal);
 
@@ -31,21 +31,37 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
     {
         foreach (TargetPrimary primary in server.Primaries)
         {
-            foreach (int database in InfoText.Databases(primary.ReadInfo())) ScanRefusal ??= Scan(primary, database, contents);
-            Libraries.UnionWith(primary.Call("FUNCTION LIST").Elements.Select(static library => library.Find("library_name")!.Text));
+            string info = primary.ReadInfo();
+            foreach (int database in InfoText.Databases(info)) Gap ??= Scan(primary, database, contents);
+            primary.Flush();
+            if (InfoText.Number(info, "number_of_libraries") > 0)
+                Libraries.UnionWith(List(primary, "FUNCTION LIST").Select(static library => library.Find("library_name")!.Text));
+            if (server.IsCluster && primary.Call("CLUSTER NODES").Text.Contains(" [", StringComparison.Ordinal))
+                Gap ??= $"{primary.Address} is moving a slot";
         }
 
         Libraries.ExceptWith(contents.Libraries.Keys);
         if (isToBeDeleted && server.Primaries[0].TrySelect(0))
-            Indexes.AddRange(server.Primaries[0].Call("FT._LIST").Elements.Select(static name => name.Bytes));
+            Indexes.AddRange(List(server.Primaries[0], "FT._LIST").Select(static name => name.Bytes));
     }
 
     /// <summary>The first command of the deletion that the target would refuse, with the reason; null if there is none.</summary>
-    public string? FindRefusal() => server.Primaries.SelectMany(primary =>
-        from command in CommandsFor(primary)
-        let reason = primary.RefusalOf(command)
-        where reason is not null
-        select $"{primary.Address} refuses {new SourceCommand(0, command).Name}: {reason}").FirstOrDefault();
+    public string? FindRefusal()
+    {
+        foreach (TargetPrimary primary in server.Primaries)
+        {
+            // No key has this name, and a login without MULTI can be tried with it.
+            if (Keys.Count > 0 && primary.Call("UNLINK", Ambient.RandomBytes(RandomNameBytes)) is var reply
+                && PermissionProbe.IsRefusalOfCommand(reply)) return $"{primary.Address} refuses UNLINK: {reply.Text.TrimEnd('.', ' ')}";
+            foreach (byte[][] command in CommandsFor(primary))
+            {
+                if (primary.RefusalOf(command) is { } reason)
+                    return $"{primary.Address} refuses {new SourceCommand(0, command).Name}: {reason}";
+            }
+        }
+
+        return null;
+    }
 
     // Dropping a TEMPORARY index deletes its keys, so that comes before any are written.
     public void Delete()
@@ -70,6 +86,14 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
         if (reply.IsError) throw new ImportException($"{primary.Address} refuses a deletion: {reply.Text.TrimEnd('.')}.");
     }
 
+    // A server without the command has nothing of that kind.
+    private IReadOnlyList<Reply> List(TargetPrimary primary, string command)
+    {
+        Reply list = primary.Call(command);
+        if (list.StartsWith("NOPERM "u8)) Gap ??= $"{primary.Address} refuses {command}";
+        return list.Elements;
+    }
+
     private IEnumerable<byte[][]> CommandsFor(TargetPrimary primary)
     {
         foreach (SourceKey key in Keys.Examples.Where(key => server.OwnerOf(key.Name) == primary))
@@ -89,10 +113,13 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
             cursor = next.Text;
             foreach (SourceKey key in names.Elements.Select(name => new SourceKey(database, name.Bytes)))
             {
-                // No client can reach a key that a primary has outside its slots.
-                if (contents.Exports(key) || server.OwnerOf(key.Name) != primary) continue;
+                // Unless its slot is moving, no client can reach a key that a primary has outside its slots.
+                if (contents.Has(key) || server.OwnerOf(key.Name) != primary) continue;
                 Keys.Add(key);
-                if (isToBeDeleted) _keys.Add(key);
+                if (!isToBeDeleted) continue;
+                _keys.Add(key);
+                // This fails if the login is limited to other keys.
+                primary.Begin("EXISTS"u8, key, otherArguments: 0);
             }
         }
 

@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -26,6 +27,9 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
         ? "To add the keys that only the source has, stop its writers, and restore its dump: "
             + log.Commands.ForMachine("restore", "FILE.rdb", "--merge").Text
         : $"To move without following, stop the writers and run: {WithSource("copy")}";
+
+    private static string CaOption(ClusterLog log) =>
+        log.Commands is { IsOnMachine: true, Form: not CommandLineForm.RedisCli } ? "--cacert" : log.Option("from-cacert");
 
     private string? Verb(string flags) => request.Import.ChoosesWay ? log.Commands.MachineFrame.Around($"import{flags}") : null;
 
@@ -69,6 +73,8 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
     {
         string problem = $"{view.Problem}".TrimEnd('.');
         if (login.Tls?.HostNameCheck is HostNameGuard { HasRefused: true }) return $"The source cannot be used at {problem}.";
+        if (problem.Contains("certificate verify failed", StringComparison.Ordinal))
+            return $"The source cannot be used at {problem}. If its authority is not a public one, name that with {CaOption(log)} FILE.";
         return problem.Split(' ') is [_, "NOAUTH" or "WRONGPASS", ..]
             ? $"The source refuses the login at {problem}. Name it as redis://USER:PASSWORD@HOST:PORT"
                 + (log.Commands is { IsOnMachine: true, Form: not CommandLineForm.RedisCli }

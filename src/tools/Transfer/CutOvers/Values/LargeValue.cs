@@ -14,6 +14,8 @@ namespace Hexad.Transfer;
 
 internal sealed class LargeValue(SourceKey key, ValueSides sides)
 {
+    public const int LeastBytes = 1 << 20;
+
     private const int PieceBytes = 256 << 10, MaxPieceElements = 2000, MaxReadsBeforePause = 2;
 
     // Beyond that, a full read is no slower than one of the named parts.
@@ -36,6 +38,9 @@ internal sealed class LargeValue(SourceKey key, ValueSides sides)
     /// <summary>Whether it keeps changing in ways that only a full read can check.</summary>
     public bool WaitsForPause => NeedsFullRead && _fullReadCount >= MaxReadsBeforePause;
 
+    /// <summary>Whether it has been written since its last comparison, as far as the rounds know.</summary>
+    public bool HasUnreadWrites { get; private set; }
+
     /// <summary>How long a full read would take without breaks, by the last one; 0 before that.</summary>
     public long FullReadMs => (long)((double)_lastFullRead.Ms * Bytes / Math.Max(1, _lastFullRead.Bytes));
 
@@ -52,6 +57,7 @@ internal sealed class LargeValue(SourceKey key, ValueSides sides)
     /// <summary>The cluster will have all writes that were noted so far before the next comparison.</summary>
     public void BeginRound()
     {
+        HasUnreadWrites |= !_arriving.IsEmpty;
         _due.Add(_arriving.IsWhole ? null : _arriving.Names);
         _arriving = new Changes();
     }
@@ -61,6 +67,7 @@ internal sealed class LargeValue(SourceKey key, ValueSides sides)
     /// <summary>Compares what is due. The parts that differ stay due.</summary>
     public bool IsEqual()
     {
+        HasUnreadWrites = false;
         try
         {
             return NeedsFullRead ? IsAllEqual() : AreChangesEqual();
@@ -83,7 +90,9 @@ internal sealed class LargeValue(SourceKey key, ValueSides sides)
         ChooseReader();
         _due = new Changes();
         bool isEqual = _reader is null ? IsDumpEqual() : ArePiecesEqual(_reader, Scan(_reader));
-        (_fullReadCount, _lastFullRead) = (_fullReadCount + 1, (sides.WorkedMs - beganMs, Bytes));
+        _fullReadCount++;
+        // The time for a value that has shrunk says nothing about its rate.
+        if (Bytes >= LeastBytes) _lastFullRead = (sides.WorkedMs - beganMs, Bytes);
         return isEqual;
     }
 

@@ -17,7 +17,7 @@ internal sealed class ValueComparer(ValueSides sides, IReadOnlyList<byte[]> unve
 {
     public const int PageKeys = 1000;
 
-    private const int BatchBytes = 1 << 20, LargeBytes = 1 << 20, UnknownBytes = 16 << 10;
+    private const int BatchBytes = 1 << 20, UnknownBytes = 16 << 10;
 
     // A repair reads a value, writes it, and compares it again.
     private const int ReadsOfRepair = 3;
@@ -47,7 +47,7 @@ internal sealed class ValueComparer(ValueSides sides, IReadOnlyList<byte[]> unve
         int knownCount = _large.Count;
         foreach ((SourceKey key, long bytes) in sized)
         {
-            if (bytes >= LargeBytes && _large.TryAdd(key, new LargeValue(key, sides))) _large[key].ChooseReader();
+            if (bytes >= LargeValue.LeastBytes && _large.TryAdd(key, new LargeValue(key, sides))) _large[key].ChooseReader();
             _large.GetValueOrDefault(key)?.Bytes = bytes;
         }
 
@@ -60,18 +60,22 @@ internal sealed class ValueComparer(ValueSides sides, IReadOnlyList<byte[]> unve
         ];
     }
 
-    /// <summary>Comes before the keys are overwritten in the cluster.</summary>
-    /// <exception cref="ImportException">That would take too long.</exception>
+    /// <summary>How long the repair of the large ones among these keys would take.</summary>
+    /// <exception cref="ImportException">It would not end within the limit.</exception>
+    public long TimeOfRepair(SourceKey[] keys, long limitMs)
+    {
+        SourceKey[] large = Array.FindAll(keys, _large.ContainsKey);
+        long ms = ReadsOfRepair * large.Sum(key => _large[key].FullReadMs);
+        if (large.Length == 0 || ms < limitMs) return ms;
+        throw new ImportException($"The cluster has other values for {string.Join(", ", large)}, and the pause is too short to copy them "
+            + $"again. Cancel the import and begin anew, or keep those values with {Comparison.Accepting(large)}");
+    }
+
+    /// <summary>Comes in the pause, before the keys are overwritten in the cluster.</summary>
     public void PrepareRepair(SourceKey[] keys)
     {
-        LargeValue[] large = [.. keys.Select(_large.GetValueOrDefault).OfType<LargeValue>()];
-        if (large.Length > 0 && Ambient.NowMs + (ReadsOfRepair * large.Sum(static value => value.FullReadMs)) >= sides.PauseEndMs)
-        {
-            throw new ImportException($"The cluster has another value for {large[0].Key}, and the pause is too short to copy it again. "
-                + "Cancel the import and begin anew, or keep that value with " + Comparison.Accepting([large[0].Key]));
-        }
-
-        foreach (LargeValue value in large) value.ForgetResults();
+        TimeOfRepair(keys, sides.PauseEndMs!.Value - Ambient.NowMs);
+        foreach (SourceKey key in keys) _large.GetValueOrDefault(key)?.ForgetResults();
     }
 
     private static IEnumerable<SourceKey[]> Batches(IEnumerable<(SourceKey Key, long Bytes)> sized)
