@@ -77,6 +77,17 @@ public sealed class VoterTests
     }
 
     [Fact]
+    public void A_takeover_gives_up_the_silent_members_although_another_replica_is_left()
+    {
+        TestNetwork network = Scene.Cluster(1, 4);
+        AwaitVoters(network, 5);
+        foreach (TestNode lost in network.Nodes.Take(3)) lost.Crash();
+        network.Run(5_000);
+        Assert.Null(network.Nodes[3].Do(op => op.Failover(force: true, takeover: true)));
+        Assert.True(network.RunUntil(() => MayServe(network.Nodes[3]), 40_000) >= 0);
+    }
+
+    [Fact]
     public void A_takeover_gives_up_silent_spares_too()
     {
         TestNetwork network = WithSpares(Scene.Cluster(1, 2), 2);

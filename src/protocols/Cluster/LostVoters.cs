@@ -17,7 +17,7 @@ internal sealed class LostVoters(ClusterState state)
     // Gossip may still introduce a voter that is unknown, but has not just been forgotten.
     private const int UnknownMs = 30_000;
 
-    private readonly Dictionary<NodeId, MonotonicMs> _givenUpAt = [];
+    private readonly Dictionary<NodeId, (MonotonicMs At, bool IsSpare)> _givenUp = [];
     private (VoterList List, MonotonicMs Since)? _blocked;
 
     /// <summary>An operator takes over the shard of this node.</summary>
@@ -25,7 +25,12 @@ internal sealed class LostVoters(ClusterState state)
     {
         ClusterNode primary = member.Primary ?? member;
         foreach (ClusterNode node in state.Nodes.Each)
-            if (!node.IsMyself && (node == primary || node.Primary == primary || IsSpare(node))) _givenUpAt[node.Id] = state.Now;
+        {
+            bool isMember = node == primary || node.Primary == primary;
+            // A primary that has been taken over looks like a spare, and stays a lost member.
+            if (node.IsMyself || !(isMember || (IsSpare(node) && !Has(node)))) continue;
+            _givenUp[node.Id] = (state.Now, IsSpare: !isMember);
+        }
     }
 
     /// <summary>An operator takes these slots from their owners.</summary>
@@ -36,7 +41,7 @@ internal sealed class LostVoters(ClusterState state)
     }
 
     /// <summary>Whether a node has been silent since the takeover that gave it up.</summary>
-    public bool Has(ClusterNode node) => _givenUpAt.TryGetValue(node.Id, out MonotonicMs at) && node.DataReceived <= at;
+    public bool Has(ClusterNode node) => _givenUp.TryGetValue(node.Id, out var loss) && node.DataReceived <= loss.At;
 
     /// <summary>
     /// Whether the list has no majority without the lost voters, and all others have replied since, so that none has a newer list. Asks
@@ -45,7 +50,9 @@ internal sealed class LostVoters(ClusterState state)
     public bool ConfirmLostMajority()
     {
         VoterList list = state.Voters.List;
-        if (list is { Members: [], IsSettled: true } || !state.Myself.ServesSlots || state.Role.IsInDoubt || IsMajorityLeft())
+        // Nobody has confirmed that a spare is stopped. Its vote is harmless only if no replica is left that it could elect.
+        bool losesSpares = !IsReplicaLeft();
+        if (list is { Members: [], IsSettled: true } || !state.Myself.ServesSlots || state.Role.IsInDoubt || IsMajorityLeft(losesSpares))
         {
             _blocked = null;
             return false;
@@ -53,30 +60,36 @@ internal sealed class LostVoters(ClusterState state)
 
         if (_blocked is not { } blocked || blocked.List != list) _blocked = blocked = (list, state.Now);
         NodeId[] listed = [.. list.Members, .. list.Former ?? []];
-        return HaveOthersReplied(blocked.Since) && state.Now - blocked.Since >= (Array.Exists(listed, IsUnknown) ? UnknownMs : SilentMs);
+        return HaveOthersReplied(blocked.Since, losesSpares)
+            && state.Now - blocked.Since >= (Array.Exists(listed, IsUnknown) ? UnknownMs : SilentMs);
     }
 
     private static bool IsSpare(ClusterNode node) => node.IsPrimary && node.Slots.Count == 0;
 
-    private bool IsMajorityLeft()
+    private bool IsLost(ClusterNode node, bool losesSpares) => Has(node) && (losesSpares || !_givenUp[node.Id].IsSpare);
+
+    private bool IsReplicaLeft()
+    {
+        foreach (ClusterNode node in state.Nodes.Each)
+            if (!node.IsPrimary && !Has(node)) return true;
+        return false;
+    }
+
+    private bool IsMajorityLeft(bool losesSpares)
     {
         Electorate.Tally left = state.Voters.Count();
         foreach (ClusterNode node in state.Nodes.Each)
-            if (!Has(node)) left.Add(node);
+            if (!IsLost(node, losesSpares)) left.Add(node);
         return left.IsMajority;
     }
 
-    private bool HaveOthersReplied(MonotonicMs since)
+    private bool HaveOthersReplied(MonotonicMs since, bool losesSpares)
     {
-        // Nobody has confirmed that a spare is stopped. Its vote is harmless only if no replica is left that it could elect.
-        bool haveReplied = true, needsMembers = false;
-        foreach (ClusterNode node in state.Nodes.Each) needsMembers |= IsSpare(node) && state.Voters.Has(node) && Has(node);
+        bool haveReplied = true;
         foreach (ClusterNode node in state.Nodes.Each)
         {
-            if (needsMembers && !node.IsPrimary && !Has(node)) return false;
-            bool isNeeded = state.Voters.Has(node) || (needsMembers && !IsSpare(node));
-            if (node.IsMyself || !isNeeded || node.AnsweredPingSent >= since) continue;
-            haveReplied &= Has(node);
+            if (node.IsMyself || !state.Voters.Has(node) || node.AnsweredPingSent >= since) continue;
+            haveReplied &= IsLost(node, losesSpares);
             if (node.PingSent.Value == 0) state.Packets.SendGossip(node.Link, PacketType.Ping);
         }
 
