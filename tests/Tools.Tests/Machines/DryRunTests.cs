@@ -136,9 +136,10 @@ public sealed class DryRunTests
             Refused(machines, $"{export}{Exact} --accept-loss", text);
         }
 
-        old.Call("ACL", "SETUSER", "default", "+@all");
+        old.Call("ACL", "SETUSER", "default", "+@all", "-command");
         old.Call("SET", "large", "old");
-        machines.Type(1, $"{export}{Exact} --accept-loss");
+        Assert.Contains("keep their old values", machines.Type(1, $"{export}{Exact} --accept-loss"));
+        Assert.Equal(1, old.Call("EXISTS", "doc").Integer);
         Assert.Equal(("old", 0), (old.Call("GET", "large").Text, old.Call("EXISTS", "own").Integer));
     });
 

@@ -203,7 +203,7 @@ internal sealed class Comparison : IDisposable
         _unexplained.Clear();
         foreach (SourceKey key in _marked.Read())
         {
-            if (!keys.HasRecently(key) && _unexplained.Count < MaxUnexplained) _unexplained.Add(key);
+            if (keys.IsInMemory && !keys.HasRecently(key) && _unexplained.Count < MaxUnexplained) _unexplained.Add(key);
             keys.Add(key);
         }
 

@@ -88,7 +88,8 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         _comparison?.ReportRehearsal();
         // The pause waits for the last writes, and again for their count.
         long pauseMs = _isSourceLost ? DrainedMs : (2 * _caughtUpInMs) + (_comparison?.ExpectedPauseMs ?? 0);
-        if (LimitsPause && pauseMs > PauseLimitMs) _risks.Add("At this load, the pause would be too long, and be called off.");
+        bool isTooLong = pauseMs > PauseLimitMs || _caughtUpInMs + _comparison?.ExpectedPauseMs >= ComparesUntilMs;
+        if (LimitsPause && isTooLong) _risks.Add("At this load, the pause would be too long, and be called off.");
         _risks.ForEach(risk => log.Warn($"*** {risk}"));
         return pauseMs;
     }

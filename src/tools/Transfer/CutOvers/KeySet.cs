@@ -15,6 +15,9 @@ internal sealed class KeySet : IDisposable
     private readonly Spool _blocks = new();
     private long _bytes;
 
+    /// <summary>Whether <see cref="HasRecently"/> knows all keys.</summary>
+    public bool IsInMemory => _blockLengths.Count == 0;
+
     public void Add(SourceKey key)
     {
         if (!_recent.Add(key)) return;

@@ -176,6 +176,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
     private void CheckSurplus(TargetSurplus surplus)
     {
         surplus.Find(contents);
+        if (contents.LeftOutCount > 0 && target.Receiver!.KeyCount > 0)
+            Warn("stale-keys", $"If the target has any of the {contents.LeftOutCount} keys that are left out, they keep their old values.");
         string[] parts =
         [
             .. surplus.Keys.Count > 0 ? [$"{surplus.Keys}"] : (string[])[],
@@ -194,7 +196,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         if (surplus.Indexes.Count > 0)
         {
             IEnumerable<string> names = surplus.Indexes.Select(static name => QuotedText.Quote(name));
-            Warn("deletion", $"This drops the target's indexes {string.Join(", ", names)}, and creates those of the cluster.");
+            Warn("deletion", $"This drops the target's indexes {string.Join(", ", names)}"
+                + (Definitions.Count > 0 ? ", and creates those of the cluster." : "."));
         }
 
         if ((surplus.Gap ?? surplus.FindRefusal()) is { } reason)

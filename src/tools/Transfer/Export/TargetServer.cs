@@ -76,8 +76,11 @@ internal sealed class TargetServer : IDisposable
 
     public void Dispose() => _primaries.ForEach(static primary => primary.Dispose());
 
-    private static TargetSoftware SoftwareOf(TargetPrimary primary) =>
-        TargetSoftware.Of(primary.Info, command => primary.Call($"COMMAND INFO {command}").Elements is [{ IsNull: false }]);
+    private static TargetSoftware SoftwareOf(TargetPrimary primary) => TargetSoftware.Of(primary.Info, command => Knows(primary, command));
+
+    // A login may lack COMMAND. Each of these commands needs arguments, and a server checks its name before them.
+    private static bool Knows(TargetPrimary primary, string command) => primary.Call($"COMMAND INFO {command}") is { IsError: false } info
+        ? info.Elements is [{ IsNull: false }] : !primary.Call(command).StartsWith("ERR unknown command"u8);
 
     private static long? Option(TargetPrimary primary, string name) =>
         primary.Call($"CONFIG GET {name}").Elements is [_, var value] ? CNumber.Integer(value.Text) : null;

@@ -36,8 +36,10 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
             primary.Flush();
             if (InfoText.Number(info, "number_of_libraries") > 0)
                 Libraries.UnionWith(List(primary, "FUNCTION LIST").Select(static library => library.Find("library_name")!.Text));
-            if (server.IsCluster && primary.Call("CLUSTER NODES").Text.Contains(" [", StringComparison.Ordinal))
-                Gap ??= $"{primary.Address} is moving a slot";
+            if (!server.IsCluster) continue;
+            Reply nodes = primary.Call("CLUSTER NODES");
+            if (nodes.IsError) Gap ??= $"{primary.Address} refuses CLUSTER NODES";
+            else if (nodes.Text.Contains(" [", StringComparison.Ordinal)) Gap ??= $"{primary.Address} is moving a slot";
         }
 
         Libraries.ExceptWith(contents.Libraries.Keys);

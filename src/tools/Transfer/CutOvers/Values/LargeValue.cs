@@ -24,7 +24,7 @@ internal sealed class LargeValue(SourceKey key, ValueSides sides)
     // The writes that the stream has shown since the last round began, and those from before it that have not been compared.
     private Changes _arriving = new(), _due = new() { IsWhole = true };
     private PartReader? _reader;
-    private bool _isReadRefused;
+    private bool _isReadRefused, _hasArrivingWrites;
     private int _fullReadCount, _pieceElements;
     private (long Ms, long Bytes) _lastFullRead;
 
@@ -50,6 +50,7 @@ internal sealed class LargeValue(SourceKey key, ValueSides sides)
 
     public void Note(SourceCommand write)
     {
+        _hasArrivingWrites = true;
         if (_arriving.IsWhole || write.Name is "PEXPIREAT" or "PEXPIRE" or "EXPIRE" or "EXPIREAT" or "PERSIST") return;
         _arriving.Add(_reader?.NamesIn(write));
     }
@@ -57,7 +58,7 @@ internal sealed class LargeValue(SourceKey key, ValueSides sides)
     /// <summary>The cluster will have all writes that were noted so far before the next comparison.</summary>
     public void BeginRound()
     {
-        HasUnreadWrites |= !_arriving.IsEmpty;
+        (HasUnreadWrites, _hasArrivingWrites) = (HasUnreadWrites || _hasArrivingWrites, false);
         _due.Add(_arriving.IsWhole ? null : _arriving.Names);
         _arriving = new Changes();
     }
