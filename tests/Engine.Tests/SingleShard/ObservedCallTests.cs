@@ -66,6 +66,7 @@ public sealed class ObservedCallTests
     {
         _scene.Net.Hosts.ForEach(host => _scene.Ask(host, "CONFIG SET cluster-transaction-max-bytes 32mb"));
         Play("SETRANGE online 1500000 x; SETRANGE small:all 100000 x; SETRANGE rare 200000 x; COPY rare other");
+        Play("CLUSTER FACTS AMEND SET any 1");
         Play("LCS friends:@ online LEN; BITOP AND small:both small:@ small:all", 30);
         DivisionForecast forecast = Forecast();
         Assert.Equal("small=small:", $"{forecast.Target}");
