@@ -106,7 +106,10 @@ public sealed class SingleShardMachineTests
             var port = new Endpoint($"10.1.0.{number}", 6379);
             Assert.Equal($"{number}", machines.Type(number, "cli -e incr visits"));
             using var application = Connection.Open(port, options);
-            Assert.Equal("ERR max number of clients reached", application.Call("PING").Text);
+            // If the request crosses the refusal, the closed socket is reset, and the error is lost. Redis does the same.
+            string? reply = null;
+            Exception? reset = Record.Exception(() => reply = application.Call("PING").Text);
+            Assert.True(reply == "ERR max number of clients reached" || reset is ConnectionException, reply);
             using var mistyped = Connection.Open(port, options);
             Assert.True(mistyped.Call("AUTH", MachineDirectory.User, "wrong").IsError);
             Assert.Throws<ConnectionException>(() => mistyped.Call("PING"));
