@@ -172,8 +172,15 @@ public sealed class LiveImportTests
     {
         scene.Write("SET a 1", "CONFIG SET min-replicas-to-write 1");
         scene.Follow();
-        scene.Write("INCR a", Library("hidden"), "ACL SETUSER default -function");
-        Assert.Contains("called off", Finish(scene.Import("--cluster-cut-over --cluster-compare"), exitCode: 1));
+        scene.Write("INCR a", Library("hidden"));
+        var cutOver = (VirtualTool)scene.Import("--cluster-cut-over --cluster-compare");
+        cutOver.BeforeSend = (_, _) =>
+        {
+            if (!cutOver.Output.Contains(">>> Closing", StringComparison.Ordinal)) return;
+            cutOver.BeforeSend = null;
+            scene.Write("ACL SETUSER default -function");
+        };
+        Assert.Contains("called off", Finish(cutOver, exitCode: 1));
         Assert.Equal("min-replicas-to-write 1", Ask(scene.Source.Endpoint, "CONFIG GET min-replicas-to-write"));
         Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"));
         Assert.Equal(("1", "2"), (Ask(scene.Cluster, "SET b 1", "DBSIZE"), Ask(scene.Source.Endpoint, "GET a")));
