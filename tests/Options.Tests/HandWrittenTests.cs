@@ -124,7 +124,7 @@ public sealed class HandWrittenTests
             {
                 if (row.Name is "cluster-enabled" or "maxclients-reserved" or "hz" or "cluster-single-shard" or "primary-port"
                     or "primary-port-plain" or "sentinel-port" or "damaged-files" or "client-ports-managed" or "tls-cert-refused"
-                    || random.Below(2) == 0) continue;
+                    or "cluster-single-voter" or "machine-stopping" || random.Below(2) == 0) continue;
                 string[] choices = [.. values, .. row.Keywords, row.DefaultText];
                 for (int tries = 0; tries < 20 && options.Set(row, choices[random.Below(choices.Length)]) is not null;) tries++;
             }

@@ -15,7 +15,7 @@ public static class SharedOptions
         "replica-announce", "proc-title-template", "tls-cert", "tls-key", "tls-client-", "server_cpulist", "server-cpulist", "bio_cpulist",
         "bio-cpulist", "aof_rewrite_cpulist", "aof-rewrite-cpulist", "bgsave_cpulist", "bgsave-cpulist", "availability-zone",
         "primary-port", "sentinel-port", "sentinel-announce-port", "cluster-scale-order", "cluster-adopt-shard", "aof-json-source",
-        "tls-sni-",
+        "tls-sni-", "cluster-single-voter", "machine-stopping",
     ];
 
     /// <summary>Those that begin like one of these, but decide what the clients of every node can rely on.</summary>

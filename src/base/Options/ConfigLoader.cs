@@ -34,6 +34,9 @@ public sealed class ConfigSources
     /// <summary>The options of the command line, as lines of a configuration file; see <see cref="ServerArguments"/>.</summary>
     public string? CommandLine { get; init; }
 
+    /// <summary>The value of <see cref="ConfigLoader.ProtectedModeVariable"/>, which replaces that option's default; or null.</summary>
+    public string? DefaultProtectedMode { get; init; }
+
     public required ReadConfigFiles Read { get; init; }
 
     /// <summary>Whether a command exists, for rename-command. Null: not checked.</summary>
@@ -49,6 +52,8 @@ public sealed class ConfigSources
 /// <summary>Loads a configuration. It is valid if <see cref="Error"/> is null.</summary>
 public sealed class ConfigLoader
 {
+    public const string ProtectedModeVariable = "HEXAD_PROTECTED_MODE";
+
     private const int MaxIncludeDepth = 32;
     private const int MinHz = 1;
     private const int MaxHz = 500;
@@ -100,6 +105,13 @@ public sealed class ConfigLoader
         ConfigLoader loader = new(sources);
         string text = "";
         string? path = null;
+        if (sources.DefaultProtectedMode is not (null or "" or "yes" or "no"))
+        {
+            loader.Error = (loader.Fault = ProtectedModeVariable + " must be yes or no.") + "\n";
+            return loader;
+        }
+
+        if (sources.DefaultProtectedMode == "no") loader.Options.ProtectedMode = false;
         if (sources.Path is not null && !loader.TryReadMain(sources.Path, ref text, out path)) return loader;
         if (sources.StandardInput is not null) text = Joined(text, sources.StandardInput);
         loader._isRewritten = text.Contains(ConfigRewriter.Marker, StringComparison.Ordinal);

@@ -53,6 +53,14 @@ public sealed partial class NodeOptions
     [Option("client-ports-managed", false, Hidden = true)]
     public partial bool ClientPortsManaged { get; set; }
 
+    /// <summary>Whether a durable single shard may begin with one voter, and keeps only one until three members are in sync.</summary>
+    [Option("cluster-single-voter", false, Hidden = true)]
+    public partial bool ClusterSingleVoter { get; set; }
+
+    /// <summary>Whether the machine is about to stop. Its probes fail, so that load balancers send no new clients.</summary>
+    [Option("machine-stopping", false, Live = true, Hidden = true)]
+    public partial bool MachineStopping { get; set; }
+
     /// <summary>The commands that this node's operator has. Only the service of a machine manages the ports.</summary>
     public NodeAdvice Advice => ClientPortsManaged ? NodeAdvice.OnMachine : NodeAdvice.ByHand;
 

@@ -52,6 +52,10 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
 
     bool IShardHost.TryPrepareHandOver() => serving.PlannedStops!.TryPrepareHandOver();
 
+    bool IShardHost.AllowsSingleVoter => node.Options is { ClusterSingleVoter: true, ClusterSingleShard: true };
+
+    int? IShardHost.WantedCopies => node.WantedCopies();
+
     CommitQuorum IShardHost.Quorum => node.Options.ClusterDurableCommit;
 
     bool IShardHost.SyncsAlways => node.Options is { AppendOnly: true, AppendFsync: AppendFsync.Always };

@@ -110,6 +110,9 @@ public sealed class NodeState
     /// <summary>This node's address in a command that an error advises.</summary>
     public Func<string> AddressForTool { get; set; } = static () => "HOST:PORT";
 
+    /// <summary>The copies of each shard in the manager's goal; null if the cluster is not managed.</summary>
+    public Func<int?> WantedCopies { get; set; } = static () => null;
+
     /// <summary>The encoded record of this shard's promotion while it has yet to fence its former source; otherwise null.</summary>
     public byte[]? FencingPromotion { get; set; }
 

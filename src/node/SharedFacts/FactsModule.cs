@@ -57,6 +57,7 @@ public sealed class FactsModule : IModule
         _amendments = new Amendments(node, calls, _copy);
         _inheritance = new Inheritance(node, cluster, calls, changes, standby, _copy);
         _manager = new ManagerInfo(node, _copy);
+        node.WantedCopies = () => _manager.Goal?.Replicas + 1;
         Fences = new ConnectionFences(serving, _copy);
         Pauses = new PauseOrders(node, serving.ApplicationPause);
         var grants = new Grants(users);

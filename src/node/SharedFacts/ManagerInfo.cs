@@ -18,6 +18,16 @@ internal sealed class ManagerInfo(NodeState node, NodeCopy copy)
     private MonotonicMs _measureAt;
     private long? _freeBytes;
 
+    /// <summary>From this node's copy; null if the cluster is not managed.</summary>
+    public ClusterGoal? Goal
+    {
+        get
+        {
+            if (copy.Document[GoalEntry] is var stored && stored != _parsed.Text) _parsed = (stored, ClusterGoal.Parse(stored));
+            return _parsed.Goal;
+        }
+    }
+
     /// <summary>Measures the free space of the disk, which the manager needs to know before it begins a copy.</summary>
     public void Upkeep()
     {
@@ -36,10 +46,10 @@ internal sealed class ManagerInfo(NodeState node, NodeCopy copy)
 
     public void AddTo(InfoText text)
     {
-        if (copy.Document[GoalEntry] is var stored && stored != _parsed.Text) _parsed = (stored, ClusterGoal.Parse(stored));
-        if (_parsed.Goal is not { } goal) return;
+        if (Goal is not { } goal) return;
         var status = ManagerStatus.Shown(goal, copy.Document[StatusEntry], node.Now.Wall.Value, CommandText.Plain);
         foreach ((string name, string value) in status.InfoLines) text.Line(name, value);
+        text.Line(ClusterGoal.CopiesField, goal.Replicas + 1);
         if (_freeBytes is { } bytes) text.Line("facts_disk_free_bytes", bytes);
         _operations.AddTo(text, goal);
     }

@@ -19,6 +19,7 @@ internal sealed class MachineProbe(NodeState node, UserTable users, ClusterModul
     public string? WhyUnfit()
     {
         if (!cluster.IsStarted) return "starting";
+        if (node.Options.MachineStopping) return "stopping";
         if (cluster.Machine.Slots.Assigned == 0) return "not in a cluster";
         if (node.Options is { PrimaryPortShared: true, PrimaryPortClosed: true }) return "closed";
         if (node.Phase != NodePhase.Ready && !HasFitNeighbour) return node.IsStopping ? "stopping" : "starting";

@@ -3,6 +3,7 @@
 //   /health/live     200 as long as the node works, also while it loads its data or runs a long script or command
 //   /health/ready    200 while it serves clients and has the data of its shard, else 503 with the reason
 //   /health/member   the same, and in cluster mode only while it is in a cluster that has slots
+//   /health/synced   200 while its machine has the copies that it should have, so that the next one may stop
 //   /health/machine  200 while its machine can serve clients at primary-port; with ?writable, only if its region takes writes
 //   /metrics         its counters, for Prometheus
 //   /                the dashboard of the cluster, which reads /status.json once a second, asks single nodes (NodeQuestions),
@@ -35,6 +36,7 @@ public sealed class WebPages(
 
     private readonly WebAccess _access = new(node, users, permissions);
     private readonly NodeQuestions _questions = new(node, cluster, web);
+    private readonly CopyProbe? _copies = cluster is null ? null : new(node, cluster, web.Readiness);
 
     private static WebResponse Live => new("200 OK", "live\n");
 
@@ -62,6 +64,7 @@ public sealed class WebPages(
         if (node.Options.MetricsPort == 0) return passed;
         Add("/health/live", Live);
         Add("/health/primary", Primary());
+        Add("/health/synced", Synced());
         Add("/health/machine", Machine(""));
         Add("/health/machine?writable", Machine("writable"));
         return passed;
@@ -90,6 +93,7 @@ public sealed class WebPages(
         "/health/member" => (WhyNotReady() ?? (IsMember ? null : "not in a cluster")) is { } lack
             ? new WebResponse("503 Service Unavailable", lack + "\n")
             : new WebResponse("200 OK", "member\n"),
+        "/health/synced" => Synced(),
         "/health/primary" => Primary(),
         "/health/machine" => Machine(request.Query),
         "/metrics" => _access.Refusal(request, link, WebAccess.Metrics, out _)
@@ -97,13 +101,20 @@ public sealed class WebPages(
         "/status.json" => _access.Refusal(request, link, WebAccess.Dashboard, out Viewer? viewer) ?? Status(viewer!),
         _ when AssetOf(request.Path) is { } name => _access.Refusal(request, link, WebAccess.Dashboard, out _) ?? Asset(name),
         _ => new WebResponse("404 Not Found",
-            "There are /, /metrics, /health/live, /health/ready, /health/member, /health/machine and /health/primary.\n"),
+            "There are /, /metrics, /health/live, /health/ready, /health/member, /health/synced, /health/machine and /health/primary.\n"),
     };
 
     private WebResponse Primary() =>
         (WhyNotReady() ?? (!IsPrimary ? "not the primary" : node.ReportsStandby ? "standby" : null)) is { } why
             ? new WebResponse("503 Service Unavailable", why + "\n")
             : new WebResponse("200 OK", "primary\n");
+
+    private WebResponse Synced()
+    {
+        string? reason = node.Options.MachineStopping ? "stopping"
+            : _copies is null || node.Phase != NodePhase.Ready || users.AreUnconfirmed ? WhyNotReady() : _copies.WhyLacking();
+        return reason is null ? new WebResponse("200 OK", "synced\n") : new WebResponse("503 Service Unavailable", reason + "\n");
+    }
 
     private WebResponse Machine(string query)
     {

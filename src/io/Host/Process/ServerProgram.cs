@@ -77,6 +77,7 @@ public static class ServerProgram
         Path = file,
         StandardInput = input.StandardInput,
         CommandLine = parsed.Lines,
+        DefaultProtectedMode = Environment.GetEnvironmentVariable(ConfigLoader.ProtectedModeVariable),
         Read = input.Read,
         CommandExists = Engine.CommandTable.IsCommand,
         CommandIsMissing = Hexad.Serving.ForeignCommands.Has,

@@ -55,11 +55,14 @@ internal sealed class DocumentOwner(
 
     private HashSet<NodeId> Silent => [.. calls.Members().Where(static member => member.IsMissing).Select(static member => member.Id)];
 
+    private NodeId SingleVoter => node.Options.ClusterSingleVoter && cluster.Shards?.Leading?.Voters is [var only] ? only : default;
+
     public void Upkeep()
     {
         Gather();
         if (!MayWrite || !SettingEntries.AreShared(Latest)) return;
-        if (Holders.Of(Latest).Next(Members, _withHolders, Silent) is { } next) Write(new() { [Holders.Entry] = next.Encode() });
+        if (Holders.Of(Latest).Next(Members, _withHolders, Silent, SingleVoter) is { } next)
+            Write(new() { [Holders.Entry] = next.Encode() });
     }
 
     /// <summary>Takes the report of a node. It has a higher version if this node knew of no document at a recovery.</summary>

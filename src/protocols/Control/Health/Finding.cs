@@ -46,7 +46,7 @@ public enum FindingCode
     AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished, BackupShortens, BackupLacksObjects, BackupCheckFailed,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,
     OfLaterRelease, NoReport, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
-    AllListsRedelivered,
+    AllListsRedelivered, SecretDiffers, SettingDiffers,
 }
 
 /// <summary>Something that is wrong.</summary>

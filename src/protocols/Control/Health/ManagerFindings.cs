@@ -9,17 +9,27 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
     /// <summary>Adds the state of the manager to the findings, and replaces the remedies that it would refuse or undo.</summary>
     public IEnumerable<Finding> Amend(IEnumerable<Finding> findings) => cluster.Manager is null && !commands.UsesVerbs ? findings
         : findings.Concat(cluster.Manager is { } status ? Of(status) : [])
-            .Select(found => found with { Remedy = OnMachine(found) ?? RemedyOf(found) });
+            .Select(found => AsIntended(found) ?? found with { Remedy = OnMachine(found) ?? RemedyOf(found) });
+
+    private string Outlook => cluster.Spares.Any() ? "The manager replaces its copies after the delay." : "No spare can take its copies.";
+
+    private Finding? AsIntended(Finding found) => found.Code != FindingCode.OneCopy || cluster.WantedCopies != 1 ? null
+        : Finding.Note(found.Code, found.Subject, "This cluster has one machine, and so one copy of its data.",
+            "While the machine is down, nobody is served. If its disk is lost, only a backup has the data.",
+            "To survive its loss, let two more machines join. To print a token for that: "
+            + commands.ForMachine("token").If(Precondition.Chosen));
 
     private Remedy? OnMachine(Finding found) => commands.IsOnMachine ? new MachineRemedies(cluster, commands).Of(found) : null;
 
     private Remedy RemedyOf(Finding found) => found.Code switch
     {
+        FindingCode.OneCopy or FindingCode.NoReplica when cluster.Manager!.Reason == WaitReason.NoSpare =>
+            "No spare is left, so let another machine join. The manager shows what it lacks: " + Manage("status"),
         FindingCode.OneCopy or FindingCode.NoReplica or FindingCode.UnevenPrimaries or FindingCode.EmptyPrimary =>
             "Wait for the manager. It shows its goal, and what it lacks: " + Manage("status"),
         FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => "Wait for the manager: " + Manage("status"),
         FindingCode.MachineAbsent or FindingCode.NodeAbsent when found.Severity == Severity.Risk || found.Remedy.Advises("del-node") =>
-            "Start it again. The manager replaces its copies after the delay. If its machine is gone for good, let another one join, "
+            $"Start it again. {Outlook} If its machine is gone for good, let another one join, "
             + "and then run " + CommandText.Plain.ForMachine("drain", Placeholder.Ip, "--lost").If(Precondition.GoneForGood, found.Subject)
             + " on a machine. If neither 'hexad create' nor 'hexad init' has made this cluster: "
             + Manage("drain", Placeholder.Machine, "lost").If(Precondition.GoneForGood, found.Subject),

@@ -7,6 +7,7 @@
 //   tool-pause 0
 //   slots-held 0
 //   former-shards 0
+//   awaits-machines yes                               only from the start on one machine until three have a vote
 //   machine NAME Active HOST:PORT HOST:PORT ...
 //   division ID STAGE ...                             once the division of a single shard has begun
 //   evict-for NAME                                    only while that machine is drained with eviction
@@ -64,18 +65,29 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
 {
     public const string Prefix = "manager:", Entry = Prefix + "goal";
     public const int FewestMachines = 3, MaxNodes = 300;
+    public const long DefaultDelayMs = 600_000;
+
+    /// <summary>The field of INFO with the copies that each shard is to have.</summary>
+    public const string CopiesField = "facts_manager_copies";
 
     /// <summary>Only a cluster of <c>hexad create</c> has this entry. Guards that would break a released set-up refuse there.</summary>
     public const string CreatedEntry = Prefix + "created";
 
-    /// <summary>For each shard.</summary>
-    public int Replicas { get; init; } = 1;
+    /// <summary>For each shard. While the cluster <see cref="AwaitsMachines"/>, each of its first three machines has a copy.</summary>
+    public int Replicas
+    {
+        get => AwaitsMachines ? Math.Clamp(Machines.Count(static machine => machine.Stays), 1, FewestMachines) - 1 : field;
+        init;
+    } = 1;
+
+    /// <summary>Whether the cluster was formed on one machine, and its shard has never had three voters.</summary>
+    public bool AwaitsMachines { get; init; }
 
     /// <summary>Whether the cluster grows only so far that the nodes of one machine are left over.</summary>
     public bool KeepsSpares { get; init; } = true;
 
     /// <summary>How long a node may be silent before its copy is replaced.</summary>
-    public long DelayMs { get; init; } = 600_000;
+    public long DelayMs { get; init; } = DefaultDelayMs;
 
     /// <summary>The end of an operator's pause.</summary>
     public long PausedUntilUnixMs { get; init; }
@@ -147,6 +159,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
             $"replicas {Replicas}\nspares {(KeepsSpares ? "yes" : "no")}\ndelay {DelayMs}\npaused {PausedUntilUnixMs}"
             + $"\ntool-pause {ToolPauseUntilUnixMs}\nslots-held {string.Join(' ', SlotHolds.Select(static hold => hold.UntilUnixMs))}"
             + $"\nformer-shards {FormerShards}")
+        + (AwaitsMachines ? "\nawaits-machines yes" : "")
         + string.Concat(Machines.Select(static machine =>
             $"\nmachine {Uri.EscapeDataString(machine.Name)} {machine.StateName} {string.Join(' ', machine.Addresses)}"))
         + string.Concat(Machines.Where(static machine => machine.AllowsEviction)
@@ -221,6 +234,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
         ["slots-held", .. var ends] when ends is [""] || ends.All(static end => InfoFields.NumberIn(end) is not null) =>
             this with { SlotHolds = [.. ends.Select(InfoFields.NumberIn).OfType<long>().Select(SlotLease.Until)] },
         ["former-shards", var text] when InfoFields.NumberIn(text) is { } count => this with { FormerShards = count },
+        ["awaits-machines", "yes"] => this with { AwaitsMachines = true },
         ["machine", var name, var state, .. var addresses] => With(ParseMachine(Uri.UnescapeDataString(name), state, addresses)),
         [Division.Keyword, .. var words] when Division.Parse(words) is { } division => this with { Division = division },
         ["evict-for", var name] => Find(Uri.UnescapeDataString(name)) is { } drained ? With(drained with { AllowsEviction = true }) : this,

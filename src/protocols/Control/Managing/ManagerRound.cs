@@ -1,7 +1,7 @@
 // One decision of the manager. ScalePlan finds the moves, and this class decides which of them may begin:
 //
 //   Repairs      each shard that lacks a copy, whatever the state of the others
-//   Members      new nodes join, and those that are gone for good are forgotten
+//   Members      new nodes join, and those that are gone for good are forgotten. With three voters, a cluster awaits no more machines
 //   Resize       more memory and fewer copies; the rest of ResizeSteps is part of Reshape
 //   Division     only if all nodes but the lost ones are well: see DivisionRound
 //   Reshape      the same: drains, joins, surplus copies, spreading, primaries
@@ -56,8 +56,17 @@ internal sealed class ManagerRound(
         {
             ObservedNode primary = _cluster.Find(copy.Id)!;
             if (health.PossibleCopies(primary) < ShardSize) yield return Repair(primary, plan.Repairs(copy));
+            else if (IsDownToOneCopy(primary) && plan.Repairs(copy).Where(UsesIdleSpare).ToArray() is [_, ..] ways)
+                yield return Repair(primary, ways);
         }
     }
+
+    // Two machines of three rarely restart at once, so waiting for them is not worth the risk. A delay that the operator has chosen holds.
+    private bool IsDownToOneCopy(ObservedNode primary) =>
+        ShardSize >= ClusterGoal.FewestMachines && _goal.DelayMs == ClusterGoal.DefaultDelayMs && !_cluster.Replicas[primary.Id].Any()
+        && primary.Durability?.InSync.Count == 1;
+
+    private bool UsesIdleSpare(Move move) => _cluster.Find(move.Node!.Id) is { Serves: false, Self.IsSlave: false };
 
     private Decision Repair(ObservedNode primary, IEnumerable<Move> ways)
     {
@@ -79,6 +88,13 @@ internal sealed class ManagerRound(
 
     private IEnumerable<Decision> Members()
     {
+        if (_goal is { AwaitsMachines: true, IsResizing: false } && ShardSize == ClusterGoal.FewestMachines)
+        {
+            yield return _placed.Any(static node => node is { Serves: true, Durability.Voters.Count: >= ClusterGoal.FewestMachines })
+                ? new GoalChange(_goal with { AwaitsMachines = false, Replicas = _goal.Replicas }, "Keep three copies from now on")
+                : new Wait(WaitReason.Voters, "the new machines get their votes once both have a copy");
+        }
+
         List<ObservedNode> empty = [];
         foreach (ObservedNode node in observation.Outsiders)
         {
@@ -117,8 +133,11 @@ internal sealed class ManagerRound(
         {
             if (failing is [var only] && _goal.Division is { } division && health[division.Turn] == Condition.Failing)
                 return new Wait(WaitReason.Restart, $"{only} restarts for the division. After {_goal.DelayMs / 1000} s, it counts as lost");
-            return new Wait(WaitReason.SilentNode, $"these nodes are silent or failing: {string.Join(", ", failing)}. After "
-                + $"{_goal.DelayMs / 1000} s, their copies are replaced");
+            bool hasSpare = _placed.Any(node => node is { Serves: false, Self.IsSlave: false } && observation.Stays(node)
+                && health[node.Id] is Condition.Healthy or Condition.Returned);
+            return new Wait(WaitReason.SilentNode, $"these nodes are silent or failing: {string.Join(", ", failing)}. " + (hasSpare
+                ? $"After {_goal.DelayMs / 1000} s, their copies are replaced"
+                : "There is no spare for their copies. Start them, or let another machine join"));
         }
 
         ObservedNode[] living = [.. _cluster.Nodes.Where(node => node.Serves || (health[node.Id] != Condition.Lost && !IsLeftOver(node)))];

@@ -41,7 +41,7 @@ internal sealed class ResizeSteps(
 
         if (Shortage() is { } shortage) yield return shortage;
         if (WantedMemory.NodeRoomBytes > _present.NodeRoomBytes) yield return SetMemory();
-        if (resize.Target.Replicas < _goal.Replicas) yield return SetReplicas();
+        if (!_goal.AwaitsMachines && resize.Target.Replicas < _goal.Replicas) yield return SetReplicas();
     }
 
     /// <summary>What is left when no copy or slot has to move.</summary>

@@ -2,6 +2,7 @@
 // goal, so release 0.6.0 neither reads nor erases it. Each line is one of:
 //
 //   machine ID STATE ADDRESS NOTICE-KEY NODE-ID ...
+//   name ID HOST-NAME                 only for a machine of "hexad run"
 //   former NODE-ID
 //
 //   Presumed ─ its service reports ─▶ Registered ─ it has left the goal, or a new machine has its address ─▶ Removed
@@ -27,7 +28,11 @@ public enum RosterState
 /// <param name="Address">Its name in the goal.</param>
 /// <param name="NoticeKey">Signs the notice of its removal.</param>
 /// <param name="NodeIds">The nodes that it has reported last.</param>
-public sealed record KnownMachine(string Id, RosterState State, string Address, string NoticeKey, IReadOnlyList<string> NodeIds);
+public sealed record KnownMachine(string Id, RosterState State, string Address, string NoticeKey, IReadOnlyList<string> NodeIds)
+{
+    /// <summary>The host name of its container, which leads to it wherever it runs; empty if it has none.</summary>
+    public string Name { get; init; } = "";
+}
 
 /// <summary>The machines of a cluster by their ids. The removed ones are in the order of their removal.</summary>
 public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
@@ -52,26 +57,36 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
     {
         List<KnownMachine> machines = [];
         List<string> former = [], unknown = [];
+        Dictionary<string, string> names = [];
         foreach (string line in (text ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             if (line.Split(' ') is ["machine", var id, var code, var address, var key, .. var nodeIds]
                 && Codes.Parse<RosterState>(code) is { } state && IPAddress.TryParse(address, out _))
                 machines.Add(new KnownMachine(id, state, address, key, nodeIds));
+            else if (line.Split(' ') is ["name", var owner, var name]) names[owner] = name;
             else if (line.Split(' ') is ["former", var nodeId]) former.Add(nodeId);
             else unknown.Add(line);
         }
 
-        return new Roster([.. machines.DistinctBy(static machine => machine.Id)]) { FormerNodeIds = former, UnknownLines = unknown };
+        return new Roster([.. machines.DistinctBy(static it => it.Id).Select(it => it with { Name = names.GetValueOrDefault(it.Id, "") })])
+        {
+            FormerNodeIds = former,
+            UnknownLines = unknown,
+        };
     }
 
-    public string Encode() =>
-        string.Join('\n', Machines.Select(LineOf).Concat(FormerNodeIds.Select(static id => $"former {id}")).Concat(UnknownLines));
+    public string Encode() => string.Join('\n', Machines.Select(LineOf)
+        .Concat(Machines.Where(static machine => machine.Name.Length > 0).Select(static machine => $"name {machine.Id} {machine.Name}"))
+        .Concat(FormerNodeIds.Select(static id => $"former {id}")).Concat(UnknownLines));
 
     public KnownMachine? Find(string id) => Machines.FirstOrDefault(machine => machine.Id == id);
 
     public KnownMachine? FindMember(string id) => Members.FirstOrDefault(machine => machine.Id == id);
 
     public KnownMachine? MemberAt(string address) => Members.FirstOrDefault(machine => machine.Address == address);
+
+    /// <summary>The name by which clients should find the member at an address: that of its container, or else the address.</summary>
+    public string HostAt(string address) => MemberAt(address) is { Name: [_, ..] name } ? name : address;
 
     /// <summary>Adds a machine, or replaces the one with its id.</summary>
     public Roster With(KnownMachine machine) => this with

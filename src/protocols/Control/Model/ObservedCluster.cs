@@ -79,6 +79,9 @@ public sealed class ObservedCluster
     public ManagerStatus? Manager => Nodes.OrderByDescending(static node => node.Self.Slots.Has(0))
         .Where(static node => node.HasReported).Select(static node => ManagerStatus.In(node.Info)).FirstOrDefault();
 
+    /// <summary>The copies of each shard in the manager's goal; null if no node reports that.</summary>
+    public long? WantedCopies => Nodes.Max(static node => node.Info.Number(ClusterGoal.CopiesField));
+
     /// <summary>The nodes without data, if a manager keeps them for repairs.</summary>
     public IReadOnlyList<ObservedNode> Spares =>
         field ??= Manager is null ? [] : [.. Nodes.Where(static node => node.ShardSlots.Count == 0 && !node.HasLostSlots)];

@@ -59,8 +59,10 @@ public sealed record Holders(ImmutableArray<Holder> Current, ImmutableArray<Hold
     /// <summary>
     /// The next step toward the members of the cluster, or null. <paramref name="stored"/> have a version with this list. A node that an
     /// operator has removed answers no comparison any more, so the step needs a majority only of the others.
+    /// While the shard has a <paramref name="singleVoter"/>, only that node has a vote here too.
     /// </summary>
-    public Holders? Next(IReadOnlyCollection<Holder> members, IReadOnlySet<NodeId> stored, IReadOnlySet<NodeId> silent)
+    public Holders? Next(
+        IReadOnlyCollection<Holder> members, IReadOnlySet<NodeId> stored, IReadOnlySet<NodeId> silent, NodeId singleVoter = default)
     {
         HashSet<NodeId> remaining = [.. members.Select(static it => it.Node)], listed = [.. Current.Select(static it => it.Node)];
         if (!HaveMajorities(stored, remaining.Contains)) return null;
@@ -69,6 +71,12 @@ public sealed record Holders(ImmutableArray<Holder> Current, ImmutableArray<Hold
         ImmutableArray<Holder> wanted = WithoutSilentVotes(
             [.. members.Where(it => listed.Contains(it.Node) || stored.Contains(it.Node)).OrderBy(static it => it.Node)], silent,
             Current.IsEmpty ? FewestVotes : Math.Min(FewestVotes, MachinesOf(Current).Count()));
+        if (wanted.Any(it => it.Node == singleVoter))
+        {
+            wanted = [.. wanted.Select(it => it.Node == singleVoter ? members.First(member => member.Node == singleVoter)
+                : it with { Machine = NoVote })];
+        }
+
         return wanted.IsEmpty || wanted.SequenceEqual(Current) ? null : new Holders(wanted, Current);
     }
 

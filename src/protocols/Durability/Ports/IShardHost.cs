@@ -20,6 +20,12 @@ public interface IShardHost
     /// <summary>Prepares the clients for a planned hand-over, while writes go on. It returns true within a bounded time.</summary>
     bool TryPrepareHandOver() => true;
 
+    /// <summary>Whether the shard may begin with one voter, and keeps a single one until three members are in sync.</summary>
+    bool AllowsSingleVoter => false;
+
+    /// <summary>The copies that the shard is to have; null if no manager has a goal for it.</summary>
+    int? WantedCopies => null;
+
     /// <summary><c>cluster-durable-commit</c>.</summary>
     CommitQuorum Quorum { get; }
 

@@ -103,6 +103,9 @@ public interface IShardDecisions
     /// <summary>The newest decided record while this node serves as the primary; else null.</summary>
     ShardRecord? Leading { get; }
 
+    /// <summary>The newest record that this member knows; null if it is no member.</summary>
+    ShardRecord? Record => null;
+
     /// <summary>Whether this node is the primary, and a majority of the voters has recently confirmed its term.</summary>
     bool IsCurrent { get; }
 

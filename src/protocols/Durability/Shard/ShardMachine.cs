@@ -358,7 +358,8 @@ public sealed class ShardMachine : IShardDecisions
         var shard = new ShardId(_random.Id());
         ImmutableArray<NodeId> voters = VoterPolicy.Choose(shard, myself, peers, [],
             peer => peer.Id != myself && (!peer.IsReachable || peer.IsGone));
-        if (voters.Length < 3) return $"A durable shard needs three connected Hexad nodes as voters, and this cluster has {voters.Length}";
+        if (voters.Length < 3 && !(_host.AllowsSingleVoter && peers.Count == 1))
+            return $"A durable shard needs three connected Hexad nodes as voters, and this cluster has {voters.Length}";
         ShardState state = _file.FindOrAdd(shard);
         _file.Membership = shard;
         Admit(state).Found(new ShardRecord(shard, new Stamp(state.Voter.NextTerm(myself, default), 1), ShardMode.Offered, [], voters,

@@ -50,7 +50,8 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, LocalNode loc
         // An operator who removes nodes does not wait: a forgotten voter must be replaced before the next one goes.
         bool isUrgent = _looked != record.Stamp || beats.Guests.Count > 0 || record.Voters.Any(voter => routing.Find(voter) is null);
         if (!tenure.CanChange || (host.Now < _lookAt && !isUrgent)) return;
-        ImmutableArray<NodeId> wanted = Choose(record.Shard, local.Myself, routing.Peers(), record.Voters, IsLost);
+        ImmutableArray<NodeId> wanted = KeepsSingleVoter(record) ? record.Voters
+            : Choose(record.Shard, local.Myself, routing.Peers(), record.Voters, IsLost);
         beats.Guests = [.. wanted.Except(record.Voters)];
         (_lookAt, _looked) = (host.Now + IntervalMs, record.Stamp);
         NodeId added = beats.Guests.FirstOrDefault(guest => beats.Recent(guest, host.TimeoutMs / 2)?.Stamp == record.Stamp);
@@ -58,6 +59,14 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, LocalNode loc
             : record.Voters.Except(wanted).MinBy(voter => beats.Find(voter)?.HeardAt ?? default);
         if (!removed.IsNone && Propose(record.Voters.Remove(removed))) host.Notice($"{local.Name(removed)} is no voter any more.");
         else if (!added.IsNone && Propose(record.Voters.Add(added))) host.Notice($"{local.Name(added)} becomes a voter.");
+    }
+
+    // With two voters, the loss of either would stop the shard. So the second is added only when the third can follow at once.
+    private bool KeepsSingleVoter(ShardRecord record)
+    {
+        if (!host.AllowsSingleVoter || record.Voters.Length > 1) return false;
+        int inSync = record.InSync.Count(it => it.Node == local.Myself || beats.Recent(it.Node, host.TimeoutMs / 2) is not null);
+        return routing.Peers().Count(peer => !IsLost(peer)) < 3 || inSync < Math.Min(3, host.WantedCopies ?? 3);
     }
 
     // A proposal cannot be taken back, and no other change is possible until it is decided.
