@@ -25,7 +25,7 @@ public interface IMachineSystem
 
     string UserName { get; }
 
-    /// <summary>The memory from which the default size of nodes follows. In a container, it is less than the limit.</summary>
+    /// <summary>The limit of .NET's heap. In a container, it is less than <see cref="MemoryLimitBytes"/>.</summary>
     long MemoryBytes { get; }
 
     /// <summary>The physical memory, or the limit of this process's control group or of one above it, if that is lower.</summary>
@@ -36,6 +36,12 @@ public interface IMachineSystem
 
     /// <summary>Measures the file system that has this directory.</summary>
     DiskSpace SpaceOf(string folder);
+
+    /// <summary>Names the device of the file system that has this path; null if it is unknown.</summary>
+    string? DeviceOf(string path);
+
+    /// <summary>The addresses that a host name has now; none if it is unknown, or no name server answers.</summary>
+    IPAddress[] Resolve(string name);
 
     /// <summary>Those of the server that this machine runs.</summary>
     DirectiveRules DirectiveRules { get; }

@@ -38,7 +38,7 @@ public sealed class MachineAccess
     /// <summary>Null if this is no such machine, or if the user may not read its directory.</summary>
     public static MachineAccess? Find(Func<string, string?> environment, Action<string> warn)
     {
-        string? named = environment(MachineDirectory.Variable) is { Length: > 0 } path ? path : null;
+        string? named = environment(MachineDirectory.Variable) is { Length: > 0 } path ? path : MachineDirectory.FindContainer();
         var machine = new MachineDirectory(named ?? MachineDirectory.PackagePath);
         try
         {

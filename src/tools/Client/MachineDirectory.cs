@@ -8,6 +8,7 @@
 //   machine.pem, ca.crt, ...      see MachineCertificates
 //   release.conf, common.conf     the options of all nodes: those of the release, and those of the operator
 //   node-1/, node-2/, ...         the configuration, data and log of each node
+//   container/                    what "hexad run" was given at its last start
 //   pid, service.log
 using System;
 using System.Collections.Generic;
@@ -28,6 +29,12 @@ public sealed class MachineDirectory(string path)
 
     /// <summary>The directory of the package's service.</summary>
     public const string PackagePath = "/var/lib/hexad/machine";
+
+    /// <summary>The default directory of <c>hexad run</c>, where images have their volume.</summary>
+    public const string ContainerPath = "/data";
+
+    /// <summary>The subdirectory that only <c>hexad run</c> makes. It outlasts the machines that are set up beside it.</summary>
+    public const string ContainerFolderName = "container";
 
     /// <summary>The user of the nodes and the tools. Applications are the default user.</summary>
     public const string User = "hexad";
@@ -105,9 +112,13 @@ public sealed class MachineDirectory(string path)
     /// <summary>With the settings as they are on disk now. It shares the TLS context, which follows its files and is never freed.</summary>
     public MachineDirectory Reread() => new(Root) { _tls = _tls };
 
-    /// <summary>The directory of <c>--dir</c>, or else of <see cref="Variable"/>, or else of the package. It need not exist.</summary>
-    public static MachineDirectory Choose(string? flag) =>
-        new(flag ?? (Ambient.Variable(Variable) is { Length: > 0 } named ? named : PackagePath));
+    /// <summary>The directory of <c>--dir</c>, or else of <see cref="Variable"/>, or else the default. It need not exist.</summary>
+    public static MachineDirectory Choose(string? flag, string? fallback = null) =>
+        new(flag ?? (Ambient.Variable(Variable) is { Length: > 0 } named ? named : fallback ?? FindContainer() ?? PackagePath));
+
+    /// <summary>The default directory of <c>hexad run</c>, if that has run here in place of the package's service; else null.</summary>
+    public static string? FindContainer() =>
+        Files.Exists($"{ContainerPath}/{ContainerFolderName}/settings") && !Files.FolderExists(PackagePath) ? ContainerPath : null;
 
     /// <summary>The settings that the file has now.</summary>
     public MachineSettings ReadSettings() =>

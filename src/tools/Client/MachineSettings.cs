@@ -18,7 +18,7 @@ public sealed record MachineSettings
     private const int BacklogDivisor = 32;
 
     // The other machines and the stored data rely on these.
-    private static readonly string[] FixedLines = ["cluster", "port", "nodes", "single-shard", "divided"];
+    private static readonly string[] FixedLines = ["cluster", "port", "nodes", "single-shard", "divided", "starts-alone"];
 
     /// <summary>A random name that distinguishes the cluster from others.</summary>
     public required string Cluster { get; init; }
@@ -42,6 +42,9 @@ public sealed record MachineSettings
     public bool IsDivided { get; init; }
 
     public bool IsUndivided => IsSingleShard && !IsDivided;
+
+    /// <summary>Whether the first machine forms the cluster by itself. Otherwise it waits for two more.</summary>
+    public bool StartsAlone { get; init; }
 
     public int NodeCount { get; init; } = 3;
 
@@ -99,7 +102,7 @@ public sealed record MachineSettings
         standby-of {StandbyOf}
         single-shard {(IsSingleShard ? "yes" : "no")}
 
-        """) + (IsDivided ? "divided yes\n" : "");
+        """) + (IsDivided ? "divided yes\n" : "") + (StartsAlone ? "starts-alone yes\n" : "");
 
     /// <summary>The value of a line of <see cref="Format"/>; null if this release has no such line.</summary>
     public string? ValueOf(string name) => new SettingLines(Format(), "").Find(name)?.Value;
@@ -132,6 +135,7 @@ public sealed record MachineSettings
             // The files of 0.6.0 lack this line.
             IsSingleShard = lines.Find("single-shard") is not null && lines.Flag("single-shard"),
             IsDivided = lines.Find("divided") is not null && lines.Flag("divided"),
+            StartsAlone = lines.Find("starts-alone") is not null && lines.Flag("starts-alone"),
         };
         if (accepted is not null && Array.Find(FixedLines, name => settings.ValueOf(name) != accepted.ValueOf(name)) is { } changed)
             throw lines.Invalid(changed, "cannot change after the set-up");

@@ -84,7 +84,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         string? refusal = NodeFit.OfNewCluster(_observed);
         if (refusal is null && _nodes[0].IsSingleShard && CreationPlan.MasterCount(_nodes.Count, Replicas) != 1)
             refusal = $"{NodeFit.OneShard} Leave out {log.Option("replicas")}: all other nodes become its replicas.";
-        if (refusal is null && _nodes[0].IsSingleShard && _nodes.Count < FewestMasters)
+        if (refusal is null && _nodes[0].IsSingleShard && _nodes.Count < FewestMasters && !request.AllowsSingleNode)
             refusal = $"A single shard needs {FewestMasters} nodes or more, so that a majority outlives each one.";
         if (refusal is not null) log.Bad($"[ERR] {refusal}");
         return refusal is null;
@@ -124,6 +124,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
     private CreationPlan? Plan()
     {
+        if (request.AllowsSingleNode && _nodes.Count == 1) return MakePlan();
         int masters = CreationPlan.MasterCount(_nodes.Count, Replicas);
         bool isSmall = masters < FewestMasters;
         if (isSmall && (masters < 1 || _nodes.Count < FewestMasters || !_nodes.TrueForAll(static node => node.IsHexad())))

@@ -66,7 +66,8 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         if (request.SpareNodes < 0) return $"{log.Option("spare-nodes")} needs a whole number.";
         if (request is { SpareNodes: not null, Command: "scale", Durable: false })
             return $"{log.Option("spare-nodes")} needs {log.Option("durable")}.";
-        if (CopyCount < FewestNodes) return $"A cluster needs {FewestNodes} nodes or more, so that a majority outlives each one.";
+        if (CopyCount < FewestNodes && !request.AllowsSingleNode)
+            return $"A cluster needs {FewestNodes} nodes or more, so that a majority outlives each one.";
         if (request.ReplicasText is { } replicas && !int.TryParse(replicas, out _))
             return $"{log.Option("replicas")} needs a whole number, not '{replicas}'.";
         if (request.Replicas < 0 || CopyCount % (request.Replicas + 1L) != 0)

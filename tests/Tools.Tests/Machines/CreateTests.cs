@@ -55,6 +55,7 @@ public sealed class CreateTests
         Assert.Contains("either", machines.Type(1, "create --sharded --single-shard", exitCode: 1));
         Assert.Matches("(?s)runs 1 node .*cluster-durable-commit majority", machines.Type(1, "create"));
         Assert.Contains("hexad join", machines.Type(1, "create"));
+        Assert.Contains("Leave --sharded out", machines.Type(4, $"create --standby-of {machines.Type(1, "token")} --sharded", exitCode: 1));
         Assert.Contains("for a single shard", machines.Type(1, "create --sharded", exitCode: 1));
         Assert.Contains("config set cluster-durable-commit all", machines.Type(1, "init --single-shard", exitCode: 1));
         Assert.Matches("(?s)runs 2 nodes .*without --sharded", machines.Type(2, "create --sharded --nodes 2"));
@@ -87,16 +88,14 @@ public sealed class CreateTests
     [Fact]
     public void The_settings_of_the_operator_win_and_a_standby_inherits_them() => Play(static machines =>
     {
-        machines.Type(1, "create");
+        machines.Type(1, "create --sharded");
         AddOption(machines, 1, "cluster-durable-commit all");
         machines.Type(1, "cli -e -p 6380 config set maxmemory-clients 7%");
         machines.Join(2);
         machines.Join(3);
         Assert.Equal("all yes 7%", OptionsOn(machines, 2));
 
-        string standby = $"create --standby-of {machines.Type(1, "token")}";
-        Assert.Contains("Leave --sharded out", machines.Type(4, $"{standby} --sharded", exitCode: 1));
-        FormSecond(machines, standby);
+        FormSecond(machines, $"create --standby-of {machines.Type(1, "token")}");
         Assert.Equal("all yes 7%", OptionsOn(machines, 5));
     });
 

@@ -23,6 +23,7 @@ internal sealed class Choices
           --play A+F+G,5:B  draws nothing, and plays operation A with faults F and G, and then B as episode 5; or none
           --coverage FILE   keeps count of the played combinations across runs; the least played are drawn first
           --managed         the machines of "hexad create" or "init" (default in the simulator: three seeds in four)
+          --containers      the containers of "hexad run", under a platform that knows only their readiness
           --by-hand         a cluster that is run with "hexad cli --cluster"; a named operation or fault can decide that too
           --shape SHAPE     Sharded or SingleShard (default: drawn)
           --verb VERB       Create or Init, for a managed life (default: Create for odd seeds, but Init with --play)
@@ -72,6 +73,7 @@ internal sealed class Choices
                 case "--play": _named = NamedEpisode.ParseAll(List()); break;
                 case "--coverage": CoverageFile = Path.GetFullPath(Value()); break;
                 case "--managed": Kinds = [LifeKind.Managed]; break;
+                case "--containers": (Kinds, _verb, _shape) = ([LifeKind.Containers], SetupVerb.Run, Shape.SingleShard); break;
                 case "--by-hand": Kinds = [LifeKind.ByHand]; break;
                 case "--with": _features = Named<Features>(Value()); break;
                 case "--shape": _shape = Named<Shape>(Value()); break;
@@ -184,8 +186,8 @@ internal sealed class Choices
 
     /// <summary>The arguments that play a life again. They name all that was drawn.</summary>
     public string ArgumentsOf(LifePlan plan) =>
-        $"--seed {plan.Seed}{_repeated} {(plan.Kind == LifeKind.Managed ? "--managed" : "--by-hand")} "
-        + (plan.Verb == SetupVerb.Init ? "" : $"--verb {plan.Verb} ")
+        $"--seed {plan.Seed}{_repeated} --{(plan.Kind == LifeKind.ByHand ? "by-hand" : plan.Kind.Name)} "
+        + (plan.Verb == SetupVerb.Create ? $"--verb {plan.Verb} " : "")
         + $"--shape {plan.Shape} --with {plan.Features} --play {NamedEpisode.TextOf(plan.Episodes)}";
 
     // Operations that need no feature must meet them too: a third of the lives get each, and a tenth both.

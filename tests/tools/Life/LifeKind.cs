@@ -15,6 +15,14 @@ internal sealed record LifeKind(
     public static readonly LifeKind Managed = new("managed", ManagedOperations.All, ServerFaults.All, [.. Enum.GetValues<ManagedEvent>()],
         static (world, plan, story) => new ManagedLife(world, plan, story));
 
+    /// <summary>The life of <c>--containers</c>. A container gets its address before it starts.</summary>
+    public static readonly LifeKind Containers = Managed with
+    {
+        Name = "containers",
+        Operations = ContainerOperations.All,
+        Faults = Array.FindAll(ServerFaults.All, static fault => fault.Name != "LateAddress"),
+    };
+
     public Operation OperationNamed(string name) => Operations.First(operation => operation.Name == name);
 
     public Fault FaultNamed(string name) => Faults.First(fault => fault.Name == name);

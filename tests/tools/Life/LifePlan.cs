@@ -26,6 +26,7 @@ internal enum SetupVerb
 {
     Init,
     Create,
+    Run,
 }
 
 /// <summary>A fault that is put into Hexad, to show that lives find it.</summary>

@@ -17,13 +17,15 @@ public sealed class Formation(ClusterGoal goal, Credentials credentials, Cluster
 
     private int CopyCount => goal.ShardsFor(goal.Machines) * (goal.Replicas + 1);
 
+    private bool NeedsMoreVoters => CopyCount < FewestNodes && !goal.AwaitsMachines;
+
     private Endpoint First => EndpointOf(goal.Addresses.First());
 
     /// <summary>Fewer copies than a cluster has voters begin as one shard of three, which the manager then reshapes.</summary>
     private ClusterGoal Goal => goal with
     {
         Machines = [.. goal.Machines
-            .Select(machine => machine with { State = CopyCount < FewestNodes ? MachineState.Joining : MachineState.Active })],
+            .Select(machine => machine with { State = NeedsMoreVoters ? MachineState.Joining : MachineState.Active })],
     };
 
     /// <summary>An address that is not valid leads to no node.</summary>
@@ -33,7 +35,8 @@ public sealed class Formation(ClusterGoal goal, Credentials credentials, Cluster
     /// <returns>Null, or the error. The next call continues with what the nodes have stored.</returns>
     public ClusterError? Run(bool logsChanges = true)
     {
-        if (goal.Machines.Count < ClusterGoal.FewestMachines) return new($"A cluster needs {ClusterGoal.FewestMachines} machines.");
+        if (goal.Machines.Count < ClusterGoal.FewestMachines && !goal.AwaitsMachines)
+            return new($"A cluster needs {ClusterGoal.FewestMachines} machines.");
         if (goal.Fault is { } fault) return new(fault);
         var store = new GoalStore(First, credentials, log.Commands);
         if (store.Read(out _) is not null) return JoinSpares();
@@ -42,7 +45,7 @@ public sealed class Formation(ClusterGoal goal, Credentials credentials, Cluster
 
     private ClusterError? CreateShards(bool logsChanges)
     {
-        (int count, int replicas) = CopyCount < FewestNodes ? (FewestNodes, FewestNodes - 1) : (CopyCount, goal.Replicas);
+        (int count, int replicas) = NeedsMoreVoters ? (FewestNodes, FewestNodes - 1) : (CopyCount, goal.Replicas);
         ClusterRequest scale = _request with
         {
             Arguments = [.. goal.Machines.SelectMany(static machine => machine.Addresses.Index()).OrderBy(static node => node.Index)
@@ -50,6 +53,7 @@ public sealed class Formation(ClusterGoal goal, Credentials credentials, Cluster
             Replicas = replicas,
             PatienceSeconds = PatienceSeconds,
             Durable = true,
+            AllowsSingleNode = goal.AwaitsMachines,
             LogsChanges = logsChanges,
             KeyGroups = KeyGroups.KnownWord,
         };

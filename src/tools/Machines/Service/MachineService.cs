@@ -33,6 +33,9 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
     // One for the whole run: a console on a pipe that is left to the garbage collector keeps the process from ending.
     private readonly ToolConsole _output = MachineSystem.Current.OpenConsole();
 
+    /// <summary>The service stops at the end of this stream, which <c>hexad run</c> holds open.</summary>
+    public Stream? Lifeline { get; init; }
+
     /// <summary>The arguments of <c>hexad</c> for a verb of the service.</summary>
     public static string[] ArgumentsFor(MachineDirectory machine, string verb) => ["service", verb, "--dir", machine.Root];
 
@@ -50,6 +53,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         new MachineIdentity(machine).Keep();
         StopIntent.Prepare(machine);
         using INodeLauncher launcher = openLauncher(machine.Settings.NodeCount);
+        if (Lifeline is not null) Ambient.Spawn(() => StopAtEndOf(Lifeline, launcher));
         if (!OwnAddress.Await(machine, launcher, Log))
         {
             Files.Delete(machine.PidFile);
@@ -67,6 +71,12 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         Ambient.Wait(duties);
         Files.Delete(machine.PidFile);
         return code;
+    }
+
+    private static void StopAtEndOf(Stream lifeline, INodeLauncher launcher)
+    {
+        lifeline.CopyTo(Stream.Null);
+        launcher.StopAll();
     }
 
     private void Log(string line)
@@ -154,9 +164,10 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         store.NoteStartOfNodes();
     }
 
-    private void RestartWithMendedSecrets(NodeSupervisor nodes)
+    private void RestartAsRequested(NodeSupervisor nodes)
     {
-        Log("The nodes restart with the mended secrets.");
+        Log("The nodes restart, as a command has asked.");
+        machine.Settings = machine.Reread().Settings;
         PrepareFiles();
         nodes.RestartAll();
     }
@@ -180,7 +191,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
 
                 if (pause.IsRequested)
                 {
-                    pause.Grant(() => RestartWithMendedSecrets(nodes), stopping);
+                    pause.Grant(() => RestartAsRequested(nodes), stopping);
                     continue;
                 }
 

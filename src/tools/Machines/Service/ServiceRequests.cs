@@ -10,12 +10,13 @@ namespace Hexad.Machines;
 
 /// <summary>
 /// Answers other machines and the tools, over TLS. HELLO is for anybody, JOIN needs a token, and a <see cref="RemovalNotice"/> is signed.
-/// <see cref="SealedRequests"/> rest on the machines' own keys. All other requests have the service key as their first argument. So the
-/// secrets never pass through a node, and no user of the database can get them.
+/// <see cref="SealedRequests"/> rest on the machines' own keys, and the <see cref="PeerProtocol"/> on the join key. All other requests
+/// have the service key as their first argument. So the secrets never pass through a node, and no user of the database can get them.
 /// </summary>
 internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, DutySupervisor duties)
 {
-    private readonly ToolLock _unsealed = new(), _stopIntent = new(), _endedOrders = new();
+    private readonly ToolLock _unsealed = new(), _stopIntent = new(), _endedOrders = new(), _applying = new();
+    private readonly Enrollment _enrollment = new(machine, membership);
 
     /// <summary>The one of this process.</summary>
     public SecretStore Secrets { get; init; } = new(machine);
@@ -23,6 +24,9 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     public BackupRequests Backup { get; init; } = new(machine, static () => null);
 
     public OperationRunner? Runner { get; init; }
+
+    /// <summary>Runs <c>hexad apply</c> with these arguments, and returns its exit code and its output.</summary>
+    public Func<string[], (int ExitCode, string Output)>? Apply { get; init; }
 
     private SealedRequests Sealed => field ??= new(machine, Secrets);
 
@@ -38,6 +42,9 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
                 [SealedProtocol.Sealed, var key, var message] => Sealed.AnswerSealed(key, message),
                 ["HELLO", ..] => [Files.ReadAllText(machine.Certificates.Files.AuthorityFile), Versions.Hexad, $"{Ambient.UnixMs}"],
                 ["JOIN", var token] => Invite(JoinToken.Parse(token), origin),
+                [PeerProtocol.Peer, var nonce] => _enrollment.Describe(nonce),
+                [PeerProtocol.Enroll, var proof, var name, var address] when _enrollment.IsProof(proof) => _enrollment.Admit(name, address),
+                [PeerProtocol.Apply, var proof, .. var arguments] when _enrollment.IsProof(proof) => AnswerApply(arguments),
                 [RemovalNotice.Request, var id, var members, var removed, var signature] =>
                     RemovalNotice.Answer(machine, id, members, removed, signature),
                 [var name, var key, .. var arguments] when IsServiceKey(key) => AnswerMachine(name, arguments, origin),
@@ -99,6 +106,16 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     {
         using var regions = new Regions(machine);
         return regions.Answer(cluster, services);
+    }
+
+    private string[] AnswerApply(string[] arguments)
+    {
+        if (Apply is null || membership.State.Phase != MembershipPhase.Member) throw new MachineException(membership.State.Text);
+        using (_applying.Enter())
+        {
+            (int exitCode, string output) = Apply(arguments);
+            return [$"{exitCode}", output];
+        }
     }
 
     private string[] AnswerKinds()

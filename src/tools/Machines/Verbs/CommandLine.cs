@@ -15,6 +15,9 @@ internal sealed record Flag(string Name, string Value, string Help) : OptionHelp
 {
     /// <summary>Its value if none follows it; null if one must.</summary>
     public string? Implied { get; init; }
+
+    /// <summary>Whether its variable may have several values.</summary>
+    public bool IsRepeatable { get; init; }
 }
 
 /// <summary>A command such as <c>hexad init</c>. Each takes <c>--dir</c> and <c>--help</c>.</summary>
@@ -28,6 +31,9 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
     private static readonly Flag Folder = new("--dir", "DIRECTORY",
         $"The machine's directory (default: ${MachineDirectory.Variable}, or {MachineDirectory.PackagePath})");
 
+    private static readonly Flag Volume = new(Folder.Name, Folder.Value,
+        $"The machine's directory (default: ${MachineDirectory.Variable}, or {MachineDirectory.ContainerPath})");
+
     /// <summary>The arguments of a typical call, after the verb; one call on each line.</summary>
     public required string Example { get; init; }
 
@@ -37,7 +43,10 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
     /// <inheritdoc cref="ProgramHelp.Choices"/>
     public string[] Choices { get; init; } = [];
 
-    public Flag[] AllFlags => [.. Flags, Folder];
+    /// <summary>Whether a container runs it: each option may be a variable, and the default directory is the volume.</summary>
+    public bool IsForContainers { get; init; }
+
+    public Flag[] AllFlags => [.. Flags, IsForContainers ? Volume : Folder];
 
     public ProgramHelp Help => new(Name, Argument, Summary, AllFlags, Example) { Choices = Choices };
 
@@ -53,7 +62,8 @@ internal sealed class CommandLine
     {
         (Verb, Console) = (command.Name, console);
         (Arguments, _flags) = new VerbParser(command).Parse(arguments);
-        Directory = MachineDirectory.Choose(Value("--dir"));
+        if (command.IsForContainers) _flags.AddRange(OptionVariables.Read(command, [.. command.Flags.Where(flag => !Has(flag.Name))]));
+        Directory = MachineDirectory.Choose(Value("--dir"), command.IsForContainers ? MachineDirectory.ContainerPath : null);
     }
 
     public string Verb { get; }
@@ -88,6 +98,8 @@ internal sealed class CommandLine
             }
             catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
             {
+                if (new ContainerFolder(Directory).WhyWaiting is { } reason)
+                    throw new MachineException($"This container is in no cluster yet. {reason}", ErrorCode.NoMachine);
                 if (Retirement.HasRetired(Directory))
                     throw new MachineException(Retirement.Explanation(Directory), ErrorCode.NoMachine);
                 throw new MachineException($"{Directory.Root} is not the directory of a machine. Run 'hexad create' or 'hexad join', or "
@@ -108,6 +120,13 @@ internal sealed class CommandLine
     public string? Value(string flag) => Values(flag).LastOrDefault();
 
     public string[] Values(string flag) => [.. _flags.Where(given => given.Name == flag).Select(static given => given.Value)];
+
+    /// <summary>The given ones of these options, as arguments for another verb.</summary>
+    public string[] ArgumentsOf(params Flag[] flags) =>
+    [
+        .. _flags.Where(given => Array.Exists(flags, flag => flag.Name == given.Name))
+            .Select(static given => given.Value.Length == 0 ? given.Name : $"{given.Name}={given.Value}"),
+    ];
 
     public int? Number(string flag, int min, int max) => Value(flag) is not { } text ? null
         : int.TryParse(text, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max ? number

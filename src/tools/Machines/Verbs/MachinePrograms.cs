@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 
 using Hexad.Client;
@@ -18,12 +19,12 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private (string Title, MachineCommand[] Commands)[] ByTask =>
     [
-        ("Set up a cluster", [Create, Init, Join, Token]),
+        ("Set up a cluster", [Create, Init, Join, Token, RunCommand.Command]),
         ("Connect applications", [ConnectCommand.Command, UserCommand.Command, ClientsCommand.Command, CertificateCommand.Command]),
         ("Operate", [StatusCommand.Command, OperationsVerb.Command, Service, RotateCommand.Command, ManagerVerb.Command,
             ChangesVerb.Command]),
         ("Change the cluster", [ScaleVerb.Command, DrainCommand.Command, AddressCommand.Command, KeyGroupsVerb.Command,
-            RebalanceVerb.Command]),
+            RebalanceVerb.Command, ApplyCommand.Command]),
         ("Back up and move data", [BackupCommands.Backup, RestoreVerb.Command, ConflictsVerb.Command, ImportVerb.Command,
             ExportVerb.Command]),
         ("Keep a second region", [RegionsCommand.Command, RoleVerbs.Switch, RoleVerbs.Promote, RoleVerbs.Standby]),
@@ -31,9 +32,9 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
     ];
 
     private MachineCommand Create => new(Preset.Create.Verb, "", """
-        Sets up the first machine of a cluster with the recommended defaults. The cluster serves once two more have joined.
-        It has one shard with three copies, and acknowledges a write once two have it on disk. It also preallocates
-        its append-only files, and limits the memory of clients. A standby or a rebuilt cluster inherits its settings.
+        Sets up the first machine of a cluster with the recommended defaults. It serves at once, with one copy of the data.
+        After two joins, the cluster has three copies, and acknowledges a write once two have it on disk.
+        With --sharded, it serves only after the two joins. A standby or a rebuilt cluster inherits its settings.
         """, InitCommand.CreateFlags, line => RunInit(line, Preset.Create))
     { Example = "--backup s3://backups/shop\n--sharded\n--from-backup s3://backups/shop --key-file backup.key" };
 
@@ -73,9 +74,10 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private static int PrintToken(CommandLine line)
     {
-        if (line.Value(Readmission.For.Name) is { } returning) Readmission.Allow(line.Machine, returning);
+        if (line.Value(Readmission.For.Name) is { } returning)
+            Readmission.Allow(line.Machine, new MachineIdentity(line.Machine).AddressOf(returning) ?? returning);
         long expiration = Ambient.UnixMs + (line.DurationMs("--valid") ?? JoinToken.DefaultLifetimeMs);
-        line.Print($"{AuditLog.Issued(line.Machine, JoinToken.Issue(line.Machine, Peers.Of(line.Machine), expiration))}");
+        line.Print($"{AuditLog.Issued(line.Machine, JoinToken.IssueWithNames(line.Machine, Peers.Of(line.Machine), expiration))}");
         return 0;
     }
 
@@ -165,9 +167,11 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             case "check":
                 return checks.Check();
             case "run":
-                return new MachineService(line.Machine, openLauncher).Run();
+                Stream? lifeline = new ContainerFolder(line.Machine).IsRunning ? line.Console.Input : null;
+                return new MachineService(line.Machine, openLauncher) { Lifeline = lifeline }.Run();
             case "duties":
-                using (var duties = new DutyProcess(line.Machine, line.Console)) return duties.Run();
+                using (var duties = new DutyProcess(line.Machine, line.Console) { Apply = given => ApplyCommand.Capture(line, given) })
+                    return duties.Run();
             case ImportWorker.Verb:
                 using (var worker = new ImportWorker(line.Machine, line.Console)) return worker.Run();
             case "stop":
@@ -183,10 +187,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
                 checks.WarnOfUnusableFiles();
                 return 0;
             case "restart":
-                checks.StopForRestart();
-                line.ShowProgress(ServiceControl.Starting);
-                checks.CheckFiles();
-                control.Start();
+                checks.Restart();
                 break;
         }
 

@@ -34,7 +34,7 @@ internal sealed record ToolCall(ClusterRequest Request, ClusterLog Log)
         return new ToolCall(request, line.Log(commands ?? line.Commands));
     }
 
-    /// <summary>A node that answers and knows others, on this machine if possible. It needs neither a quorum nor a goal.</summary>
+    /// <summary>A node that answers and is in a cluster, on this machine if possible. It needs neither a quorum nor a goal.</summary>
     public static Endpoint AnyMember(CommandLine line)
     {
         for (List<Endpoint> nodes = NodeSession.AllNodesOf(line.Machine); nodes.Count > 0;)
@@ -42,7 +42,7 @@ internal sealed record ToolCall(ClusterRequest Request, ClusterLog Log)
             using var session = new NodeSession(line.Machine, nodes);
             session.Connect();
             using ClusterNode? node = NodeLoader.Load(session.Node, line.Machine.Login, out _);
-            if (node is { Others.Count: > 0 }) return session.Node;
+            if (node is { Others.Count: > 0 } or { Slots.Count: Layout.SlotCount }) return session.Node;
             nodes.Remove(session.Node);
         }
 

@@ -13,7 +13,8 @@ internal sealed class BackupPlaces(ManagedLife life)
     public VirtualBucket this[string target] => _buckets[target];
 
     /// <summary>A new target: mostly a bucket.</summary>
-    public string Draw() => life.Dice.OneIn(3) ? $"/var/backups/hexad/{++_folderCount}" : NewBucket();
+    public string Draw() =>
+        life.Plan.Verb != SetupVerb.Run && life.Dice.OneIn(3) ? $"/var/backups/hexad/{++_folderCount}" : NewBucket();
 
     /// <summary>Creates a bucket, and gives the operator's shell its login.</summary>
     public string NewBucket()

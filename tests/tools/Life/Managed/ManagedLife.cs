@@ -59,7 +59,7 @@ internal sealed class ManagedLife : ClusterLife
     {
         Simulator = (VirtualWorld)world;
         IsSingleShard = plan.Shape == Shape.SingleShard;
-        MayCommitByMajority = plan.Verb == SetupVerb.Create;
+        MayCommitByMajority = plan.Verb != SetupVerb.Init;
         _source = new Region(this, 1);
         Standby = Has(Features.Standby) ? new Region(this, 2) : null;
         (Operator, Steps, Backups) = (new ManagedOperator(this), new ManagerSteps(this), new BackupPlaces(this));
@@ -76,7 +76,7 @@ internal sealed class ManagedLife : ClusterLife
 
     public bool MayCommitByMajority { get; set; }
 
-    public string Verb => Plan.Verb == SetupVerb.Create ? "create" : "init";
+    public string Verb => Plan.Verb == SetupVerb.Init ? "init" : "create";
 
     /// <summary>The verb with the flag for this life's shape.</summary>
     public string SetupCommand => (Plan.Verb, IsSingleShard) switch
@@ -178,7 +178,7 @@ internal sealed class ManagedLife : ClusterLife
 
     protected override void Create()
     {
-        string backup = Has(Features.Backup) && Dice.OneIn(2) ? $" --backup {Backups.Draw()}" : "";
+        string backup = Has(Features.Backup) && Plan.Verb != SetupVerb.Run && Dice.OneIn(2) ? $" --backup {Backups.Draw()}" : "";
         if (IsSingleShard) Count(ManagedEvent.SingleShard);
         Form(Source, () => $"{SetupCommand} --lost-after {DelayMs / 1000}s{backup}");
         StartClients();
@@ -208,6 +208,22 @@ internal sealed class ManagedLife : ClusterLife
 
     private void Form(Region region, Func<string> init)
     {
+        if (region.Deployment is not { } deployment) Install(region, init);
+        else if (region == Source) ContainerOperations.Deploy(this, region);
+        else DeployStandby(region, deployment);
+        if (region == Source) UpdateClients(Source.Any);
+        Operator.Mend(region);
+    }
+
+    private void DeployStandby(Region region, Deployment deployment)
+    {
+        deployment.Secrets["standby-token"] = Operator.Token(Source);
+        deployment.Options.AddRange(["--standby-of", $"{Deployment.SecretsFolder}/standby-token"]);
+        ContainerOperations.Deploy(this, region);
+    }
+
+    private void Install(Region region, Func<string> init)
+    {
         Server[] founders = [.. Enumerable.Range(0, ClusterGoal.FewestMachines).Select(_ => region.Add())];
         Operator.Achieve(() => founders[0], init);
         founders[0].Standing = Standing.Member;
@@ -218,8 +234,6 @@ internal sealed class ManagedLife : ClusterLife
         }
 
         foreach (Server server in founders[1..]) MachineChanges.Enter(this, server);
-        if (region == Source) UpdateClients(Source.Any);
-        Operator.Mend(region);
     }
 
     private void NoteOutput(Simulator.Virtual.Machine machine, string text)

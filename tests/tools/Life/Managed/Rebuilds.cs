@@ -45,7 +45,9 @@ internal static class Rebuilds
     private static void Build(ManagedLife life, Server[] servers, long untilMs)
     {
         servers[0].Hardware.Disk.Place(KeyFile, life.Source.Any.Hardware.Disk.Peek($"{Server.Root}/secrets/backup.key"));
-        Require(life, servers[0], $"{life.Verb} --from-backup {life.Source.Backup!.Target} --key-file {KeyFile} --until {untilMs}");
+        string create = $"{life.Verb} --from-backup {life.Source.Backup!.Target} --key-file {KeyFile} --until {untilMs}";
+        if (life.Plan.Verb == SetupVerb.Create && life.Source.IsSingleShard) InterruptRestore(life, servers[0], create);
+        Require(life, servers[0], create);
         string join = $"join {Require(life, servers[0], "token").Trim()}";
         Require(life, servers[1], join);
         VirtualTool last = life.Operator.Begin(servers[2], join.Split(' '));
@@ -60,6 +62,13 @@ internal static class Rebuilds
         ClusterLife.Eventually(Rule.NoDeadEnd, JoinMs,
             () => Array.TrueForAll(servers, static server => server.TakesClients) ? null : "the cluster from the backup does not serve");
         Require(life, life.Dice.Of(servers), "status --wait");
+    }
+
+    // A single shard is restored on its first machine, before any other joins.
+    private static void InterruptRestore(ManagedLife life, Server server, string create)
+    {
+        life.Operator.Begin(server, create.Split(' ')).WaitForExit(life.Dice.Between(1, 8000));
+        server.CutPower().Dispose();
     }
 
     private static string Require(ManagedLife life, Server server, string command)

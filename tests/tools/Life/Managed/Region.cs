@@ -21,9 +21,17 @@ internal sealed class Region : ICluster
     {
         (_life, _network, Balancer) = (life, network, new Endpoint($"10.{network}.0.250", MachineSettings.DefaultPort));
         life.Simulator.World.Balancers[Balancer.Host] = () => new(Target?.Address ?? life.Simulator.Desk.Address, Balancer.Port);
+        if (life.Plan.Verb != SetupVerb.Run) return;
+        Deployment = new Deployment(life.Simulator, $"region{network}", ClusterGoal.FewestMachines)
+        {
+            Options = { "--dir", Server.Root, "--lost-after", $"{ManagedLife.DelayMs / 1000}s" },
+        };
     }
 
     public Endpoint Balancer { get; }
+
+    /// <summary>Null unless its servers are containers.</summary>
+    public Deployment? Deployment { get; }
 
     public int Copies => Goal.Replicas + 1;
 
@@ -61,9 +69,9 @@ internal sealed class Region : ICluster
 
     private Server? Target => _target = _target is { TakesClients: true } ? _target : Array.Find(All, static server => server.TakesClients);
 
-    public Server Add()
+    public Server Add(string? address = null)
     {
-        All = [.. All, new Server(_life.Simulator, this, NewAddress())];
+        All = [.. All, new Server(_life.Simulator, this, address ?? NewAddress())];
         All[^1].Hardware.Disk.Reorders = _life.Dice.OneIn(2);
         All[^1].Hardware.Disk.MakeFolder("/var/lib/hexad");
         return All[^1];

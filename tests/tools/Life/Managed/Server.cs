@@ -33,6 +33,9 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
 
     public Standing Standing { get; set; }
 
+    /// <summary>Its place in the <see cref="Region.Deployment"/>; null unless it is a container.</summary>
+    public int? Ordinal { get; set; }
+
     public Endpoint ClientPort => new(Address, MachineSettings.DefaultPort);
 
     public Endpoint ServicePort => new(Address, MachineSettings.DefaultPort + MachineSettings.BusOffset);
@@ -63,7 +66,8 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
     {
         if (_stoppages > 0 || _hangs > 0) return;
         if (!Hardware.IsOn) Hardware.SwitchOn();
-        if (Service is not null || Read("machine.conf") is null) return;
+        if (Ordinal is { } ordinal && region.Deployment!.ProcessOn(Hardware) is null) region.Deployment.Start(Hardware, ordinal);
+        if (Ordinal is not null || Service is not null || Read("machine.conf") is null) return;
         // The unit has none of the operator's variables.
         world.StartHexad(Hardware, ["service", "run"], Stream.Null, new JournalStream(world, Hardware)).Variables.Clear();
     }
@@ -72,6 +76,16 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
     {
         if (Hardware.IsOn) Hardware.PowerFailure();
         return Kill();
+    }
+
+    /// <summary>Sends SIGTERM to its container, and kills that after a time.</summary>
+    public IDisposable StopContainer(int graceMs)
+    {
+        IDisposable unready = Lasting(change => _failedHealthChecks += change);
+        VirtualTool? first = region.Deployment!.ProcessOn(Hardware);
+        first?.Terminate();
+        first?.WaitForExit(graceMs);
+        return Undo.All([Kill(), unready]);
     }
 
     /// <summary>Kills all its processes.</summary>

@@ -26,6 +26,11 @@ internal sealed class VirtualSystem(VirtualWorld world, VirtualTool tool) : IMac
     public DiskSpace SpaceOf(string folder) =>
         new(Math.Max(0, tool.Machine.Disk.CapacityBytes - tool.Machine.Disk.UsedBytes), tool.Machine.Disk.CapacityBytes);
 
+    // Each directory below /mnt stands for other storage, although it is lost with the disk too.
+    public string DeviceOf(string path) => path.Split('/') is ["", "mnt", var name, ..] ? name : "disk";
+
+    public IPAddress[] Resolve(string name) => world.World.Names.Resolve(name) is { } address ? [IPAddress.Parse(address)] : [];
+
     public IPAddress[] Addresses() => [IPAddress.Loopback, IPAddress.Parse(tool.Machine.Address)];
 
     public ToolConsole OpenConsole() => new(Stream.Null, Journal(), Journal());

@@ -104,7 +104,8 @@ public sealed class Socket : IScheduled
     /// <summary>Starts to connect; <see cref="IStation.Opened"/> or <see cref="IStation.Failed"/> answers.</summary>
     public void Dial(Endpoint remote, int timeoutMs)
     {
-        Remote = _world.Balancers.GetValueOrDefault(remote.Address)?.Invoke() ?? remote;
+        Remote = _world.Balancers.GetValueOrDefault(remote.Address)?.Invoke()
+            ?? remote with { Address = _world.Names.Resolve(remote.Address) ?? remote.Address };
         IsDialling = true;
         if (Local.IsNone) Local = new Endpoint(Owner.Machine.Address, Owner.Machine.TakeEphemeralPort());
         _dialDeadlineUs = _world.NowUs + (timeoutMs > 0 ? timeoutMs * 1000L : 127_000_000);

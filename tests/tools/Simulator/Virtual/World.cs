@@ -81,6 +81,9 @@ public sealed class World
     /// <summary>Host names that lead each connection to another listener, as those of load balancers do.</summary>
     public Dictionary<string, System.Func<Endpoint>> Balancers { get; } = [];
 
+    /// <summary>Host names that lead to an address, whatever machine has that.</summary>
+    public NameServer Names => field ??= new NameServer(this);
+
     /// <summary>The certificates on all disks.</summary>
     public CertificateFiles Certificates { get; } = new();
 

@@ -5,6 +5,7 @@ using System.Linq;
 
 using Hexad.Client;
 using Hexad.Core;
+using Hexad.Options;
 using Hexad.Up;
 
 namespace Hexad.Machines;
@@ -23,7 +24,8 @@ internal sealed class NodeConfigs(MachineDirectory machine)
         .. ClientPorts.Of(machine).NodeOptions().Concat(CertificateOptions.Of(machine))
             .SelectMany(static option => new[] { $"--{option.Name}", option.Value }),
         "--client-ports-managed", "yes",
-        "--primary-port-closed", SetupMarks.IsPending(machine) ? "yes" : "no", "--include", SecretsFile,
+        .. Settings.StartsAlone ? ["--cluster-single-voter", "yes"] : (string[])[],
+        "--primary-port-closed", SetupMarks.KeepsClientsOut(machine) ? "yes" : "no", "--include", SecretsFile,
     ];
 
     /// <summary>The options that follow from the secrets. Regions share those, and so the bus's has the name of the cluster.</summary>
@@ -95,7 +97,8 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     }
 
     private string Passwords(string secret) => string.Join(' ',
-        machine.AcceptedSecrets(secret).Where(value => !RevokedPasswords.Contains(machine, value)).Select(static value => ">" + value));
+        machine.AcceptedSecrets(secret).Where(value => !RevokedPasswords.Contains(machine, value))
+            .Select(static value => ConfigTokens.QuoteIfNeeded(">" + value)));
 
     public string FileOf(int index) => Path.Join(machine.NodeFolder(index), "node.conf");
 }

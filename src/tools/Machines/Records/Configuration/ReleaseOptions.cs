@@ -23,10 +23,11 @@ internal static class ReleaseOptions
     public static string Common(MachineDirectory machine)
     {
         MachineSettings settings = machine.Settings;
+        var container = ContainerSettings.Of(machine);
         return $"""
             # Each start of the service writes this file anew, from machine.conf. Your own options belong in common.conf.
-            bind {settings.Address}
-            logfile node.log
+            bind {container?.Bind ?? settings.Address}
+            logfile {(container is null ? "node.log" : "\"\"")}
             supervised auto
             hide-secrets-from-config-get yes
 
@@ -41,7 +42,7 @@ internal static class ReleaseOptions
             cluster-node-timeout 5000
             cluster-require-full-coverage no
             cluster-allow-replica-migration no
-            cluster-machine {settings.Address}
+            cluster-machine {(container is { RunsOn: [_, ..] computer } ? computer : settings.Address)}
             cluster-announce-ip {settings.Address}
             availability-zone {ConfigTokens.Quote(settings.Zone)}
 
@@ -54,6 +55,8 @@ internal static class ReleaseOptions
             primary-port-shared yes
 
             """
+            + (container is { Name: var name } && PeerList.IsHostName(name)
+                ? $"cluster-announce-hostname {name}\ncluster-preferred-endpoint-type hostname\n" : "")
             + (settings.RequiresClientTls ? "" : $"primary-port-plain {settings.Port}\n")
             + (settings.IsCache ? "maxmemory-policy allkeys-lru\nprimary-port-order relaxed\n"
                 : "maxmemory-policy noeviction\nprimary-port-unknown-outcome close\nredelivery-window 10000\n");

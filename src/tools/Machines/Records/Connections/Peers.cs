@@ -1,7 +1,9 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.Tls;
 
 namespace Hexad.Machines;
 
@@ -87,6 +89,21 @@ internal static class Peers
             Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = timeoutMs, Tls = tls });
         Reply reply = request[0] is "HELLO" or "FAILURES" or "REPORT" ? connection.Call(request) : CallPatiently(connection, tls, request);
         return reply.IsError ? throw new MachineException(reply.Text) : [.. reply.Elements.Select(static element => element.Text)];
+    }
+
+    /// <summary>Runs a function with TLS that trusts these authorities. Once it has connected, that keeps them without a file.</summary>
+    public static T Trusting<T>(string authorities, Func<ClientTls, T> connect)
+    {
+        string file = Files.CreateTemporary();
+        try
+        {
+            Files.WriteAllText(file, authorities);
+            return connect(new ClientTls(new TlsContextOptions { AuthorityFile = file }, null));
+        }
+        finally
+        {
+            Files.Delete(file);
+        }
     }
 
     public static List<Endpoint> Endpoints(IEnumerable<string> texts) =>

@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using System.Threading;
 using Hexad.Client;
 using Hexad.Core;
@@ -45,6 +46,22 @@ internal sealed class MachineSystem : IMachineSystem
         && long.TryParse(total, out long kilobytes) ? Math.Min(kilobytes << 10, MemoryCap.Read(read)) : null;
 
     public DiskSpace SpaceOf(string folder) => DiskSpace.Of(folder);
+
+    public string? DeviceOf(string path) =>
+        File.Exists(MountTable.File) ? MountTable.DeviceOf(RealPathOf(path), File.ReadAllText(MountTable.File)) : null;
+
+    public IPAddress[] Resolve(string name)
+    {
+        try
+        {
+            return Dns.GetHostAddresses(name);
+        }
+        catch (SocketException)
+        {
+            // Callers report the machine as silent, and ask again.
+            return [];
+        }
+    }
 
     public IPAddress[] Addresses() =>
     [
@@ -88,6 +105,10 @@ internal sealed class MachineSystem : IMachineSystem
     public bool IsAlive(int pid) => ServerProcess.IsAlive(pid);
 
     public bool Terminate(int pid) => Platform.IsNative && LinuxSignals.Terminate(pid);
+
+    private static string RealPathOf(string path) => Path.GetDirectoryName(path) is not { } parent ? path
+        : Path.Join(RealPathOf(parent), Path.GetFileName(path)) is var joined && Directory.Exists(joined)
+            && Directory.ResolveLinkTarget(joined, returnFinalTarget: true) is { } target ? RealPathOf(target.FullName) : joined;
 
     // It names the program by the path that an upgrade replaces.
     private static (string Program, string[] Arguments) CommandFor(string[] arguments) =>

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -41,6 +42,15 @@ internal sealed class MachineIdentity(MachineDirectory machine)
     /// <summary>The id that a machine of release 0.6.0 gets at its upgrade. So the others know it beforehand.</summary>
     public string PresumedId(string address) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{machine.Settings.Cluster} {address}")).AsSpan(0, IdBytes));
+
+    /// <summary>The address of a machine that is named by its address, its container's name, or the start of that; else null.</summary>
+    public string? AddressOf(string? typed)
+    {
+        if (IPAddress.TryParse(typed, out IPAddress? address)) return $"{address}";
+        string name = PeerList.Normalize(typed ?? "");
+        return Roster.Members.Where(member => member.Name.Length > 0 && $"{member.Name}.".StartsWith($"{name}.", StringComparison.Ordinal))
+            .ToArray() is [var only] ? only.Address : null;
+    }
 
     /// <summary>Gives it an id that no machine has had.</summary>
     public void Create() => MachineDirectory.Write(IdFile, $"{Convert.ToHexStringLower(Ambient.RandomBytes(IdBytes))}\n");

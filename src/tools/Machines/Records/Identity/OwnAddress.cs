@@ -51,7 +51,12 @@ internal static class OwnAddress
         // Otherwise the boot and "systemctl start" would wait too, and with them whatever brings the address.
         launcher.Notify($"READY=1\nSTATUS=Waiting for the address {machine.Settings.Address}");
         while (!launcher.WaitForStop(PollEveryMs))
+        {
+            // "hexad address" changes the file without a stop, which would end a container.
+            machine.Settings = machine.Reread().Settings;
             if (IsPresent(machine.Settings.Address)) return true;
+        }
+
         return false;
     }
 }

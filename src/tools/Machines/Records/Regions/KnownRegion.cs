@@ -24,6 +24,9 @@ internal sealed record KnownRegion(string Id, string Name, List<Endpoint> Servic
     /// <summary>Its registration as a standby; empty if none is known.</summary>
     public string Reader { get; init; } = "";
 
+    /// <summary>The names of its containers, which lead to it when all have new addresses.</summary>
+    public string[] Containers { get; init; } = [];
+
     public string Addresses => string.Join(", ", Services.Select(static service => service.Host));
 
     /// <summary>From a node's copy of the facts.</summary>
@@ -33,7 +36,11 @@ internal sealed record KnownRegion(string Id, string Name, List<Endpoint> Servic
     [
         .. from id in IdsUnder(Prefix, entries).Except(IdsUnder(ForgottenPrefix, entries))
            let profile = RegionProfile.Parse(entries.GetValueOrDefault(RegionProfile.CopyPrefix + id), id)
-           select new KnownRegion(id, profile.Name, Peers.Endpoints(entries[Prefix + id].Split(' '))) { Reader = profile.Reader },
+           select new KnownRegion(id, profile.Name, Peers.Endpoints(entries[Prefix + id].Split(' ')))
+           {
+               Reader = profile.Reader,
+               Containers = profile.Containers?.Split(',') ?? [],
+           },
     ];
 
     public static IEnumerable<string> IdsUnder(string prefix, Dictionary<string, string> entries) =>
@@ -48,7 +55,7 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
 {
     public const string Entry = "region-self", CopyPrefix = "region-profile:";
 
-    private const string FollowMark = "follow", PlaceMark = "backup=", KeyMark = "key=";
+    private const string FollowMark = "follow", PlaceMark = "backup=", KeyMark = "key=", ContainersMark = "containers=";
 
     /// <summary>Whether it has a <see cref="UserBaseline"/>.</summary>
     public bool UsersFollow { get; init; }
@@ -58,6 +65,9 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
 
     /// <summary>The id of the key for that place; null for a directory.</summary>
     public string? BackupKeyId { get; init; }
+
+    /// <summary>See <see cref="KnownRegion.Containers"/>; they are separated by commas. Null for none.</summary>
+    public string? Containers { get; init; }
 
     /// <summary>What later releases have appended, each word after a space.</summary>
     public string UnknownWords { get; init; } = "";
@@ -71,6 +81,7 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
             UsersFollow = marks is [FollowMark, ..],
             BackupPlace = ValueOf(PlaceMark, marks),
             BackupKeyId = ValueOf(KeyMark, marks),
+            Containers = ValueOf(ContainersMark, marks),
             UnknownWords = string.Join(' ', marks.Where(IsUnknown).Prepend("")),
         };
     }
@@ -80,10 +91,10 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
 
     public string Encode() =>
         $"{Id} {Name} {Reader}{(UsersFollow ? $" {FollowMark}" : "")}{Marked(PlaceMark, BackupPlace)}{Marked(KeyMark, BackupKeyId)}"
-        + UnknownWords;
+        + Marked(ContainersMark, Containers) + UnknownWords;
 
     private static bool IsUnknown(string mark) => mark is not ("" or FollowMark)
-        && !mark.StartsWith(PlaceMark, StringComparison.Ordinal) && !mark.StartsWith(KeyMark, StringComparison.Ordinal);
+        && !((string[])[PlaceMark, KeyMark, ContainersMark]).Any(known => mark.StartsWith(known, StringComparison.Ordinal));
 
     private static string Marked(string mark, string? value) => value is null ? "" : $" {mark}{Uri.EscapeDataString(value)}";
 

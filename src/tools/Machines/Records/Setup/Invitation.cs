@@ -46,32 +46,20 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
             + $"Check that its service runs, and that port {token.Services[0].Port} is open.");
     }
 
-    private static Invitation Fetch(JoinToken token, Endpoint service)
+    private static Invitation Fetch(JoinToken token, Endpoint service) => Peers.Trusting(Greet(token, service), tls =>
     {
-        string authorities = Greet(token, service);
-        string file = Files.CreateTemporary();
-        try
+        if (Peers.Send(service, tls, "JOIN", $"{token}") is not [var settings, var services, .. var secrets]) throw Strange(service);
+        Dictionary<string, string> named = [];
+        foreach ((string name, string text) in ServiceProtocol.SecretsIn(secrets))
+            if (!named.TryAdd(name, text)) throw Strange(service);
+        if (!named.ContainsKey(MachineSecrets.ServiceKey)) throw Strange(service);
+        return new Invitation(
+            MachineSettings.Parse(settings, $"The settings of {service.Host}"), Peers.Endpoints(services.Split(' ')), named)
         {
-            Files.WriteAllText(file, authorities);
-            // It keeps the authorities when their file is gone.
-            var tls = new ClientTls(new TlsContextOptions { AuthorityFile = file }, null);
-            if (Peers.Send(service, tls, "JOIN", $"{token}") is not [var settings, var services, .. var secrets]) throw Strange(service);
-            Dictionary<string, string> named = [];
-            foreach ((string name, string text) in ServiceProtocol.SecretsIn(secrets))
-                if (!named.TryAdd(name, text)) throw Strange(service);
-            if (!named.ContainsKey(MachineSecrets.ServiceKey)) throw Strange(service);
-            return new Invitation(MachineSettings.Parse(settings, $"The settings of {service.Host}"), Peers.Endpoints(services.Split(' ')),
-                named)
-            {
-                Tls = tls,
-                NodeMemoryBytes = CurrentMemory.In(settings) ?? 0,
-            };
-        }
-        finally
-        {
-            Files.Delete(file);
-        }
-    }
+            Tls = tls,
+            NodeMemoryBytes = CurrentMemory.In(settings) ?? 0,
+        };
+    });
 
     // The clocks are compared before any certificate is verified, since a wrong one would make that fail with a misleading error.
     private static string Greet(JoinToken token, Endpoint service)

@@ -21,6 +21,7 @@ internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<Pre
     private const string ClientLimit = "maxmemory-clients";
     private const int LeastClientPercent = 5, MostClientPercent = 25;
     private const double OrdinaryClientBytes = 256 << 20;
+    private const long ServiceBytes = 192 << 20;
 
     public static readonly Preset Init = new("init", IsSingleShard: false, []);
 
@@ -32,6 +33,16 @@ internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<Pre
         new(ClientLimit, $"{LeastClientPercent}%", "The largest clients are closed when buffers exceed this share of maxmemory."),
         new(RedeliveredLists.Option, RedeliveredLists.OfJobQueues, "After a crash, jobs that were just taken return to these lists."),
     ]);
+
+    /// <summary>Whether a single shard serves on its first machine already.</summary>
+    public bool StartsAlone => this == Create;
+
+    /// <summary>
+    /// The memory of which the nodes get three quarters. For <c>init</c> it is the limit of .NET's heap, which is three quarters of a
+    /// control group's limit itself. On a small machine, the last quarter would be too little for the service and its backup.
+    /// </summary>
+    public long UsableMemoryBytes => this == Init ? MachineSystem.Current.MemoryBytes
+        : Math.Min(MachineSystem.Current.MemoryLimitBytes, Math.Max(0, MachineSystem.Current.MemoryLimitBytes - ServiceBytes) / 3 * 4);
 
     public static Preset Of(MachineDirectory machine) => Files.Exists(machine.PathOf(CreatedMark)) ? Create : Init;
 

@@ -21,6 +21,12 @@ internal static class SetupMarks
 
     public static bool IsPending(MachineDirectory machine) => IsFounding(machine) || Files.Exists(machine.PathOf(JoiningFile));
 
+    /// <summary>Whether the port for clients must stay closed.</summary>
+    public static bool KeepsClientsOut(MachineDirectory machine) => IsPending(machine) || AwaitsPeers(machine);
+
+    /// <inheritdoc cref="ContainerFolder.AwaitsPeersMark"/>
+    public static bool AwaitsPeers(MachineDirectory machine) => Files.Exists(new ContainerFolder(machine).AwaitsPeersMark);
+
     public static bool IsFounding(MachineDirectory machine) => Files.Exists(machine.PathOf(FoundingFile));
 
     public static void MarkFounder(MachineDirectory machine, IEnumerable<Endpoint> source)

@@ -26,7 +26,7 @@ internal static class ConfigStart
     /// <summary>The text of these settings, followed by the stored lines of later releases.</summary>
     public static string Rewrite(string stored, MachineSettings settings)
     {
-        MachineSettings withAllLines = settings with { IsDivided = true };
+        MachineSettings withAllLines = settings with { IsDivided = true, StartsAlone = true };
         IEnumerable<SettingLine> unknown = new SettingLines(stored, "").All.Where(line => withAllLines.ValueOf(line.Name) is null);
         return settings.Format() + string.Concat(unknown.Select(static line => $"{line.Name} {line.Value}\n"));
     }

@@ -1,4 +1,4 @@
-// Lets a command replace the secrets under a service that must not end, such as the first process of a container.
+// Lets a command restart the nodes, and replace the secrets before, under a service that must not end, as in a container.
 //
 //   command   holds the request ─────────────────────▶ writes, and lets go ──────────────────────────────▶ goes on
 //   service             ends its duties, holds the answer ─┘            └─▶ restarts its nodes, and lets go ─┘
@@ -52,5 +52,5 @@ internal sealed class DutyPause(MachineDirectory machine)
     private static bool IsHeld(string file) => LockFile.Excludes(file, FileShare.Read);
 
     private static Stream Hold(string file) => LockFile.Acquire(file, FileMode.OpenOrCreate, FileShare.None)
-        ?? throw new MachineException("Another command is mending the secrets of this machine.");
+        ?? throw new MachineException("Another command is restarting this machine, or mending its secrets.");
 }

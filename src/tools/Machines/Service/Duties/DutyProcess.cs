@@ -31,6 +31,9 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     // The exit code with which a duty asks the first process for something.
     private readonly TaskCompletionSource<int> _exit = new();
 
+    /// <inheritdoc cref="ServiceRequests.Apply"/>
+    public Func<string[], (int ExitCode, string Output)>? Apply { get; init; }
+
     public int Run()
     {
         output.OutlivesOutput = true;
@@ -85,6 +88,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new DutyPause(machine).DutyWith(endDuties: () => _exit.TrySetResult(MachineService.PauseCode)),
             Registration.DutyOf(machine),
             new PeerSearch(machine).Duty,
+            .. ContainerSettings.Of(machine) is { } container ? [new ContainerDuty(machine, container).Duty] : (Duty[])[],
             new NoticeDuty(machine).Duty,
             new ClientPortsDuty(machine).Duty,
             new ShapeDuty(machine, _membership, restartNodes: () => _exit.TrySetResult(MachineService.ReshapeCode)).Duty,
@@ -117,7 +121,13 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private void AnswerMachines(DutyContext context, BackupRequests ofBackup, OperationRunner runner)
     {
-        var requests = new ServiceRequests(machine, _membership, _supervisor) { Secrets = _secrets, Backup = ofBackup, Runner = runner };
+        var requests = new ServiceRequests(machine, _membership, _supervisor)
+        {
+            Secrets = _secrets,
+            Backup = ofBackup,
+            Runner = runner,
+            Apply = Apply,
+        };
         Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
         using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };
         Ambient.SleepUnlessCanceled(Timeout.Infinite, context.Stopping);

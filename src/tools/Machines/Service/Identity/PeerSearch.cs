@@ -9,7 +9,8 @@ namespace Hexad.Machines;
 
 /// <summary>
 /// Finds the other machines after a change of addresses: at those that the operator has named, and at all former ones, which they may
-/// have exchanged. Once two nodes have met, gossip corrects the <c>nodes.conf</c> of all others.
+/// have exchanged. Once two nodes have met, gossip corrects the <c>nodes.conf</c> of all others. In a container, the names of the peers
+/// take the place of the operator, and are resolved for as long as a machine is missing.
 /// </summary>
 internal sealed class PeerSearch(MachineDirectory machine) : IDisposable
 {
@@ -17,6 +18,7 @@ internal sealed class PeerSearch(MachineDirectory machine) : IDisposable
 
     private readonly LocalNodes _nodes = new(machine);
     private readonly MachineIdentity _identity = new(machine);
+    private readonly ContainerSettings? _container = ContainerSettings.Of(machine);
 
     public Duty Duty => new("search for machines", 2000, Run) { Resources = this };
 
@@ -26,19 +28,32 @@ internal sealed class PeerSearch(MachineDirectory machine) : IDisposable
     public static void Name(MachineDirectory machine, IEnumerable<string> addresses) =>
         AddressList.Write(machine.PathOf(PeersFile), addresses);
 
+    /// <summary>The present addresses of the other containers, whether they are in the list of peers or only in the roster.</summary>
+    public static string[] AddressesOfPeers(MachineDirectory machine, ContainerSettings container)
+    {
+        IEnumerable<string> members = new MachineIdentity(machine).Roster.Members.Select(static member => member.Name);
+        return [.. PeerList.AddressesOf([.. container.Peers.Union(members).Except([container.Name, ""])]).Except([machine.Settings.Address])
+            .Order(StringComparer.Ordinal)];
+    }
+
     public void Dispose() => _nodes.Dispose();
 
     private void Run(DutyContext context)
     {
-        string[] named = Named(machine);
         bool isRegistered = _identity.IsRegistered;
+        if (_container is not null) Name(machine, isRegistered && !MissesMachine() ? [] : AddressesOfPeers(machine, _container));
+        string[] named = Named(machine);
         if (named.Length == 0 && (isRegistered || SetupMarks.IsPending(machine))) return;
         IEnumerable<string> former = isRegistered ? [] : MemberList.Read(machine);
         string[] addresses = [.. named.Union(former).Union([machine.Settings.Address])];
         var searches = addresses.ToDictionary(static address => address, address => Ambient.Start(() => Introduce(address)));
         string[] found = Array.FindAll(addresses, address => Ambient.ResultOf(searches[address]));
-        if (isRegistered && !SetupMarks.IsPending(machine)) Name(machine, named.Except(found).Where(address => !MeetsRegion(address)));
+        if (isRegistered && !SetupMarks.IsPending(machine) && _container is null)
+            Name(machine, named.Except(found).Where(address => !MeetsRegion(address)));
     }
+
+    private bool MissesMachine() => SetupMarks.IsPending(machine) || (_identity.Roster.Members.Skip(1).Any()
+        && _nodes.ViewsOf(machine.SoundNode) is var views && (views.Count < 2 || views.Exists(static view => !view.Connected)));
 
     // True if a node of this machine knows a node there under that address already.
     private bool Introduce(string address)

@@ -18,6 +18,9 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
 
     private string Address => machine.Settings.Address;
 
+    // It changes only with a start of the service.
+    private string Name => field ??= ContainerSettings.Of(machine)?.Name ?? "";
+
     /// <summary>The duty that keeps the roster, and this machine's copy of it, current.</summary>
     public static Duty DutyOf(MachineDirectory machine)
     {
@@ -35,12 +38,22 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
         MachineFacts entered = Commit(facts => facts.Roster.Find(_identity.Id) switch
         {
             { State: RosterState.Removed } => facts,
-            null when nodes is not null => WithSelf(facts with { Goal = Succession.Enter(facts.Goal, nodes, machine) }),
+            null when nodes is not null => WithSelf(facts with { Goal = Succession.Enter(WithoutPredecessor(facts), nodes, machine) }),
             _ => WithSelf(facts),
         });
         if (entered.Roster.Find(_identity.Id) is { State: RosterState.Removed }) return false;
         if (entered.Goal.Find(Address) is not null) return true;
         throw new MachineException($"The cluster does not have {Address} among its machines. See 'hexad status' on another.");
+    }
+
+    // A container whose volume was empty takes the place of the member with its name at once. That member's data is gone.
+    private ClusterGoal WithoutPredecessor(MachineFacts facts)
+    {
+        if (Name.Length == 0) return facts.Goal;
+        if (Enrollment.WhyAddressIsTaken(facts.Roster, Name, Address) is { } reason) throw new MachineException(reason);
+        return facts.Roster.Members.Where(member => member.Name == Name && member.Address != Address)
+            .Select(member => facts.Goal.Find(member.Address)).OfType<ManagedMachine>()
+            .Aggregate(facts.Goal, static (goal, predecessor) => goal.With(predecessor with { State = MachineState.Lost }));
     }
 
     private void Maintain(DutyContext context)
@@ -142,11 +155,13 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
         // A machine that has lost its id is recognized by its nodes.
         string former = (known ?? facts.Roster.Members.FirstOrDefault(it => nodeIds.Length > 0 && it.NodeIds.SequenceEqual(nodeIds)))
             ?.Address ?? Address;
+        // The first machine may have moved between storing the goal and its first registration.
+        if (SetupMarks.IsFounding(machine) && facts.Goal is { AwaitsMachines: true, Machines: [var founder] }) former = founder.Name;
         // A manager of release 0.6.0 may have replaced the address in the goal already.
         if (former != Address && facts.Goal.Find(former) is not null) facts = facts.Move(former, Address);
         if (facts.Goal.Find(Address) is null) return facts;
         var own = new KnownMachine(id, RosterState.Registered, Address, known?.NoticeKey ?? RemovalNotice.KeyFor(machine, id), nodeIds);
-        return facts with { Roster = facts.Roster.Register(own) };
+        return facts with { Roster = facts.Roster.Register(own with { Name = Name }) };
     }
 
     // Two machines have the same presumed id if one has moved, and the other was set up at its former address.

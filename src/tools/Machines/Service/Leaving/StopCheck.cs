@@ -20,6 +20,10 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
     /// <summary>The running operations that a stop would interrupt or hold up.</summary>
     public IReadOnlyList<OperationStatus> Disturbed { get; init; } = [];
 
+    /// <summary>Whether this is the only machine of its cluster. No later moment would be better for its stop.</summary>
+    public static bool IsOnlyMachine(MachineDirectory machine) => machine.Settings.StartsAlone && MemberList.Read(machine).Length <= 1
+        && machine.NodesKnownTo(0).Length <= 1;
+
     public static StopCheck Of(MachineDirectory machine, CommandText commands)
     {
         Task<string?> need = Ambient.Start(() => FindNeed(machine));
@@ -45,7 +49,7 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
     {
         try
         {
-            if (!ServiceLock.IsRunning(machine)) return null;
+            if (!ServiceLock.IsRunning(machine) || IsOnlyMachine(machine)) return null;
             string address = (machine.AcceptedSettings ?? machine.Settings).Address;
             IReadOnlyList<Endpoint> places = machine.Settings.NodesAt(address);
             Task<string[]> intents = Ambient.Start(() => StopIntent.FindAmong(machine, MachineAccess.MembersOf(machine).Except([address])));

@@ -61,6 +61,7 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
             if (link.Observe(region) is not { } view)
             {
                 if (!wasSilent) log.Line($"The region {region.Name} does not answer. {link.Silence}");
+                Search(region);
                 continue;
             }
 
@@ -72,6 +73,13 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
         log.Console.Flush();
         OperationNotes.Store(machine, node, _sharedOperations);
         if (failures.Count > 0) throw new MachineException(string.Join(' ', failures.Distinct()));
+    }
+
+    // Each region tells the other of its new addresses. That fails if the containers of both have moved at once.
+    private void Search(KnownRegion region)
+    {
+        foreach (string address in PeerList.AddressesOf(region.Containers).Except(region.Services.Select(static service => service.Host)))
+            if (regions.TryMeet(address)) return;
     }
 
     // The node's copy is read, since a region without a quorum must not delay the round.
@@ -118,9 +126,16 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
         string reader = RegionProfile.ReaderOf(round.Status.Id);
         bool usersFollow = round.Node.Known(UserBaseline.Entry) is not null;
         string? backup = round.Node.Known(BackupAssignment.Entry);
+        string containers = string.Join(',', new MachineIdentity(machine).Roster.Members.Select(static it => it.Name).Except([""]));
         string Updated(string? text)
         {
-            RegionProfile profile = RegionProfile.Parse(text, OwnId) with { Id = OwnId, Reader = reader, UsersFollow = usersFollow };
+            RegionProfile profile = RegionProfile.Parse(text, OwnId) with
+            {
+                Id = OwnId,
+                Reader = reader,
+                UsersFollow = usersFollow,
+                Containers = containers.Length > 0 ? containers : null,
+            };
             return RegionNoteDuty.WithBackup(profile, machine, backup).Encode();
         }
 

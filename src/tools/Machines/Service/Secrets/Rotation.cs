@@ -26,6 +26,9 @@ internal sealed class Rotation(MachineDirectory machine, Action<string, Func<Ord
     {
     }
 
+    /// <summary>The value that the applications' password gets; null for a random one.</summary>
+    public string? GivenPassword { get; init; }
+
     public static string NewValue(string name) => name == MachineSecrets.Authority
         ? CertificateAuthority.Create(Ambient.Time.GetUtcNow()).Pem.TrimEnd('\n') : Convert.ToHexStringLower(Ambient.RandomBytes(20));
 
@@ -71,8 +74,12 @@ internal sealed class Rotation(MachineDirectory machine, Action<string, Func<Ord
             throw new MachineException($"Another rotation has begun. To finish it, run this command on {machine.Settings.Address}.");
     }
 
-    private static OrderedDictionary<string, string> FirstRound(string name) =>
-        new() { [MachineSecrets.Former(name)] = "", [MachineSecrets.Next(name)] = NewValue(name) };
+    private OrderedDictionary<string, string> FirstRound(string name) => new()
+    {
+        [MachineSecrets.Former(name)] = "",
+        [MachineSecrets.Next(name)] = name == MachineSecrets.Password && GivenPassword is { } given
+            && Array.IndexOf(machine.AcceptedSecrets(name), given) < 0 ? given : NewValue(name),
+    };
 
     private string NewOf(string name) => machine.FindSecret(MachineSecrets.Next(name)) ?? machine.Secret(name);
 }

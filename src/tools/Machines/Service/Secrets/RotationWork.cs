@@ -71,7 +71,10 @@ internal sealed class RotationWork(OperationContext context, RotationRequest req
 
     private void Replace(string name)
     {
-        var rotation = new Rotation(_machine, Share);
+        var rotation = new Rotation(_machine, Share)
+        {
+            GivenPassword = name == MachineSecrets.Password ? ContainerSettings.Of(_machine)?.Secrets.Password : null,
+        };
         if (request.Rounds is RotationRounds.SwitchAnew or RotationRounds.Finish) Change.Begin();
         if (request.Rounds == RotationRounds.SwitchAnew && request.OwnEntry(Change.Ledger, name) is null) rotation.OfferFresh(name);
         if (request.Rounds is RotationRounds.Switch or RotationRounds.SwitchAnew) rotation.Switch(name);

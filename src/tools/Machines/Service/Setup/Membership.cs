@@ -4,6 +4,7 @@
 //   each other one, with the file "joining"         (the phase of the first) ─▶ Joining ─▶ Member
 //
 // Joining machines announce themselves again and again, so the first machine stores nothing about them until it has two.
+// The single shard of "hexad create" waits for nobody: its first machine forms it alone, and the others join a cluster that serves.
 // Only members open the port for clients: an earlier write would not be durable, and would keep a standby from following its source.
 using System;
 using System.Collections.Concurrent;
@@ -37,7 +38,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
 
     private Endpoint Self => machine.Settings.ServiceAt(machine.Settings.Address);
 
-    private int FounderCount => RebuildPlan.Of(machine)?.MachineCount ?? ClusterGoal.FewestMachines;
+    private int FounderCount => machine.Settings.StartsAlone ? 1 : RebuildPlan.Of(machine)?.MachineCount ?? ClusterGoal.FewestMachines;
 
     private IEnumerable<Endpoint> JoiningMachines =>
         _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key)
@@ -66,8 +67,12 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         : [.. JoiningMachines.Prepend(Self).Union(Read(SetupMarks.JoiningFile))];
 
     /// <summary>The settings that a new machine inherits.</summary>
-    public MachineSettings SettingsToInherit() => DividedSettings.Of(machine, State.Phase != MembershipPhase.Member ? null
-        : ClusterGoal.Parse(_nodes.Facts.ReadCopy(ClusterGoal.Entry).GetValueOrDefault(ClusterGoal.Entry)));
+    public MachineSettings SettingsToInherit()
+    {
+        MachineSettings settings = DividedSettings.Of(machine, State.Phase != MembershipPhase.Member ? null
+            : ClusterGoal.Parse(_nodes.Facts.ReadCopy(ClusterGoal.Entry).GetValueOrDefault(ClusterGoal.Entry)));
+        return settings with { HostNames = [.. settings.HostNames.Except([ContainerSettings.Of(machine)?.Name ?? ""])] };
+    }
 
     /// <summary>Notes a joining machine, and returns the state of the cluster.</summary>
     public MembershipState Announce(string address)
@@ -109,7 +114,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     private void Found(ClusterLog log)
     {
         // Until the nodes have met, a machine that has died can be replaced.
-        List<Endpoint> founders = Read(SetupMarks.FoundingFile) is [_, ..] chosen && _nodes.HaveMet
+        List<Endpoint> founders = Read(SetupMarks.FoundingFile) is { Count: > 1 } chosen && _nodes.HaveMet
             ? chosen : [.. JoiningMachines.Prepend(Self).Take(FounderCount)];
         if (founders.Count < FounderCount)
         {
@@ -121,10 +126,15 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         _state = _failures.Begin(StateWith(founders.Count));
         SetupMarks.Write(machine, SetupMarks.FoundingFile, founders);
         MachineSettings settings = machine.Settings;
-        ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal));
+        ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal)) with
+        {
+            AwaitsMachines = settings.StartsAlone,
+        };
         List<Endpoint> source = Read(SetupMarks.SourceFile);
         DividedSettings.RequireShapeOfSource(machine, source);
-        Require(new Formation(goal, machine.Login, log).Run(logsChanges: !settings.IsCache && source.Count == 0));
+        // The tool would warn of the single copy, and advise commands that a machine does not need.
+        ClusterLog steps = settings.StartsAlone ? ClusterLog.Quiet(log.Commands) : log;
+        Require(new Formation(goal, machine.Login, steps).Run(logsChanges: !settings.IsCache && source.Count == 0));
         // The cluster stores it, so those of earlier releases keep their size, and their room for data.
         if (settings.IsSingleShard) _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{settings.BacklogBytes}");
         Preset.Apply(machine, _nodes);
@@ -203,6 +213,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
 
     private void OpenClientPort(IEnumerable<Endpoint> nodes)
     {
+        if (SetupMarks.AwaitsPeers(machine)) return;
         foreach (Endpoint node in nodes) _nodes.Call(node, "CONFIG", "SET", "primary-port-closed", "no");
     }
 

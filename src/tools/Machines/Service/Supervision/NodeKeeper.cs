@@ -86,7 +86,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         // A rotation leaves out a node that is down. So that state ends before the node reads the secrets.
         Publish(_trouble is { Kind: TroubleKind.Failed } failed && _failureCount > 0 ? failed with { Kind = TroubleKind.Restarted } : null);
         _copy.PrepareStart();
-        bool isClientPortClosed = SetupMarks.IsPending(machine);
+        bool isClientPortClosed = SetupMarks.KeepsClientsOut(machine);
         ILaunchedNode node = Start();
         _damagedFiles = DamagedFiles.Wait;
 
@@ -117,12 +117,14 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
 
     private void RelayProbes()
     {
-        if (index != 0 || machine.Nodes.Count == 1 || launcher.WaitForStop(0)) return;
+        bool isInContainer = new ContainerFolder(machine).IsRunning;
+        if (index != 0 || (machine.Nodes.Count == 1 && !isInContainer) || launcher.WaitForStop(0)) return;
         try
         {
             // The configuration files may move or close that port.
             string? chosenPort = machine.AcceptedOptions(index)?.GetValueOrDefault("metrics-port");
-            if (chosenPort is null || chosenPort == $"{machine.Settings.MetricsPort}") _probeRelay ??= new ProbeRelay(machine.Settings);
+            if (chosenPort is null || chosenPort == $"{machine.Settings.MetricsPort}")
+                _probeRelay ??= new ProbeRelay(machine.Settings, isInContainer);
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
@@ -157,7 +159,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
     private bool TryOpenClientPort()
     {
         using var nodes = new LocalNodes(machine);
-        return !SetupMarks.IsPending(machine) && nodes.TryCall(Address, "CONFIG", "SET", "primary-port-closed", "no") is not null;
+        return !SetupMarks.KeepsClientsOut(machine) && nodes.TryCall(Address, "CONFIG", "SET", "primary-port-closed", "no") is not null;
     }
 
     private void ForgetFailures()

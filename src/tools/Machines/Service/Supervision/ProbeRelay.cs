@@ -13,14 +13,17 @@ namespace Hexad.Machines;
 
 /// <summary>
 /// Load balancers check a machine at the HTTP port of its first node. While that node does not run, this has the port, and passes
-/// <c>/health/machine</c> on to the other nodes. All other pages describe the node itself, and fail.
+/// <c>/health/machine</c> on to the other nodes. All other pages describe the node itself, and fail. In a container,
+/// <c>/health/live</c> passes: the service keeps trying, and a restart of the container would not help it.
 /// </summary>
 internal sealed class ProbeRelay : IDisposable
 {
     private const int MaxConnections = 64, RequestTimeoutMs = 2000, NodeTimeoutMs = 1000, AcceptPauseMs = 100;
 
     private static readonly byte[] Down = "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"u8.ToArray();
+    private static readonly byte[] Live = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"u8.ToArray();
 
+    private readonly bool _isInContainer;
     private readonly Endpoint[] _otherNodes;
     private readonly IListener _listener;
     private readonly Task _accepting;
@@ -28,8 +31,9 @@ internal sealed class ProbeRelay : IDisposable
     private int _connectionCount;
 
     /// <exception cref="SocketException">It cannot listen at that port.</exception>
-    public ProbeRelay(MachineSettings settings)
+    public ProbeRelay(MachineSettings settings, bool isInContainer)
     {
+        _isInContainer = isInContainer;
         Endpoint PortOf(int index) => new(settings.Address, settings.MetricsPort + index);
         _otherNodes = [.. Enumerable.Range(1, settings.NodeCount - 1).Select(PortOf)];
         _listener = Ambient.Listen(PortOf(0));
@@ -106,6 +110,7 @@ internal sealed class ProbeRelay : IDisposable
 
     private byte[] ResponseTo(HttpRequest request)
     {
+        if (_isInContainer && request is { Method: "GET" or "HEAD", Path: "/health/live" }) return Live;
         if (request is not { Method: "GET" or "HEAD", Path: "/health/machine" }) return Down;
         byte[] probe = Encoding.ASCII.GetBytes($"{request.Method} {request.Path}?{Uri.EscapeDataString(request.Query)} HTTP/1.0\r\n\r\n");
         return _otherNodes.Select(node => TryAsk(node, probe)).FirstOrDefault(static response => response is not null) ?? Down;

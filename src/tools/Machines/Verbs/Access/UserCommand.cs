@@ -35,6 +35,23 @@ internal static class UserCommand
     public static string Advice(CommandLine line) => "The user default can also manage the cluster, and switch its backup off. "
         + $"Give each application a user of its own: {line.Typed("add-user NAME")}";
 
+    /// <summary>Returns the name, if a new user may have it.</summary>
+    public static string RequireNewName(string name) => name.Length is 0 or > MaxNameLength || !name.All(IsNameCharacter)
+        ? throw new MachineException($"Name the user, with up to {MaxNameLength} letters, digits, dots, hyphens and underscores.")
+        : IsBuiltIn(name) ? throw new MachineException($"The user {name} is built in. Choose another name.") : name;
+
+    /// <summary>Creates a user with this password. One that exists keeps its rights, and for now its other passwords.</summary>
+    public static void Provide(CommandLine line, NodeSession node, string name, UserRole role, string password)
+    {
+        bool exists = node.Call("ACL", "USERS").Elements.Any(user => user.Text == name);
+        if (role.ReadsOptions) RequireHiddenSecrets(node);
+        node.Call(["ACL", "SETUSER", name, .. exists ? [] : role.Rules.Prepend("on"), $"#{UserPasswords.HashOf(password)}"]);
+        AuditLog.Write(line.Machine, exists ? $"added a password to the user {name}" : $"added the user {name}");
+        if (exists) line.Print($"When all clients of {name} have the new password, run: hexad add-user {name} {Rotate} {Finish}");
+    }
+
+    private static bool IsBuiltIn(string name) => name is "default" or MachineDirectory.User;
+
     private static int Run(CommandLine line)
     {
         if (((string[])[Role, Rotate, NewPassword]).Count(line.Has) > 1)
@@ -42,10 +59,8 @@ internal static class UserCommand
         if (line.Has(Finish) && !line.Has(Rotate)) throw MachineException.Usage($"{Finish} needs {Rotate}.");
         UserRole role = UserRole.Find(line.Value(Role));
         bool isNew = !line.Has(NewPassword) && !line.Has(Rotate);
-        if (line.Argument is not { Length: > 0 } name || (isNew && (name.Length > MaxNameLength || !name.All(IsNameCharacter))))
-            throw new MachineException($"Name the user, with up to {MaxNameLength} letters, digits, dots, hyphens and underscores.");
-        if (name is "default" or MachineDirectory.User)
-            throw new MachineException($"The user {name} is built in. {(isNew ? "Choose another name" : "See 'hexad rotate --help'")}.");
+        string name = isNew || line.Argument is null ? RequireNewName(line.Argument ?? "") : line.Argument;
+        if (IsBuiltIn(name)) throw new MachineException($"The user {name} is built in. See 'hexad rotate --help'.");
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         if (InfoText.Number(node.Call("INFO", "facts").Text, "facts_shared_settings") != 1)

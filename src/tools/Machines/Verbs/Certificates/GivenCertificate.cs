@@ -20,17 +20,26 @@ internal sealed record GivenCertificate(string Pem, CertificateSource Source, st
 
     public static bool IsIn(CommandLine line) => Flags.Any(flag => line.Has(flag.Name));
 
-    public static GivenCertificate Read(CommandLine line)
+    public static GivenCertificate Read(CommandLine line) =>
+        Read(line, line.Directory.Certificates.Own.Check, isPublic: !line.Directory.Certificates.AreOwn);
+
+    /// <summary>One that is mounted in a container, which may have no machine yet. The nodes never use it, since addresses change.</summary>
+    public static GivenCertificate ReadMounted(CommandLine line)
+    {
+        GivenCertificate given =
+            Read(line, new CertificateCheck(null, OwnCertificate.SystemAuthorities, [], Ambient.Time.GetUtcNow()), isPublic: true);
+        return given with { Source = given.Source with { Way = RenewalWay.ByService } };
+    }
+
+    private static GivenCertificate Read(CommandLine line, CertificateCheck check, bool isPublic)
     {
         if (line.Value("--cert") is not { } certificate || line.Value("--key") is not { } key)
             throw MachineException.Usage("Name both files of the certificate, with --cert and --key.");
-        MachineDirectory machine = line.Directory;
         var source = new CertificateSource(RenewalWay.ByHand, Path.GetFullPath(certificate), Path.GetFullPath(key));
         string pem = source.Read();
-        CertificateCheck check = machine.Certificates.Own.Check;
         if (line.Value("--cacert") is { } file)
             check = check with { Authorities = CertificateSource.CertificatesIn(file), AuthorityPlace = file };
-        if (!machine.Certificates.AreOwn) check = ForPublic(check, pem, certificate);
+        if (isPublic) check = ForPublic(check, pem, certificate);
         if (check.Of(pem, certificate) is { Reason: { } reason } verdict)
         {
             bool mayLackAuthority = verdict.Fitness == Fitness.Refused && check.Authorities is null;
@@ -38,7 +47,7 @@ internal sealed record GivenCertificate(string Pem, CertificateSource Source, st
                 ? " The file needs its chain, as in fullchain.pem. 'create' and 'certificate' take a private authority as --cacert." : ""));
         }
 
-        if (line.Has("--follow-cert")) source = source with { Way = WayToFollow(machine, source) };
+        if (line.Has("--follow-cert")) source = source with { Way = WayToFollow(line.Directory, source) };
         return new GivenCertificate(pem, source, check.Authorities);
     }
 

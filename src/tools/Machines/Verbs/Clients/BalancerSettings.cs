@@ -52,7 +52,7 @@ internal static class BalancerSettings
                 bind {At(target.Balancer ?? "127.0.0.1")}
                 option httpchk GET /health/machine{(target.OtherRegions.Length > 0 ? "?writable" : "")}
                 default-server check port {settings.MetricsPort} inter 1s fall 2 rise 1 on-marked-down shutdown-sessions
-            {string.Join('\n', target.View.Addresses.Select((address, index) => $"    server machine-{index + 1} {At(address)}"))}
+            {string.Join('\n', target.View.Hosts.Select((address, index) => $"    server machine-{index + 1} {At(address)}"))}
             """ + string.Concat(target.OtherRegions.Select(OfOtherRegion));
     }
 }

@@ -42,7 +42,7 @@ internal sealed record ClientTarget(ClientView View, string User, string Authori
         string.Join(", ", OtherRegions.Select(SentinelBeside).Select(write).Prepend(Machines(Ports.SentinelPort, write)));
 
     public string Machines(int port, Func<Endpoint, string> write) =>
-        string.Join(", ", View.Addresses.Select(address => write(new Endpoint(address, port))));
+        string.Join(", ", View.Hosts.Select(address => write(new Endpoint(address, port))));
 
     /// <summary>Host and port as in a URL, which has an IPv6 address in brackets.</summary>
     public static string HostAndPort(Endpoint endpoint) =>

@@ -131,6 +131,8 @@ internal sealed class ConnectCommand(CommandLine line)
             '{line.Typed("connect CLIENT")}' prints settings that survive the loss of a machine, for:
               {Names}
             """);
+        if (ContainerSettings.Of(Machine) is { } container && ClientAccess.HostOf(Machine) is var host && host != container.Name)
+            line.Print($"Behind a Service or another load balancer, one address is enough: {host}:{target.Ports.PreferredPort}");
         if (CertificateCommand.NoticeForClients(Machine) is { } notice) line.Print(notice);
         foreach (string warning in StrayPorts.Warnings(line, target.View)) line.Warn(warning);
         if (!target.Ports.HasSentinel) line.Print($"The libraries need the sentinel port. To open it: {FailoverCommand}");

@@ -1,5 +1,4 @@
 using System.Linq;
-using System.Net;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -17,7 +16,7 @@ internal static class DrainCommand
         + "gets. Nothing here can prevent that: keep them off, or take them out of all clients and load balancers.";
 
     public static readonly MachineCommand Command = new("drain", "MACHINE", """
-        Moves all data off the machine with this address, and takes it out. It then deletes its secrets, and stops.
+        Moves all data off the machine with this address or name, and takes it out. It then deletes its secrets, and stops.
         If this command is interrupted, the cluster goes on by itself.
         """,
         [
@@ -30,8 +29,10 @@ internal static class DrainCommand
     private static int Run(CommandLine line)
     {
         MachineDirectory machine = line.Machine;
-        string name = IPAddress.TryParse(line.Argument, out IPAddress? address) ? $"{address}"
-            : throw MachineException.Usage($"Name the machine by its IP address, as '{line.Typed("status")}' lists it.");
+        var identity = new MachineIdentity(machine);
+        string name = identity.AddressOf(line.Argument)
+            ?? throw MachineException.Usage($"Name the machine by its IP address or its container, as '{line.Typed("status")}' lists it.");
+        string container = identity.Roster.MemberAt(name)?.Name ?? "";
         bool isLost = line.Has("--lost");
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
@@ -58,6 +59,8 @@ internal static class DrainCommand
         bool mayHaveBacklog = !isLost && machine.FindSecret(BackupTarget.KeySecret) is not null && node.KnownGoal()?.Find(name) is not null;
         string? rescue = mayHaveBacklog ? UploadBacklog.Await(line, name) : null;
         bool uploads = BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsBucket: true } own && own.Machine == name;
+        // The container of a lost machine may return with an empty volume.
+        if (container.Length > 0) IdleNames.Set(node.Facts, [container], areIdle: !isLost);
         if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(line, cluster, name)) return 1;
         if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, PollEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
@@ -65,6 +68,7 @@ internal static class DrainCommand
             ? $"{name} is out of the cluster. {CutOffWarning}\n"
                 + $"If strangers may get its disk, replace all secrets: {line.Typed($"rotate --stolen {name}")}"
             : rescue is not null ? $"{name} is out of the cluster, and has stopped. Keep its directory. {rescue}"
+            : container.Length > 0 ? $"{name} is out of the cluster. Its container stays idle, and can be removed with its volume."
             : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
         line.Print(ConnectCommand.StaleListNotice(line, name));
         if (uploads && !isLost) line.Print("It has written the backup, so first wait until 'hexad status' is OK on another machine.");

@@ -29,12 +29,18 @@ internal static class AddressCommand
     private static int Run(CommandLine line)
     {
         MachineDirectory machine = line.Machine;
+        if (new ContainerFolder(machine).IsRunning)
+            throw new MachineException("'hexad run' takes the address of its container at each start. Restart the container instead.");
         string address = Parse(line.Argument ?? throw new MachineException("Name the new IP address of this machine."));
         string[] peers = [.. line.Values("--peer").Select(Parse).Except([address])];
+        bool staysUp = ContainerFolder.EndsWithService(machine);
+        // Without its address, the service has no nodes yet, and reads the settings again while it waits.
+        if (staysUp && OwnAddress.IsPresent(machine.Settings.Address) && address != machine.Settings.Address)
+            throw new MachineException("A stop would end this container. Start it with the new address, and run this command then.");
         Check(line, address);
 
         var control = new ServiceControl(machine);
-        if (ServiceLock.IsRunning(machine)) new StopCommands(line).StopForChange();
+        if (ServiceLock.IsRunning(machine) && !staysUp) new StopCommands(line).StopForChange();
         if (ServiceUser.IsNeededFor(machine)) WriteAsService(address, peers);
         else Write(machine, address, peers);
         machine.Settings = machine.Settings with { Address = address };
@@ -66,13 +72,14 @@ internal static class AddressCommand
                 + $"{string.Join(", ", MachineSystem.Current.Addresses().AsEnumerable())}. Nothing was changed.");
         }
 
-        var settings = MachineSettings.Parse(SettingsWith(machine, address), machine.SettingsFile, machine.AcceptedSettings);
+        var settings = MachineSettings.Parse(
+            SettingsEdit.TextWith(machine, ("address", address)), machine.SettingsFile, machine.AcceptedSettings);
         var check = new ConfigCheck(machine, settings);
         MachineDirectory moved = check.Machine;
         string[] faults = [.. check.Faults.Union(check.Nodes.Select(new ReturnCheck(moved, line.Commands).LackOfRoom).OfType<string>())];
         if (faults.Length > 0) throw new MachineException($"{string.Join('\n', faults)}\nNothing was changed.");
         if (address == machine.Settings.Address) return;
-        if (SetupMarks.IsFounding(machine))
+        if (SetupMarks.IsFounding(machine) && !machine.Settings.StartsAlone)
         {
             throw new MachineException($"The cluster is not formed yet, and has no data of its own. Run '{line.Typed("service stop")}' on "
                 + "its machines, move their directories away, and begin again with 'hexad create'.");
@@ -86,14 +93,9 @@ internal static class AddressCommand
 
     private static void Write(MachineDirectory machine, string address, string[] peers)
     {
-        new MachineIdentity(machine).Keep();
         PeerSearch.Name(machine, peers);
-        MachineDirectory.Write(machine.SettingsFile, SettingsWith(machine, address));
+        SettingsEdit.Write(machine, ("address", address));
     }
-
-    // The other lines may have the operator's comments.
-    private static string SettingsWith(MachineDirectory machine, string address) => ConfigText.Join(Files.ReadAllLines(machine.SettingsFile)
-        .Select(text => new SettingLines(text, machine.SettingsFile).Find("address") is null ? text : $"address {address}"));
 
     private static void WriteAsService(string address, string[] peers)
     {

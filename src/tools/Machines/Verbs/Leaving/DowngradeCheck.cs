@@ -36,6 +36,8 @@ internal sealed class DowngradeCheck(MachineDirectory machine, CommandText comma
 
     private string? ObstacleInCluster()
     {
+        if (machine.Settings.StartsAlone && MemberList.Read(machine).Length < ClusterGoal.FewestMachines)
+            return $"Release {RecentOptions.LastRelease} needs three machines. Let more join first.";
         Endpoint[] nodes = [.. NodeSession.AllNodesOf(machine)];
         Dictionary<Endpoint, Reply[]> replies = QuickCalls.Ask(
             machine, nodes, AnswerMs, ["CONFIG", "GET", .. RecentOptions.Rows.Select(static row => row.Name)], ["INFO", "durability"]);

@@ -16,7 +16,8 @@ internal sealed class ServiceControl(MachineDirectory machine)
 
     public bool UsesSystemd => SystemdUnit.Manages(machine);
 
-    private string Log => UsesSystemd ? "'journalctl -u hexad'" : machine.LogFile;
+    private string Log => UsesSystemd ? "'journalctl -u hexad'"
+        : new ContainerFolder(machine).IsRunning ? "the log of the container" : machine.LogFile;
 
     /// <summary>The port of the single server that the unit runs until now, or 0. It fails if that server may be in use.</summary>
     public int PortOfUnusedServer()
@@ -44,6 +45,8 @@ internal sealed class ServiceControl(MachineDirectory machine)
     public void Start()
     {
         NodeTrouble.RequestStarts(machine);
+        var container = new ContainerFolder(machine);
+        while (container.IsRunning && machine.Exists && !ServiceLock.IsRunning(machine)) Ambient.Sleep(PollEveryMs);
         if (ServiceLock.IsRunning(machine)) return;
         if (UsesSystemd)
         {

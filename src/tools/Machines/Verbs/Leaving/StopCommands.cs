@@ -25,8 +25,9 @@ internal sealed class StopCommands(CommandLine line)
         line.Report.Findings = [.. FindingsOf(check)];
         string[] objections = [.. Objections(check)];
         foreach (string text in check.Disturbed.Select(DisturbanceOf)) line.Print($"Note: {text}");
-        foreach (string text in objections.DefaultIfEmpty($"OK: the cluster can do without this machine, and it can start again{release}."))
-            line.Print(text);
+        string outlook = StopCheck.IsOnlyMachine(Machine) ? "clients wait while the only machine is down"
+            : "the cluster can do without this machine";
+        foreach (string text in objections.DefaultIfEmpty($"OK: {outlook}, and it can start again{release}.")) line.Print(text);
         return objections.Length == 0 ? 0 : 1;
     }
 
@@ -39,7 +40,20 @@ internal sealed class StopCommands(CommandLine line)
     });
 
     /// <summary>Throws while the machine still serves, if it would not start again.</summary>
-    public void StopForRestart() => StopAfter(() => ConfirmRestart(StopCheck.Of(Machine, line.Commands)));
+    public void Restart()
+    {
+        if (ContainerFolder.EndsWithService(Machine))
+        {
+            OwnAddress.Require(Machine, line.Commands);
+            RestartWithSecrets(static () => { }, isCutOff: false);
+            return;
+        }
+
+        StopAfter(() => ConfirmRestart(StopCheck.Of(Machine, line.Commands)));
+        line.ShowProgress(ServiceControl.Starting);
+        CheckFiles();
+        new ServiceControl(Machine).Start();
+    }
 
     /// <summary>Changes files while no duties run, and restarts the nodes. A service in the foreground stays the same process.</summary>
     /// <param name="change">Writes the secrets.</param>

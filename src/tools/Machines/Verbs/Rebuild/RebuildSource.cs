@@ -123,7 +123,7 @@ internal sealed class RebuildSource
 
     public RebuildPlan PlanFor(MachineSettings settings)
     {
-        int count = ClusterGoal.FewestMachines;
+        int count = settings.StartsAlone ? 1 : ClusterGoal.FewestMachines;
         while (!settings.IsUndivided && count < _blueprint?.MachineCount && CapacityOf(settings, count) < _blueprint.DataBytes) count++;
         return new RebuildPlan
         {
@@ -192,7 +192,8 @@ internal sealed class RebuildSource
 
     private IEnumerable<string> Remarks(MachineSettings settings, int machineCount)
     {
-        yield return $"It then restores {_observation.Point.Place}, and admits clients when it is whole.";
+        yield return settings.StartsAlone ? $"Its data is from {_observation.Point.Place}."
+            : $"It then restores {_observation.Point.Place}, and admits clients when it is whole.";
         yield return $"It writes nothing to that backup. '{_line.Typed("status")}' will print the command that begins its own.";
         yield return "No backup has the options of single nodes, as in node.conf, or the limits of the log of changes.";
         if (HasPassword) yield return "The applications keep their password and ca.crt.";

@@ -99,6 +99,13 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
             }
         }
 
+        if (State.Goal.AwaitsMachines && wanted.Replicas != _present.Replicas)
+        {
+            yield return Finding.Risk(FindingCode.TooFewMachines, "", "The replicas can be chosen once the cluster has three machines.",
+                "Until then, each machine has a copy.", "Let another machine join. To print a token for that: "
+                + commands.ForMachine("token").If(Precondition.Chosen));
+        }
+
         if (State.Status.Phase is ManagerPhase.Paused or ManagerPhase.Absent)
         {
             yield return Finding.Risk(State.Status.Phase == ManagerPhase.Paused ? FindingCode.ManagerPaused : FindingCode.ManagerAbsent,

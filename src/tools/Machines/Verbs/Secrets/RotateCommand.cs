@@ -10,13 +10,14 @@ internal static class RotateCommand
 {
     private const int MaxClaims = 5, ClaimPauseMs = 1000;
 
-    public static readonly MachineCommand Command = new("rotate", "password|authority|secrets", """
+    public static readonly MachineCommand Command = new("rotate", "password|authority|secrets|join-key", """
         Replaces a secret on all machines, also those of a second region.
         The service does the work, and goes on if this command or its machine is lost.
         Most machines of each region must run. The others catch up.
           password    The password of applications. The old one works until --finish.
           authority   The certificate authority. The old one signs until --finish.
           secrets     Those between nodes and between machines. All tokens become invalid.
+          join-key    The key with which containers join. Like the password of a container, it comes from the mounted secrets.
         """,
         [
             new("--finish", "", "Takes the old password or authority away, once all clients have the new one"),
@@ -29,6 +30,7 @@ internal static class RotateCommand
 
     private static int Run(CommandLine line)
     {
+        if (line.Argument == JoinKey.Secret) return RotateJoinKey(line);
         if (line.Argument is not ((MachineSecrets.Password or MachineSecrets.Authority or "secrets") and string name))
             throw MachineException.Usage("Name what to replace: password, authority or secrets.");
         OldClients.CheckOption(line);
@@ -38,6 +40,8 @@ internal static class RotateCommand
         line.ShowProgress($"Replacing the {name}");
         using var regions = new Regions(machine);
         using var node = NodeSession.ToCluster(machine);
+        if (name == MachineSecrets.Password && !line.Has("--finish") && !Rotation.HasBegun(machine, name))
+            MountedIn(machine, node)?.RequireNewPassword();
         if (line.Has("--forget-other-regions")) Regions.Forget(node.Call);
 
         SecretChange change = BeginInTurn(line, node, regions);
@@ -64,6 +68,18 @@ internal static class RotateCommand
         line.Print(ending ?? Conclusion(line, name, rounds));
         if (printsPassword) UnprintedPassword.Clear(machine, node);
         if (rounds == RotationRounds.Finish && name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
+        return 0;
+    }
+
+    private static MountedSecretChange? MountedIn(MachineDirectory machine, NodeSession node) =>
+        ContainerSettings.Of(machine) is { } container ? new MountedSecretChange(machine, container.Secrets, node) : null;
+
+    private static int RotateJoinKey(CommandLine line)
+    {
+        ToolCall.Forbid(line, "rotate password", [.. Command.Flags.Except([VerbRun.Json])]);
+        using var node = NodeSession.ToCluster(line.Machine);
+        (MountedIn(line.Machine, node) ?? throw new MachineException("Only the machines of 'hexad run' have a join key.")).RotateJoinKey();
+        line.Print("Only the new join key is accepted now.");
         return 0;
     }
 

@@ -1,3 +1,4 @@
+using System;
 using Hexad.Client;
 
 namespace Hexad.Machines;
@@ -18,7 +19,8 @@ internal static class ClientAccess
         // On a member, a node that is behind may not have the password that a rotation has just made.
         string password = SetupMarks.IsPending(machine) && RevokedPasswords.Contains(machine, stored) ? "YOUR-PASSWORD" : stored;
         line.Report.Add("login", ("user", "default"), ("ca_file", machine.TrustFile), ("password", password));
-        string Url(string scheme, int port) => $"{scheme}://default:{line.Shown(password)}@{new Endpoint(HostOf(machine), port)}";
+        string shown = Uri.EscapeDataString(line.Shown(password));
+        string Url(string scheme, int port) => $"{scheme}://default:{shown}@{new Endpoint(HostOf(machine), port)}";
         return "Clients connect to this or any other machine:\n"
             + (ports.HasPlain ? $"  without TLS     {Url("redis", ports.PlainPort)}\n" : "")
             + $"  URL             {Url("rediss", settings.TlsPort)}\n  CA certificate  {machine.TrustFile}"

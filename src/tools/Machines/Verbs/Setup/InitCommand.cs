@@ -11,7 +11,9 @@ namespace Hexad.Machines;
 internal sealed class InitCommand(CommandLine line, Preset preset)
 {
     private const string SingleShard = "--single-shard", Sharded = "--sharded";
-    private const int MaxNodeCount = 32, MaxPort = 55_000;
+    private const int MaxNodeCount = 32;
+
+    internal const int MinPort = 1025, MaxPort = 55_000;
 
     // One thread loads a shard, and a new copy is sent as a whole.
     internal const long MaxAdvisedShardBytes = 25L << 30;
@@ -42,7 +44,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
     public static readonly Flag[] CreateFlags =
     [
         .. NewMachine.Flags,
-        new(SingleShard, "", "One shard with three copies (default, unless a backup or a standby's source has several)"),
+        new(SingleShard, "", "One shard, with up to three copies (default, unless a backup or a standby's source has several)"),
         new(Sharded, "", "Several shards, for more than 25 GB or one core; allows --nodes, --replicas and --no-spares"),
         .. ClusterFlags,
     ];
@@ -51,6 +53,14 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
 
     // A container has the same command at each start. Programs take the token from the output of the first.
     private readonly bool _hidesSecrets = line.Has("--foreground") && line.Directory.Exists && !Compatibility.InitPrintsSecrets.IsOn;
+
+    private readonly bool _wasSetUp = line.Directory.Exists;
+
+    // A machine that starts alone has finished the plan, and deleted its file, by the time of the report.
+    private RebuildPlan? _rebuild;
+
+    /// <summary>That of the applications; null for a random one. A standby and a rebuilt cluster inherit theirs.</summary>
+    public string? Password { get; init; }
 
     private MachineDirectory Machine => line.Directory;
 
@@ -82,6 +92,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         if (settings.IsCache && (source is not null || line.Has("--backup")))
             throw new MachineException("A cache keeps no log of changes, which a backup and a standby need.");
         if (line.Has(SingleShard)) settings = settings with { IsDivided = false };
+        settings = settings with { StartsAlone = preset.StartsAlone && settings.IsUndivided };
         if (settings.IsUndivided) RequireSingleShardFits(settings, source);
         // Three machines of a divided cluster may have its three copies, as before the division.
         else if (settings is { IsDivided: false, HasSpares: true }
@@ -93,7 +104,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         backup?.AddSecrets(secrets, settings.Cluster);
         _new.Write(settings, secrets, () =>
         {
-            backup?.PlanFor(settings).Save(Machine);
+            (_rebuild = backup?.PlanFor(settings))?.Save(Machine);
             StartupOptions.Adopt(Machine);
             preset.Mark(Machine);
             SetupMarks.MarkFounder(Machine, source?.Services ?? []);
@@ -108,9 +119,17 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         MachineSettings settings = Machine.Settings;
         line.Print($"{settings.Address} runs {NewMachine.Nodes(settings)}. {state.Text}");
         if (_hidesSecrets && state.Phase == MembershipPhase.Member) return;
-        if (RebuildPlan.Of(Machine) is { } plan)
+        bool isAlone = settings.StartsAlone && !_wasSetUp;
+        if ((RebuildPlan.Of(Machine) ?? _rebuild) is { } plan)
         {
             line.Print(string.Join('\n', plan.Remarks));
+            if (isAlone) RecoveryCheck.Run(line);
+        }
+        else if (isAlone)
+        {
+            long bytes = ClusterGoal.BytesThatFit(shardCount: 1, settings.NodeMemoryBytes);
+            line.Print($"It holds {SizeText.Of(bytes)} of data.");
+            if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
         }
         else if (state.Phase == MembershipPhase.Waiting)
         {
@@ -120,11 +139,12 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
             if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
         }
 
-        if (state.Phase == MembershipPhase.Waiting) ReportOptions(Preset.PendingOptionsOf(Machine));
+        if (isAlone) line.Print(OneCopyNotice());
+        if (state.Phase == MembershipPhase.Waiting || (isAlone && _rebuild is null)) ReportOptions(Preset.PendingOptionsOf(Machine));
         ClientPorts ports = ClientPorts.Of(Machine);
         string forClients = ports.HasSentinel ? $"{ports.PreferredPort} and {ports.SentinelPort}" : $"{ports.PreferredPort}";
         line.Print($"""
-
+            {(isAlone ? "\nTo survive the loss of a machine, add two more." : "")}
             Open the ports {MachinePorts.Ranges(settings)} between the machines, and {forClients} for clients.
             {(_hidesSecrets ? StepsWithoutSecrets() : StepsWithSecrets(KnownServices(state)))}
             After the joins, '{line.Typed("connect")}' prints settings with which clients survive the loss of a machine.
@@ -132,6 +152,10 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
         if (SavedSecrets.HaveConsent(Machine)) line.Print(SavedSecrets.Notice);
     }
+
+    private string OneCopyNotice() => "There is only one copy of the data. " + (BackupTarget.FirstOf(Machine) is { IsOn: true }
+        ? "If this machine's disk is lost, the backup has all but the last writes."
+        : $"If this machine's disk is lost, so is the data. To keep a backup: {line.Typed("backup s3://BUCKET/PREFIX")}");
 
     private void ReportOptions(IReadOnlyList<PresetOption> options)
     {
@@ -204,13 +228,13 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         if (isSingleShard) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1, HasSpares = true };
         if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;
         int nodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount;
-        long nodeBytes = NewMachine.DefaultNodeBytes(NewMachine.MemoryBytes, nodeCount, isSingleShard);
+        long nodeBytes = NewMachine.DefaultNodeBytes(preset.UsableMemoryBytes, nodeCount, isSingleShard);
         return settings with { NodeMemoryBytes = Math.Max(CurrentMemory.MinNodeBytes, nodeBytes) };
     }
 
     private MachineSettings WithOptions(MachineSettings settings) => _new.WithOwnOptions(settings) with
     {
-        Port = line.Number("--port", 1025, MaxPort) ?? settings.Port,
+        Port = line.Number("--port", MinPort, MaxPort) ?? settings.Port,
         NodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount,
         NodeMemoryBytes = line.Value("--node-memory") is { } size ? NodeBytesOf(size) : settings.NodeMemoryBytes,
         ReplicaCount = line.Number("--replicas", 1, ClusterGoal.FewestMachines - 1) ?? settings.ReplicaCount,
@@ -236,6 +260,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
 
         Dictionary<string, string> secrets = Rotation.Internal.Append(MachineSecrets.Password).Append(MachineSecrets.Authority)
             .ToDictionary(static name => name, Rotation.NewValue);
+        if (Password is not null) secrets[MachineSecrets.Password] = Password;
         if (line.Value("--cacert") is { } file) secrets[MachineSecrets.OwnAuthority] = CertificateSource.CertificatesIn(file) + "\n";
         return secrets;
     }

@@ -19,6 +19,9 @@ internal sealed class JoinCommand(CommandLine line)
     private readonly bool _wasSetUp = line.Directory.Exists;
     private string[] _silentMachines = [];
 
+    /// <summary>False for a container, since another one may have the address at which a lost machine is still listed.</summary>
+    public bool ChecksPortsOfOthers { get; init; } = true;
+
     private MachineDirectory Machine => line.Directory;
 
     /// <summary>Writes the directory, or checks the one of an earlier run, for which the token may have expired.</summary>
@@ -54,7 +57,7 @@ internal sealed class JoinCommand(CommandLine line)
         settings = WithBorneMemory(settings, invitation.NodeMemoryBytes);
         using (MachinePorts ports = _new.Reserve(settings))
         {
-            _silentMachines = [.. ports.CheckWith(invitation)];
+            _silentMachines = ChecksPortsOfOthers ? [.. ports.CheckWith(invitation)] : [];
             foreach (string silent in _silentMachines)
                 line.Print($"Warning: The machine {silent} does not answer. If it runs, open {MachinePorts.Ranges(settings)} there.");
             if (_silentMachines.Length > 1)
@@ -89,7 +92,15 @@ internal sealed class JoinCommand(CommandLine line)
         foreach (string silent in isMember ? _silentMachines : [])
             line.Print($"If {silent} is gone for good, take it out next: {line.Typed($"drain {silent} --lost")}");
         // The last join ends a rebuild from a backup, whose options may refuse writes.
-        if (isMember && !_wasSetUp && _silentMachines is [] && Origin.Of(Machine) is not null) RecoveryCheck.Run(line);
+        if (isMember && !_wasSetUp && _silentMachines is [] && !Machine.Settings.StartsAlone && Origin.Of(Machine) is not null)
+            RecoveryCheck.Run(line);
+        if (Machine.Settings.StartsAlone && machineCount is > 0 and <= ClusterGoal.FewestMachines)
+        {
+            line.Print(machineCount < ClusterGoal.FewestMachines
+                ? "It gets the second copy of the data. Join one more machine, so that the cluster survives the loss of any one."
+                : $"It gets the third copy of the data. Any one machine may fail once this says OK: {line.Typed("status --wait")}");
+        }
+
         if (_silentMachines.Length > 0 || machineCount <= ClusterGoal.FewestMachines) return;
         line.Print("The cluster stays a single shard, and holds as much as before. A machine without a copy is a spare: it serves\n"
             + $"clients, and takes the copy of one that is lost or drained. To take a machine out: {line.Typed("drain ADDRESS")}");

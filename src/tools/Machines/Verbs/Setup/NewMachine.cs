@@ -23,8 +23,6 @@ internal sealed class NewMachine(CommandLine line)
         new("--foreground", "", "Runs the service in this process, until Ctrl-C"),
     ];
 
-    public static long MemoryBytes => MachineSystem.Current.MemoryBytes;
-
     private MachineDirectory Machine => line.Directory;
 
     public static string Nodes(MachineSettings settings) =>
@@ -202,7 +200,7 @@ internal sealed class NewMachine(CommandLine line)
     }
 
     private string[] Entries() => Array.FindAll(Files.List(Machine.Root), static entry =>
-        Path.GetFileName(entry) is not ("lost+found" or SetupMarks.IncompleteMark)
+        Path.GetFileName(entry) is not ("lost+found" or SetupMarks.IncompleteMark or MachineDirectory.ContainerFolderName)
             && Path.GetFileNameWithoutExtension(entry) != SetAside.FolderName);
 
     private void Clear()

@@ -97,6 +97,7 @@ internal static class StatusCommand
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToFinding(commands)).OfType<Finding>());
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToPauseFinding(commands)).OfType<Finding>());
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
+            ofCluster = ofCluster.Concat(ContainerFindings.Of(line, node, goal));
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. Beside(operations, ofSecrets, commands)];
             IEnumerable<string> ofOperations = operations.Select(static it => $"Work:     {it.Summary}");
             var observation = new Observation([.. report.Overview(), .. import.Overview, .. ofOperations, ""], findings,
@@ -117,7 +118,8 @@ internal static class StatusCommand
         {
             const string Problem = "The cluster cannot be examined.";
             Remedy startThis = "To start this machine: " + commands.ForMachine("service", "start");
-            Remedy startAll = $"Start all machines, and see {machine.PathOf("node-*/node.log")}. If some are lost: "
+            string logs = ContainerSettings.Of(machine) is null ? machine.PathOf("node-*/node.log") : "the logs of their containers";
+            Remedy startAll = $"Start all machines, and see {logs}. If some are lost: "
                 + commands.ForMachine(MachineVerbs.Recover, MachineVerbs.CatchUp).If(Precondition.GoneForGood);
             return runs ? Finding.Fault(code, "", Problem, reason, startAll)
                 : Finding.Fault(FindingCode.ServiceStopped, address, Problem, reason, startThis);
@@ -157,11 +159,15 @@ internal static class StatusCommand
         if (map is null || new Doctor(request, log).Diagnose(map) is not var (cluster, findings))
             throw new MachineException(string.Join(' ', log.Report.Errors));
         var status = ManagerStatus.Shown(goal, node.Known(ManagerStatus.Entry), Ambient.UnixMs, line.Commands);
+        BackupAssignment? backup = BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) ?? BackupTarget.FirstOf(machine);
+        IMachineSystem system = MachineSystem.Current;
         return new StatusReport(new ManagedState(goal, status, cluster), findings,
-            services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)),
-            BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) ?? BackupTarget.FirstOf(machine), line.Commands)
+            services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)), backup, line.Commands)
         {
+            BackupSharesDisk = goal.AwaitsMachines && backup is { IsOn: true, IsBucket: false }
+                && system.DeviceOf(backup.Target) == system.DeviceOf(machine.DataFolder(0)),
             IsCache = machine.Settings.IsCache,
+            Roster = Roster.Parse(node.Known(Roster.Entry)),
             OwnAddress = machine.Settings.Address,
             FailedCheckEntry = node.Known(FailedCheck.Entry),
             IsStrict = line.Has("--strict"),

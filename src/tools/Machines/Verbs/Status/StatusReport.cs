@@ -24,6 +24,12 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// <summary>Whether weaker settings, a slow member and the lack of a backup are risks.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>Has the names of containers.</summary>
+    public Roster Roster { get; init; } = new([]);
+
+    /// <summary>Whether the backup goes to the file system that has the data.</summary>
+    public bool BackupSharesDisk { get; init; }
+
     /// <summary>The entry of a <see cref="FailedCheck"/>, or null.</summary>
     public string? FailedCheckEntry { get; init; }
 
@@ -41,6 +47,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     public bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
 
     private ObservedCluster Cluster => State.Cluster;
+
+    private bool HasContainers => State.Goal.Machines.Any(machine => ContainerOf(machine) is not null);
 
     private RegisteredReader[] Readers => [.. RegisteredReader.AllOf(Cluster.Nodes[0].Info)];
 
@@ -64,7 +72,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         .. GoalProblems().Concat(State.Goal.Machines.SelectMany(ProblemsOf)).Concat(ShardProblems()).Concat(BackupProblems())
             .Concat(Findings.Where(found => !IsSaidOtherwise(found)).Select(ProblemOf))
             .Concat(new CapacityFindings(State, Services, Commands).All()).Concat(new WriteFindings(State, Findings, Commands).All())
-            .Concat(DivisionStatus.Findings(State, Commands))
+            .Concat(DivisionStatus.Findings(State, Commands)).Concat(SmallClusterProblems())
             .Concat(RedeliveredLists.Findings(State, Commands))
             .Concat(WeakSettings.Of(State, IsCache, Commands)).Select(WithStrictness)
             .OrderByDescending(static problem => problem.Severity),
@@ -72,7 +80,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     public IEnumerable<string> Overview() =>
     [
-        .. Table([["MACHINE", "STATE", "PRIMARIES", "REPLICAS", "SPARES", "VERSION"], .. State.Goal.Machines.Select(RowOf)]), "",
+        .. Table([["MACHINE", "STATE", "PRIMARIES", "REPLICAS", "SPARES", "VERSION", HasContainers ? "CONTAINER" : ""],
+            .. State.Goal.Machines.Select(RowOf)]), "",
         .. Table([["PRIMARY", "REPLICAS", "SLOTS", "KEYS", "MEMORY"], .. Primaries.Select(RowOf)]), "",
         $"Data:     {SizeText.Of(State.DataBytes)}"
             + (State.IsFull ? ", which fills the cluster"
@@ -98,7 +107,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         {
             (string state, int primaries, int replicas, int spares, string[] versions) = FiguresOf(machine);
             yield return [("kind", "machine"), ("name", machine.Name), ("state", state), ("primaries", primaries), ("replicas", replicas),
-                ("spares", spares), ("versions", versions)];
+                ("spares", spares), ("versions", versions), ("container", ContainerOf(machine))];
         }
 
         foreach (NodeView primary in Primaries)
@@ -167,8 +176,10 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private string[] RowOf(ManagedMachine machine)
     {
         (string state, int primaries, int replicas, int spares, string[] versions) = FiguresOf(machine);
-        return [machine.Name, state, $"{primaries}", $"{replicas}", $"{spares}", Listed(versions)];
+        return [machine.Name, state, $"{primaries}", $"{replicas}", $"{spares}", Listed(versions), ContainerOf(machine) ?? ""];
     }
+
+    private string? ContainerOf(ManagedMachine machine) => Roster.MemberAt(machine.Name) is { Name: [_, ..] name } ? name : null;
 
     private (string State, int Primaries, int Replicas, int Spares, string[] Versions) FiguresOf(ManagedMachine machine)
     {
@@ -216,12 +227,16 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private bool IsSaidOtherwise(Finding found) => found.Code switch
     {
         FindingCode.NoBackup => true,
+        FindingCode.OneCopy => State.Goal is { AwaitsMachines: true, Replicas: 0 },
         FindingCode.ManagerWaits => State.Status.Reason == WaitReason.FailedStep && ManagerFails,
         FindingCode.BackupBehind or FindingCode.BackupIdle or FindingCode.BackupNotUploaded =>
             BackupProblems().Any(static own => own.Code is not (FindingCode.BackupShortens or FindingCode.BackupCheckFailed)),
         FindingCode.MachineAbsent => State.Goal.Find(found.Subject) is { } machine && IsDown(machine) && found.Severity < Severity.Fault,
         _ => false,
     };
+
+    private IEnumerable<Finding> SmallClusterProblems() => !State.Goal.AwaitsMachines ? []
+        : new SmallClusterFindings(State, Commands).All(Backup, BackupSharesDisk, isExpendable: IsCache || IsStandby);
 
     private IEnumerable<Finding> GoalProblems()
     {
@@ -238,9 +253,17 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             yield return Finding.Risk(FindingCode.MachineAbsent, machine.Name, $"The machine {machine.Name} does not respond.",
                 "It is this one.", "To start it: " + Commands.ForMachine("service", "start"));
         }
+        else if (machine.State != MachineState.Lost && IsDown(machine) && ContainerOf(machine) is { } container)
+        {
+            yield return Finding.Risk(FindingCode.MachineAbsent, machine.Name, $"The machine {machine.Name} does not respond.", "",
+                $"Start its container, {container}. If its volume is lost, give it an empty one: it then takes this machine's place."
+                + (HasStoppedShard ? " Before that, recover the stopped shards." : "") + " If it is not to return: "
+                + Commands.ForMachine("drain", machine.Name, "--lost").If(Precondition.GoneForGood, machine.Name));
+        }
         else if (machine.State != MachineState.Lost && IsDown(machine))
         {
-            bool needsOther = State.Goal.Machines.Count(other => other.Stays && other != machine) < ClusterGoal.FewestMachines;
+            bool needsOther = !State.Goal.AwaitsMachines
+                && State.Goal.Machines.Count(other => other.Stays && other != machine) < ClusterGoal.FewestMachines;
             // A join and a drain wait for a shard that has stopped.
             string before = (HasStoppedShard ? ", recover the stopped shards" : "") + (needsOther ? ", let another machine join" : "");
             AdvisedCommand start = CommandText.Verbs.ForMachine("service", "start") with { Machine = machine.Name };
@@ -257,7 +280,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         {
             yield return Finding.Risk(FindingCode.MachinePartlyUp, machine.Name,
                 $"The machine {machine.Name} is only partly in the cluster.", "",
-                service.Silence ?? "Unless it has just started, see the files node-*/node.log in its directory.");
+                service.Silence ?? "Unless it has just started, see "
+                    + (ContainerOf(machine) is { } name ? $"the log of {name}." : "the files node-*/node.log in its directory."));
         }
 
         foreach (Finding own in service.Report?.Findings ?? []) yield return own;
@@ -327,5 +351,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         ManagerFails ? "First mend the step that keeps failing."
         : code == FindingCode.FewCopies && State.Status.Reason == WaitReason.NoSpare && Cluster.Missing.Count == 0
             ? "Let another machine join. To print a token for that: " + Commands.ForMachine("token").If(Precondition.Chosen)
+        : code == FindingCode.FewCopies && Cluster.Missing.Count > 0 && !Cluster.Spares.Any()
+            ? "No machine is free for another copy. Start the absent one, or let another join. To wait: "
+                + Commands.ForMachine("status", "--wait")
             : "To wait for the manager: " + Commands.ForMachine("status", "--wait"));
 }

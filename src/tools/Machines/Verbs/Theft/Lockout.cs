@@ -170,6 +170,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         {
             Contact[] members = [.. contacts.Where(contact => ServicesOf(region).Contains(contact.Service))];
             pins.AddRange(members.Select(contact => contact.Pin! with { Cluster = region.Id, Service = contact.Service }));
+            secrets.Add(JoinKey.Revocation(region.Id));
             secrets.AddRange(BucketSecrets.Renewed(region.Id, region.List,
                 members.Select(contact => TheftCalls.BucketSecretsOf(_exchange, contact.Service)[BackupTarget.KeySecret])));
         }

@@ -30,6 +30,12 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
                 + $"('{line.Typed("certificate --help")}'). If the nodes use them too, replace your authority, and run this command again.";
         }
 
+        if (ContainerSettings.Of(line.Machine) is { SecretsFolder: [_, ..] folder })
+        {
+            yield return $"The join key is revoked. Put this password and a new join key into the secrets of {folder}, and run "
+                + $"'{line.Typed("rotate join-key")}'. Until then, no container with an empty volume can join.";
+        }
+
         if (SourceSecrets.NamesOn(line.Machine).Any())
             yield return $"The stolen disk has the login of an import's source. Change it, and run '{line.Typed("import URL")}' again.";
 

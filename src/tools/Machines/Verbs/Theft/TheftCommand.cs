@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Net;
 using Hexad.Client;
 
 namespace Hexad.Machines;
@@ -21,7 +20,7 @@ internal sealed class TheftCommand(CommandLine line)
     private readonly MachineDirectory _machine = line.Machine;
     private readonly List<string> _struck = [.. line.Values(Strike)];
     private readonly string[] _stolen =
-        [.. line.Values(Stolen).SelectMany(static it => it.Split(',')).Except([TheftMark.None]).Select(ParseAddress)];
+        [.. line.Values(Stolen).SelectMany(static it => it.Split(',')).Except([TheftMark.None]).Select(it => AddressOf(it, line))];
 
     private string StolenText => string.Join(',', _stolen.DefaultIfEmpty(TheftMark.None));
 
@@ -57,8 +56,8 @@ internal sealed class TheftCommand(CommandLine line)
         return 0;
     }
 
-    private static string ParseAddress(string text) => IPAddress.TryParse(text, out IPAddress? address) ? $"{address}"
-        : throw MachineException.Usage($"{Stolen} needs the IP address of a machine, or '{TheftMark.None}'.");
+    private static string AddressOf(string text, CommandLine line) => new MachineIdentity(line.Machine).AddressOf(text)
+        ?? throw MachineException.Usage($"{Stolen} needs the IP address of a machine, or '{TheftMark.None}'.");
 
     private static MachineException Unconfirmed(string message) => new(message, ErrorCode.NotConfirmed);
 

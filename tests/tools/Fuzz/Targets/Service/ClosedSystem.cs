@@ -22,6 +22,10 @@ internal sealed class ClosedSystem : IMachineSystem
 
     public DiskSpace SpaceOf(string folder) => new(8L << 30, 16L << 30);
 
+    public string? DeviceOf(string path) => null;
+
+    public IPAddress[] Resolve(string name) => [];
+
     public IPAddress[] Addresses() => [IPAddress.Loopback];
 
     public ToolConsole OpenConsole() => throw new NotSupportedException();

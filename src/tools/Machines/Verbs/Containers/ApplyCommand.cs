@@ -1,0 +1,166 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// <c>hexad apply</c> makes the cluster match a list of peers and the <see cref="ClusterSettings"/>, through the ordinary verbs. A job
+/// without a volume, such as the hook of a chart, lets a member do that.
+/// </summary>
+internal static class ApplyCommand
+{
+    private const int DefaultWaitSeconds = 600, RetryMs = 3000;
+
+    private static readonly Flag BeforeUpdate =
+        new("--before-update", "", "Only drains, lowers the memory, and checks that a container can stop");
+
+    private static readonly Flag Wait = new("--wait", "SECONDS", $"How long a job keeps trying (default: {DefaultWaitSeconds})");
+
+    public static readonly MachineCommand Command = new("apply", "", $"""
+        Gives a cluster of containers the settings of 'hexad run'. It drains the containers that are not among the peers.
+        In a container of the cluster, it takes that container's options. Elsewhere, it needs --peers and --secrets.
+        {OptionVariables.Help}
+        """,
+        [
+            new(ContainerOptions.Peers.Name, ContainerOptions.Peers.Value, "The containers that the cluster is to have"),
+            new(ContainerOptions.Secrets.Name, ContainerOptions.Secrets.Value, "Has the file join-key"),
+            ContainerOptions.Port, .. ClusterSettings.Flags, BeforeUpdate, Wait,
+        ], Run)
+    { Example = "--peers hexad-0,hexad-1,hexad-2 --secrets /run/secrets", IsForContainers = true };
+
+    // The variables of this process must not add to what another has sent.
+    private static MachineCommand WithoutVariables => Command with { IsForContainers = false, Body = ApplyGiven };
+
+    /// <summary>Applies exactly these arguments on the machine of a verb.</summary>
+    public static (int ExitCode, string Output) Capture(CommandLine line, string[] arguments)
+    {
+        using var output = new MemoryStream();
+        var console = new ToolConsole(Stream.Null, output, output);
+        int exitCode = WithoutVariables.Run([.. arguments, $"--dir={line.Directory.Root}"], console);
+        console.Flush();
+        return (exitCode, Encoding.UTF8.GetString(output.ToArray()));
+    }
+
+    /// <summary>The settings with which a container has started.</summary>
+    public static ClusterSettings SettingsOf(ContainerSettings container, CommandLine line) =>
+        new(new CommandLine(WithoutVariables, container.ClusterArguments, line.Console));
+
+    private static int Run(CommandLine line)
+    {
+        if (!Files.FolderExists(new ContainerFolder(line.Directory).Root) && !line.Directory.Exists) return AskMember(line);
+        ContainerSettings container = ContainerSettings.Of(line.Machine) ?? throw NoContainer();
+        bool IsGiven(string argument) => line.Has(argument.Split('=')[0]);
+        ClusterSettings.Run(line, WithoutVariables,
+        [
+            $"{ContainerOptions.Peers.Name}={ContainerOptions.SourceOfPeers(line) ?? container.PeerSource}",
+            .. container.ClusterArguments.Where(argument => !IsGiven(argument)),
+            .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate]),
+        ]);
+        return 0;
+    }
+
+    private static MachineException NoContainer() => new("This machine is not run by 'hexad run'. Use 'hexad scale' and the other verbs.");
+
+    private static int ApplyGiven(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        ContainerSettings container = ContainerSettings.Of(machine) ?? throw NoContainer();
+        var settings = new ClusterSettings(line);
+        using NodeSession node = NodeSession.ToCluster(machine);
+        node.RequireCluster();
+        if (line.Value(ContainerOptions.Peers.Name) is { } source)
+        {
+            string[] peers = PeerList.Read(source);
+            KeepOnly(peers, line, node);
+            if (line.Has(BeforeUpdate.Name)) RequireAllButLast(peers, machine, node);
+        }
+
+        foreach (Difference difference in settings.DifferencesIn(node, machine, container.Secrets))
+        {
+            if (line.Has(BeforeUpdate.Name) && !difference.PrecedesUpdate) break;
+            line.Print($"To change: {difference.Text}.");
+            difference.Apply(line);
+        }
+
+        line.Print(line.Has(BeforeUpdate.Name) ? "The containers can be updated." : "The cluster has the given settings.");
+        return 0;
+    }
+
+    private static void KeepOnly(string[] peers, CommandLine line, NodeSession node)
+    {
+        MachineFacts facts = MachineFacts.Of(node.Facts.Read(MachineFacts.Prefix))!;
+        KnownMachine[] leaving = [.. facts.Roster.Members.Where(member => member.Name.Length > 0 && !peers.Contains(member.Name)
+            && facts.Goal.Find(member.Address) is { State: not MachineState.Lost })
+            .OrderByDescending(static member => member.Name, StringComparer.Ordinal)];
+        int stayingCount = facts.Goal.Machines.Count(it => it.Stays && !Array.Exists(leaving, member => member.Address == it.Name));
+        if (leaving.Length > 0 && stayingCount < ClusterGoal.FewestMachines && !facts.Goal.AwaitsMachines)
+        {
+            throw new MachineException($"Only {stayingCount} machines would stay, and a cluster that has had {ClusterGoal.FewestMachines} "
+                + "keeps at least as many. Nothing was changed.");
+        }
+
+        IdleNames.Set(node.Facts, peers, areIdle: false);
+        foreach (KnownMachine member in facts.Roster.Members.Where(member => peers.Contains(member.Name)))
+            if (facts.Goal.Find(member.Address)?.State == MachineState.Draining) Drain(line, member, "--cancel");
+        foreach (KnownMachine member in leaving) Drain(line, member, Consent.Yes.Name);
+    }
+
+    // A StatefulSet updates its last pod first, and does not look at the others. If only that one is down, the update may be its cure.
+    private static void RequireAllButLast(string[] peers, MachineDirectory machine, NodeSession node)
+    {
+        MachineFacts facts = MachineFacts.Of(node.Facts.Read(MachineFacts.Prefix))!;
+        string[] members = [.. peers.Intersect(facts.Roster.Members.Select(static member => member.Name))];
+        if (members.Length < ClusterGoal.FewestMachines) return;
+        var protocol = new PeerProtocol(() => JoinKey.Of(machine)!, machine.Settings.ServiceAt(machine.Settings.Address).Port);
+        if (Array.Find(protocol.Ask(members[..^1]), static it => it.State != VolumeState.Member) is not { } missing) return;
+        throw new MachineException($"{missing.Sentence} An update would stop a second container. If it must begin nevertheless, "
+            + "leave this check out: helm upgrade --no-hooks");
+    }
+
+    private static void Drain(CommandLine line, KnownMachine member, string option) =>
+        ClusterSettings.Run(line, DrainCommand.Command, member.Address, option);
+
+    private static int AskMember(CommandLine line)
+    {
+        string[] peers = PeerList.Read(ContainerOptions.SourceOfPeers(line)
+            ?? throw MachineException.Usage($"{line.Directory.Root} has no machine. Name the containers with --peers."));
+        var secrets = new MountedSecrets(ContainerOptions.FolderOfSecrets(line));
+        secrets.Require(MountedSecrets.JoinKeyFile, "A command from outside the cluster");
+        _ = new ClusterSettings(line);
+        var protocol = new PeerProtocol(() => JoinKey.In(secrets)!, ContainerOptions.PortIn(line) + MachineSettings.BusOffset);
+        string[] arguments =
+            [$"{ContainerOptions.Peers.Name}={string.Join(',', peers)}", .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate])];
+        long endMs = Ambient.NowMs + (1000L * (line.Number(Wait.Name, 0, int.MaxValue) ?? DefaultWaitSeconds));
+        for (string? printed = null; ; Ambient.Sleep(RetryMs))
+        {
+            (bool isDone, string text) = Attempt(protocol, protocol.Ask(peers), arguments, line.Has(BeforeUpdate.Name));
+            if (text != printed) line.Print(printed = text);
+            if (isDone) return 0;
+            if (Ambient.NowMs >= endMs) throw new MachineException("The settings are not applied. The lines above say why.");
+        }
+    }
+
+    private static (bool IsDone, string Text) Attempt(PeerProtocol protocol, PeerAnswer[] answers, string[] arguments, bool precedesUpdate)
+    {
+        if (Array.Find(answers, static answer => answer.State == VolumeState.Member) is not { } member)
+        {
+            // The update may be what lets the containers start. One with another key may have data, and may have to be drained.
+            bool hasNoCluster = Array.TrueForAll(answers, static answer => answer.State != VolumeState.OtherKey);
+            return (precedesUpdate && hasNoCluster, $"No member answers. {string.Join(' ', answers.Select(static it => it.Sentence))}");
+        }
+
+        try
+        {
+            return protocol.Call(member, PeerProtocol.Apply, arguments) is [var exitCode, var output]
+                ? (exitCode == "0", output.TrimEnd()) : (false, $"{member.Name} has sent an unknown reply.");
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return (false, $"{member.Name}: {e.Message}");
+        }
+    }
+}

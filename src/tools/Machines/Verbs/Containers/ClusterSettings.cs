@@ -1,0 +1,133 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// The options of <c>hexad run</c> that describe the whole cluster. A starting container never overrides the cluster with them:
+/// <c>hexad apply</c> commits them, and <c>hexad status</c> reports those that differ.
+/// </summary>
+internal sealed class ClusterSettings
+{
+    public static readonly Flag NodeMemory = new(ScaleVerb.NodeMemory, "SIZE", "maxmemory (default: 77 % of the container's limit)");
+    public static readonly Flag Backup = new("--backup", "DIRECTORY|URL", "Keeps a continuous backup there, or in s3://BUCKET/PREFIX");
+
+    private static readonly Flag Endpoint = new("--bucket-endpoint", "URL", "The bucket's server, if it is not AWS");
+    private static readonly Flag Region = new("--bucket-region", "NAME", "The bucket's region");
+    private static readonly Flag PlainPort = new("--plain-port", "on|off", "Admits clients without TLS on port 6378");
+
+    private static readonly Flag User =
+        new("--user", "NAME[=ROLE]", "A user, whose password is the secret NAME-password; can be repeated") { IsRepeatable = true };
+
+    public static readonly Flag[] Flags = [NodeMemory, Backup, Endpoint, Region, PlainPort, User];
+
+    private readonly long? _nodeBytes;
+    private readonly string? _endpoint, _region, _plainPort;
+    private readonly (string Name, UserRole Role)[] _users;
+
+    /// <summary>Throws if an option is invalid.</summary>
+    public ClusterSettings(CommandLine line)
+    {
+        _nodeBytes = line.Value(NodeMemory.Name) is { } size ? InitCommand.NodeBytesOf(size) : null;
+        Target = line.Value(Backup.Name) is { } typed ? BackupTarget.Normalize(typed) : null;
+        (_endpoint, _region, _plainPort) = (line.Value(Endpoint.Name), line.Value(Region.Name), line.Value(PlainPort.Name));
+        if (_endpoint is not null && !(Uri.TryCreate(_endpoint, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https"))
+            throw MachineException.Usage($"{Endpoint.Name} needs a URL that begins with https:// or http://.");
+        if (_plainPort is not (null or "on" or "off")) throw MachineException.Usage($"{PlainPort.Name} needs on or off.");
+        _users = [.. line.Values(User.Name).Select(static text => text.Split('=', 2))
+            .Select(static parts => (UserCommand.RequireNewName(parts[0]), UserRole.Find(parts.ElementAtOrDefault(1))))];
+    }
+
+    /// <summary>The place of the backup; null if none is given.</summary>
+    public string? Target { get; }
+
+    public bool HasBucket => Target is not null && S3Store.IsAddress(Target);
+
+    /// <summary>Throws unless each secret that these settings need is there. It gives this process the bucket's login.</summary>
+    public void RequireSecrets(MountedSecrets secrets)
+    {
+        foreach ((string name, _) in _users) PasswordOf(name, secrets);
+        if (!HasBucket) return;
+        // A key that only the volumes have would be lost with them.
+        secrets.Require(MountedSecrets.BackupKeyFile, "A backup in a bucket");
+        KeyRing.Read(secrets.PathOf(MountedSecrets.BackupKeyFile));
+        secrets.ExportBucketLogin();
+        // The member that applies the settings may have started before they had a bucket.
+        if (_endpoint is not null) Ambient.SetVariable("AWS_ENDPOINT_URL", _endpoint);
+        if (_region is not null) Ambient.SetVariable("AWS_REGION", _region);
+        if (BackupTarget.LoginInEnvironment(usesInstanceRole: false).Count > 0) return;
+        throw new MachineException("A backup in a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, as secrets or as variables.");
+    }
+
+    /// <summary>What the cluster has otherwise, in the order in which it is changed.</summary>
+    public IEnumerable<Difference> DifferencesIn(NodeSession node, MachineDirectory machine, MountedSecrets secrets)
+    {
+        long presentBytes = new InfoFields(node.Call("INFO", "memory").Text).Number("maxmemory") ?? 0;
+        if (_nodeBytes is { } bytes && bytes != presentBytes)
+        {
+            yield return new Difference($"maxmemory is {SizeText.Of(presentBytes)}, and not {SizeText.Of(bytes)}",
+                line => Run(line, ScaleVerb.Command, $"{NodeMemory.Name}={bytes}", Consent.Yes.Name))
+            {
+                PrecedesUpdate = bytes < presentBytes,
+            };
+        }
+
+        // The users of a standby follow its source.
+        foreach ((string name, UserRole role) in _users.Where(user => !node.IsStandby()))
+        {
+            string password = PasswordOf(name, secrets);
+            if (UserPasswords.HashesIn(node.Call("ACL", "GETUSER", name)).Contains(UserPasswords.HashOf(password))) continue;
+            yield return new Difference($"the user {name} does not exist, or has another password",
+                line => UserCommand.Provide(line, node, name, role, password));
+        }
+
+        if (_plainPort is not null && ClientView.Read(machine, node).Ports.HasPlain != (_plainPort == "on"))
+        {
+            yield return new Difference($"the port without TLS is not {_plainPort}",
+                line => Run(line, ClientsCommand.Command, $"--{ClientPorts.Plain}={_plainPort}"));
+        }
+
+        if (Target is not null && WhyBackupDiffers(node, machine, secrets) is { } reason)
+        {
+            string[] key = HasBucket ? [$"--key-file={secrets.PathOf(MountedSecrets.BackupKeyFile)}"] : [];
+            yield return new Difference(reason, line => Run(line, BackupCommands.Backup, [Target, .. key, Consent.Yes.Name]));
+        }
+    }
+
+    /// <summary>Runs another verb for the same machine, and throws if that fails.</summary>
+    public static void Run(CommandLine line, MachineCommand verb, params string[] arguments)
+    {
+        if (verb.Body(new CommandLine(verb, [.. arguments, $"--dir={line.Directory.Root}"], line.Console)) != 0)
+            throw new MachineException($"'hexad {verb.Name}' has failed.");
+    }
+
+    private static string PasswordOf(string user, MountedSecrets secrets) =>
+        secrets.Require(MountedSecrets.FileOfUser(user), $"The user {user}");
+
+    private string? WhyBackupDiffers(NodeSession node, MachineDirectory machine, MountedSecrets secrets)
+    {
+        BackupAssignment? backup = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
+        if ((backup?.Target ?? BackupAssignment.Off) != Target) return $"the backup does not go to {Target}";
+        if (backup is { IsOn: true, IsBucket: false } && node.KnownGoal()?.Find(backup.Machine) is not { Stays: true })
+            return "the machine of the backup has left";
+        if (!HasBucket) return null;
+        RequireSecrets(secrets);
+        string keyFile = secrets.PathOf(MountedSecrets.BackupKeyFile);
+        bool hasKey = !Files.ReadLines(keyFile).Except([.. machine.FindSecret(BackupTarget.KeySecret)?.Split('\n') ?? [], ""]).Any();
+        return hasKey && BackupTarget.IsStoredAccess(machine, keyFile: null, usesInstanceRole: false) ? null
+            : "the bucket has another key or login";
+    }
+}
+
+/// <summary>One of the <see cref="ClusterSettings"/> that is not in effect.</summary>
+/// <param name="Text">A clause that says so.</param>
+/// <param name="Apply">Changes the cluster, or throws.</param>
+internal sealed record Difference(string Text, Action<CommandLine> Apply)
+{
+    /// <summary>Whether the cluster must change before its containers do, since these will be smaller.</summary>
+    public bool PrecedesUpdate { get; init; }
+}

@@ -1,0 +1,78 @@
+using System;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Bucket;
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary>Sets the machine of a container up, as <c>create</c> and <c>join</c> do. It prints no secret.</summary>
+internal sealed class FirstSetup(CommandLine line, ContainerOptions options, string address)
+{
+    private const int LookEveryMs = 10_000;
+
+    private (string? Reason, long UntilMs) _lastLook;
+    private bool _hasBackup;
+
+    private MountedSecrets Secrets => options.Settings.Secrets;
+
+    private string? Choice => line.Value(ContainerOptions.ExistingBackup.Name);
+
+    /// <summary>Why no cluster may be formed; null if one may. A backup suggests that a former one has lost all its volumes.</summary>
+    public string? WhyNotNow()
+    {
+        if (options.Cluster.Target is not { } target || Choice == ContainerOptions.Ignore || line.Has(ContainerOptions.StandbyOf.Name))
+            return null;
+        if (Ambient.NowMs >= _lastLook.UntilMs) _lastLook = (Look(target), Ambient.NowMs + LookEveryMs);
+        return _lastLook.Reason;
+    }
+
+    public void Form()
+    {
+        if (line.Has("--cache") && options.Cluster.Target is not (null or BackupAssignment.Off))
+            throw new MachineException("A cache keeps no log of changes, which a backup needs.");
+        string[] source = !_hasBackup ? line.ArgumentsOf(ContainerOptions.StandbyOf)
+            : options.Cluster.HasBucket
+                ? [$"{RebuildSource.FromBackup}={options.Cluster.Target}", $"--key-file={Secrets.PathOf(MountedSecrets.BackupKeyFile)}"]
+                : [$"{RebuildSource.FromBackup}={options.Cluster.Target}"];
+        string[] arguments =
+        [
+            .. options.OwnArguments(address), .. source,
+            .. line.ArgumentsOf([.. ContainerOptions.OfNewCluster, ClusterSettings.NodeMemory]),
+        ];
+        var create = new CommandLine(RunCommand.VerbWith(InitCommand.CreateFlags), arguments, line.Console);
+        new InitCommand(create, Preset.Create) { Password = Secrets.Password }.SetUp();
+    }
+
+    public void Join(string token)
+    {
+        MachineCommand verb = RunCommand.VerbWith(JoinCommand.Flags) with { Argument = "TOKEN" };
+        var join = new CommandLine(verb, [token, .. options.OwnArguments(address), Consent.Yes.Name], line.Console);
+        new JoinCommand(join) { ChecksPortsOfOthers = false }.SetUp();
+    }
+
+    private string? Look(string target)
+    {
+        if (target == BackupAssignment.Off) return null;
+        if (!options.Cluster.HasBucket) BackupTarget.CheckFolder(line.Directory, target);
+        try
+        {
+            _hasBackup = options.Cluster.HasBucket ? HasBackupInBucket(target) : new HistoryFolder(target).Exists;
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return $"No cluster is formed until it is known whether {target} has a backup: {e.Message}";
+        }
+
+        string flag = ContainerOptions.ExistingBackup.Name;
+        return !_hasBackup || Choice == ContainerOptions.Restore ? null
+            : $"All volumes are empty, but {target} has a backup. To restore it, start this container with {flag} "
+                + $"{ContainerOptions.Restore}. To begin without data, use {flag} {ContainerOptions.Ignore}.";
+    }
+
+    private static bool HasBackupInBucket(string target)
+    {
+        using IObjectStore store = S3Store.Open(target, Ambient.Variable, false);
+        return BucketCopy.IdsIn(store).Any();
+    }
+}

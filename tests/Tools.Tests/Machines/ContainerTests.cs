@@ -1,0 +1,290 @@
+using System;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+using Hexad.Life;
+using Xunit;
+using Hardware = Hexad.Simulator.Virtual.Machine;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary><c>hexad run</c> under a platform that changes addresses and loses volumes.</summary>
+[Trait("length", "long")]
+public sealed class ContainerTests
+{
+    private const string Bucket = "s3://backups/shop";
+
+    [Fact]
+    public void Three_admit_clients_only_together_and_no_log_has_a_secret() => Play(3, static pods =>
+    {
+        pods.Deployment.Secrets["password"] = "a \"quoted\" #word";
+        pods.Start(0);
+        pods.Start(1);
+        pods.AwaitLog(0, "hexad-2.hexad does not answer");
+        Assert.Equal((200, 503), (pods.Probe(0, "live"), pods.Probe(0)));
+        Assert.Contains("in no cluster yet", pods.Type(1, "status", exitCode: 1));
+        pods.Start(2);
+        pods.AwaitLog(0, "forms a new cluster");
+        pods[2].PowerFailure();
+        Ambient.Sleep(20_000);
+        Assert.Equal((200, 503), (pods.Probe(0, "live"), pods.Probe(0)));
+        Assert.Contains("Connection refused", pods.Type(0, "cli set key 1", exitCode: 1));
+        Assert.Contains("waits for hexad-2.hexad", pods.Type(0, "status", exitCode: 1));
+        pods.StartAll();
+        Assert.Matches("(?s)CONTAINER.*hexad-2.hexad.*on 2 of 3 copies", pods.Type(1, "status --wait"));
+        Assert.Contains("hexad-1.hexad", pods.Type(2, "connect redis-py"));
+        Assert.Contains("hexad-1.hexad+", pods.Type(2, "token"));
+        Assert.Contains("a \"quoted\" #word", pods.Type(2, "connect --show-password"));
+        Assert.DoesNotMatch("quoted|0123456789abc|hexad:[0-9a-f]{8}:", pods.AllLogs);
+    });
+
+    [Fact]
+    public void All_return_at_each_others_addresses_with_stale_names() => Play(3, static pods =>
+    {
+        pods.StartAll();
+        pods.Type(0, "cli -e set key 1");
+        int[] all = [0, 1, 2];
+        foreach (int ordinal in all) pods[ordinal].PowerFailure();
+        pods.Machines.World.World.Move([(pods[0], pods[1].Address), (pods[1], pods[2].Address), (pods[2], "10.2.0.9")]);
+        pods.Deployment.StaleMs = 30_000;
+        pods.StartAll();
+        pods.Type(2, "status --wait");
+        Assert.Equal("2", pods.Type(1, "cli -e incr key"));
+    });
+
+    [Fact]
+    public void Each_loses_its_volume_and_an_old_one_returns() => Play(3, static pods =>
+    {
+        pods.StartAll();
+        pods.Type(0, "cli -e set key 1");
+        Hardware[] old = Array.ConvertAll([0, 1, 2], ordinal =>
+        {
+            Hardware lost = pods.LoseVolume(ordinal);
+            pods.Start(ordinal);
+            pods.AwaitReady(ordinal);
+            return lost;
+        });
+        Assert.Equal("2", pods.Type(0, "cli -e incr key"));
+        pods.Type(0, "status --wait");
+
+        pods.Machines.World.World.Move([(old[2], "10.2.0.9")]);
+        VirtualTool returned = pods.Deployment.Start(old[2], 2);
+        pods.Machines.World.World.Names.Set("hexad-2.hexad", pods[2].Address);
+        OperationFaults.Until(() => pods.AllLogs.Contains("Stop one of the two"));
+        Assert.Null(returned.ExitCode);
+        pods.Type(0, "status");
+    });
+
+    [Fact]
+    public void After_the_loss_of_two_volumes_only_recover_goes_on() => Play(3, static pods =>
+    {
+        pods.StartAll();
+        pods.Type(0, "cli -e set key 1");
+        Ambient.Sleep(2000);
+        pods.LoseVolume(0);
+        pods.LoseVolume(1);
+        pods.Start(0);
+        pods.Start(1);
+        pods.AwaitLog(0, "hexad recover");
+        pods.Type(2, "recover --catch-up --yes");
+        pods.AwaitReady(0, 1, 2);
+        pods.Type(0, "status --wait");
+        Assert.Equal("2", pods.Type(0, "cli -e incr key"));
+    });
+
+    [Fact]
+    public void One_grows_to_three_and_five_and_shrinks_to_three() => Play(1, static pods =>
+    {
+        GiveBucket(pods);
+        pods.StartAll();
+        pods.Type(0, "cli -e set key 1");
+        Assert.Contains(Bucket, AwaitStatus(pods));
+        pods.Deployment.Size = 3;
+        pods.Start(1);
+        pods.AwaitLog(1, "does not have hexad-1.hexad yet");
+        pods.StartAll();
+        pods.Deployment.Size = 5;
+        pods.StartAll();
+        pods.Type(4, "status --wait");
+
+        pods.Deployment.Size = 2;
+        Assert.Contains("keeps at least as many", Hook(pods, 1, "--wait", "0"));
+        pods.Deployment.Size = 3;
+        Hook(pods, 0, "--before-update");
+        pods.AwaitLog(4, "stays idle");
+        Assert.DoesNotMatch("hexad-3.hexad\n", pods.Type(0, "status --wait"));
+        pods.Deployment.Size = 4;
+        Hook(pods, 0, "--before-update");
+        pods.StartAll();
+        Assert.Matches($"(?s)hexad-3.hexad.*{Bucket}", pods.Type(3, "status --wait"));
+        Assert.Equal("2", pods.Type(3, "cli -e --user default --pass first --no-auth-warning incr key"));
+    });
+
+    [Fact]
+    public void A_new_cluster_waits_for_a_choice_if_its_bucket_has_a_backup() => Play(1, static pods =>
+    {
+        GiveBucket(pods);
+        pods.StartAll();
+        pods.Type(0, "cli -e set key 1");
+        AwaitStatus(pods);
+        Ambient.Sleep(20_000);
+        pods.LoseVolume(0);
+        pods.Start(0);
+        pods.AwaitLog(0, "--existing-backup restore");
+        pods.Stop(0);
+        pods.Deployment.Options.AddRange(["--existing-backup", "restore"]);
+        pods.StartAll();
+        Assert.Equal("2", pods.Type(0, "cli -e incr key"));
+        Assert.Contains($"Backup:   {Bucket}", AwaitStatus(pods));
+    });
+
+    [Fact]
+    public void Changed_settings_are_reported_and_only_apply_commits_them() => Play(3, static pods =>
+    {
+        pods.Deployment.Secrets["shop-password"] = "for the shop";
+        pods.Deployment.Options.AddRange(["--user", "shop", "--node-memory", "1gb"]);
+        pods.StartAll();
+        OperationFaults.Until(() => pods.Type(2, "cli acl users").Contains("shop"));
+        pods.Deployment.Options.AddRange(["--node-memory", "2gb", "--plain-port", "on"]);
+        pods.Stop(1);
+        pods.StartAll();
+        Assert.Matches("(?s)maxmemory is 1.*not 2.*hexad apply.*without TLS is not on", pods.Type(1, "status --wait"));
+        Assert.Contains("can be updated", Hook(pods, 0, "--before-update", "--node-memory", "2gb"));
+        Assert.Contains("maxmemory is 1", pods.Type(1, "status --wait"));
+        pods.Type(1, "apply");
+        Assert.DoesNotContain("Unlike", pods.Type(1, "status --wait"));
+        Hook(pods, 0, "--before-update", "--node-memory", "512mb");
+        Assert.Contains($"{512 << 20}", pods.Type(0, "cli config get maxmemory"));
+    });
+
+    [Fact]
+    public void A_changed_secret_starts_nothing_and_a_former_one_does_not_return() => Play(3, static pods =>
+    {
+        pods.StartAll();
+        Ambient.Sleep(15_000);
+        Assert.Contains("the present value", pods.Type(0, "rotate password", exitCode: 1));
+        ChangeSecrets(pods, "second", "a-second-key-0123456789");
+        Assert.Matches("(?s)hexad rotate password.*hexad rotate join-key", pods.Type(0, "status", exitCode: 1));
+        pods.LoseVolume(2);
+        pods.Start(2);
+        pods.AwaitLog(2, "has another join key");
+        pods.Type(1, "rotate join-key");
+        pods.AwaitReady(2);
+        foreach (string command in (string[])["rotate password", "rotate password --finish", "status --wait"]) pods.Type(0, command);
+        Assert.Equal("PONG", pods.Type(2, "cli -e --user default --pass second --no-auth-warning ping"));
+
+        ChangeSecrets(pods, "first", "hexad-0123456789abcdefghij");
+        Assert.Contains("a former value", pods.Type(0, "rotate password", exitCode: 1));
+        Assert.Contains("a former value", pods.Type(2, "rotate join-key", exitCode: 1));
+    });
+
+    [Fact]
+    public void A_theft_revokes_the_join_key() => Play(3, static pods =>
+    {
+        pods.StartAll();
+        Ambient.Sleep(15_000);
+        pods.LoseVolume(2);
+        string code = pods.Type(0, "rotate --stolen hexad-2", exitCode: 1).Split("--confirm ")[1].Split()[0].TrimEnd('\'', '.');
+        Assert.Contains("rotate join-key", pods.Type(0, $"rotate --stolen hexad-2 --confirm {code}"));
+        pods.Start(2);
+        pods.AwaitLog(2, "has another join key");
+        Assert.Contains("a former value", pods.Type(0, "rotate join-key", exitCode: 1));
+        ChangeSecrets(pods, Encoding.UTF8.GetString(pods[0].Disk.Peek("/data/secrets/password")!).Trim(), "a-second-key-0123456789");
+        pods.Type(0, "rotate join-key");
+        pods.AwaitReady(2);
+        pods.Type(2, "status --wait");
+    });
+
+    [Fact]
+    public void Only_a_stop_ends_the_container_and_it_turns_unready_first() => Play(3, static pods =>
+    {
+        pods.StartAll();
+        VirtualTool first = pods.Deployment.ProcessOn(pods[0])!;
+        pods.Type(0, "service restart");
+        Assert.Contains("at each start", pods.Type(0, "address 10.1.0.1", exitCode: 1));
+        pods.Type(0, "service start");
+        Assert.Null(first.ExitCode);
+        pods.AwaitReady(0);
+        first.Terminate();
+        Ambient.Sleep(1000);
+        Assert.Equal((503, "OK"), (pods.Probe(0), pods.Type(0, "cli -e set key 1")));
+        SimulatedMachines.AssertExit(0, first);
+        Assert.Contains("Start its container, hexad-0.hexad", pods.Type(1, "status", exitCode: 1));
+        pods.Stop(1);
+        Assert.Contains("Warning: ", pods.Log(1).Split("Stopping in")[1]);
+        VirtualTool last = pods.Deployment.ProcessOn(pods[2])!;
+        pods.Type(2, "service stop");
+        SimulatedMachines.AssertExit(0, last);
+    });
+
+    [Fact]
+    public void Status_reports_containers_that_share_a_computer() => Play(3, static pods =>
+    {
+        pods.Deployment.Options.AddRange(["--runs-on", "worker-1"]);
+        pods.StartAll();
+        Assert.Contains("The loss of machine worker-1", pods.Type(0, "status --wait 10", exitCode: 1));
+    });
+
+    [Theory]
+    [InlineData("--peers a,b --secrets /run/secrets --name c", "lacks c")]
+    [InlineData("--peers a,b --name a", "needs --secrets")]
+    [InlineData("--peers a,b:6379 --name a", "without ports")]
+    [InlineData("--peers a,A --name a", "a twice")]
+    [InlineData("--peers /no/file", "no file")]
+    [InlineData("--secrets /no/folder", "no directory")]
+    [InlineData("--secrets /short", "at least 20 characters")]
+    [InlineData("--secrets /run/secrets --user shop", "shop-password is missing")]
+    [InlineData("--secrets /run/secrets --backup s3://backups/shop", "backup.key is missing")]
+    [InlineData("--backup /data/backup", "must be outside")]
+    [InlineData("--node-memory 100gb", "too small")]
+    [InlineData("--address 10.9.9.9", "not an address")]
+    [InlineData("--existing-backup yes", "restore or ignore")]
+    [InlineData("--dir /redis", "hexad import")]
+    public void A_wrong_option_is_named_and_changes_nothing(string options, string message) => Play(1, pods =>
+    {
+        pods.Deployment.Mount(pods[0]);
+        foreach (string file in (string[])["/short/join-key", "/redis/dump.rdb"])
+        {
+            pods[0].Disk.MakeFolder(file[..file.LastIndexOf('/')]);
+            pods[0].Disk.Place(file, "short"u8);
+        }
+
+        Assert.Contains(message, pods.Type(0, $"run {options}", exitCode: 1));
+        Assert.Empty(pods[0].Disk.List("/data").Concat(pods[0].Disk.ListFolders("/data")).Concat(pods[0].Disk.ListFolders("/redis")));
+    });
+
+    [Fact]
+    public void A_wrong_variable_is_named_and_that_of_a_service_is_ignored() => Play(1, static pods =>
+    {
+        Ambient.SetVariable("HEXAD_PORT", "tcp://10.96.0.1:6379");
+        Ambient.SetVariable("HEXAD_CACHE", "maybe");
+        Assert.Contains("HEXAD_CACHE needs yes or no", pods.Type(0, "run", exitCode: 1));
+        Ambient.SetVariable("HEXAD_CACHE", "true");
+        pods.Machines.Begin(1, "run");
+        pods.AwaitReady(0);
+        Assert.Contains("allkeys-lru", pods.Type(0, "cli config get maxmemory-policy"));
+    });
+
+    private static void Play(int size, Action<SimulatedContainers> story) =>
+        SimulatedMachines.Play(machines => story(new SimulatedContainers(machines, size)));
+
+    private static string Hook(SimulatedContainers pods, int exitCode, params string[] options) =>
+        SimulatedMachines.AssertExit(exitCode, pods.Deployment.StartHook(options));
+
+    private static string AwaitStatus(SimulatedContainers pods) => pods.Type(0, "status --wait");
+
+    private static void GiveBucket(SimulatedContainers pods)
+    {
+        pods.Machines.World.Buckets.Create("backups", "operator");
+        pods.Deployment.Secrets["AWS_ACCESS_KEY_ID"] = "operator";
+        pods.Deployment.Secrets["AWS_SECRET_ACCESS_KEY"] = "secret";
+        pods.Deployment.Secrets["backup.key"] = new string('a', 64);
+        pods.Deployment.Options.AddRange(["--backup", Bucket]);
+    }
+
+    private static void ChangeSecrets(SimulatedContainers pods, string password, string joinKey)
+    {
+        (pods.Deployment.Secrets["password"], pods.Deployment.Secrets["join-key"]) = (password, joinKey);
+        for (int ordinal = 0; ordinal < pods.Deployment.Size; ordinal++) pods.Deployment.Mount(pods[ordinal]);
+    }
+}
