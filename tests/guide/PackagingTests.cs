@@ -43,7 +43,7 @@ public sealed class PackagingTests
         JsonNode manifest = JsonNode.Parse(File.ReadAllText(Path.Combine(folder, "manifest.json")))![0]!;
         Assert.Equal("hexad:latest", (string?)manifest["RepoTags"]![0]);
         string config = File.ReadAllText(Path.Combine(folder, (string)manifest["Config"]!));
-        Assert.Equal("/usr/bin/hexad", (string?)JsonNode.Parse(config)!["config"]!["Entrypoint"]![0]);
+        Assert.Equal(ImageRoot.Entrypoint, (string?)JsonNode.Parse(config)!["config"]!["Entrypoint"]![0]);
         Assert.True(File.Exists(Path.Combine(folder, (string)manifest["Layers"]![0]!)));
         Directory.Delete(folder, recursive: true);
     }

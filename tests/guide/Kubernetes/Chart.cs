@@ -17,6 +17,8 @@ internal static class Chart
 
     public static string Folder { get; } = SourceTree.PathTo("packaging/kubernetes/chart");
 
+    public static string DurableFolder { get; } = SourceTree.PathTo("packaging/kubernetes/durable-hexad");
+
     public static string Manifests { get; } = SourceTree.PathTo("packaging/kubernetes/hexad.yaml");
 
     /// <summary>The manifests of the last release without the chart.</summary>

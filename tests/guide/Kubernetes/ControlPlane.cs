@@ -66,8 +66,8 @@ internal sealed class ControlPlane
     public Outcome Run(string program, string[] arguments, string input = "")
     {
         if (_programs.Exists(static started => started.Process.HasExited)) throw new InvalidOperationException(Logs());
-        return Shell.Run("env", ["-i", $"HOME={State}", $"KUBECONFIG={Kubeconfig}", program == "helm" ? Chart.Program : PathOf(program),
-            .. arguments], input, limitMs: 1_000_000);
+        return Shell.Run("env", ["-i", "PATH=/usr/bin", $"HOME={State}", $"KUBECONFIG={Kubeconfig}",
+            program == "helm" ? Chart.Program : PathOf(program), .. arguments], input, limitMs: 1_000_000);
     }
 
     private static string Resolver(string address, int cacheSeconds) => $$"""

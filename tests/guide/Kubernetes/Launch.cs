@@ -26,7 +26,6 @@ internal sealed partial class Launch
     public Launch(ICoreV1Operations core, V1Pod pod, V1Container container, string resolver)
     {
         (_core, _pod) = (core, pod);
-        // The image has one program, and no shell.
         Assert.Null(container.Command);
         Assert.Null(container.Lifecycle);
         Program = Path.GetFullPath((container.Image == "hexad:0.3.0" ? Environment.GetEnvironmentVariable("HEXAD_OLD_BINARY") : null)
@@ -44,10 +43,15 @@ internal sealed partial class Launch
         string scratch = Directory.CreateDirectory($"/run/pods/{pod.Uid()}/{container.Name}").FullName;
         File.WriteAllText($"{scratch}/resolv.conf", PodNetwork.Resolver(resolver, pod.Namespace()));
         Mounts.Add(($"{scratch}/resolv.conf", "/etc/resolv.conf"));
+        // The limit is only shown, and not enforced.
+        File.WriteAllText($"{Directory.CreateDirectory($"{scratch}/cgroup")}/memory.max", $"{MemoryBytesOf(container)}");
+        Mounts.Add(($"{scratch}/cgroup", "/sys/fs/cgroup"));
         foreach (V1VolumeMount mount in container.VolumeMounts ?? [])
         {
             V1Volume volume = pod.Spec.Volumes.Single(volume => volume.Name == mount.Name);
-            string folder = volume.PersistentVolumeClaim is { } claim ? Claimed(claim.ClaimName) : Fill($"{scratch}/{mount.Name}", volume);
+            string folder = volume.PersistentVolumeClaim is { } claim ? Claimed(claim.ClaimName) : Fill(volume);
+            if (mount.SubPath is { } part && !Directory.Exists(folder = $"{folder}/{part}"))
+                OpenToGroup(Directory.CreateDirectory(folder).FullName);
             Mounts.Add((folder, mount.MountPath));
         }
     }
@@ -59,9 +63,30 @@ internal sealed partial class Launch
 
     public Dictionary<string, string> Variables { get; } = [];
 
+    public IEnumerable<string> Assignments => Variables.Select(static variable => $"{variable.Key}={variable.Value}");
+
     public string[] Arguments { get; }
 
     public List<(string Source, string Path)> Mounts { get; } = [];
+
+    /// <summary>Brings the files of Secrets and ConfigMaps up to date.</summary>
+    public void Refresh()
+    {
+        foreach (V1Volume volume in _pod.Spec.Volumes?.Where(static it => it.Secret is not null || it.ConfigMap is not null) ?? [])
+        {
+            try
+            {
+                Fill(volume);
+            }
+            catch (HttpOperationException fault) when (fault.Response.StatusCode == HttpStatusCode.NotFound)
+            {
+                // A kubelet leaves the files of an object that was deleted.
+            }
+        }
+    }
+
+    private static long MemoryBytesOf(V1Container container) =>
+        container.Resources?.Limits?.TryGetValue("memory", out ResourceQuantity? limit) == true ? limit.ToInt64() : MachineBytes;
 
     private string? ValueOf(V1EnvVar variable, V1Container container) => variable.ValueFrom switch
     {
@@ -69,8 +94,7 @@ internal sealed partial class Launch
         { FieldRef: { } field } => Field(field.FieldPath),
         { SecretKeyRef: { } key } => Secret(key.Name)[key.Key],
         { ConfigMapKeyRef: { Optional: true } key } => Map(key.Name, isOptional: true).GetValueOrDefault(key.Key),
-        { ResourceFieldRef.Resource: "limits.memory" } =>
-            $"{(container.Resources.Limits?.TryGetValue("memory", out ResourceQuantity? limit) == true ? limit.ToInt64() : MachineBytes)}",
+        { ResourceFieldRef.Resource: "limits.memory" } => $"{MemoryBytesOf(container)}",
         _ => throw new NotSupportedException(variable.Name),
     };
 
@@ -85,18 +109,29 @@ internal sealed partial class Launch
         _ => throw new NotSupportedException(path),
     };
 
-    /// <summary>All users may write the folder, as <c>fsGroup</c> allows it to the pod.</summary>
+    /// <summary>It is like a new file system that <c>fsGroup</c> has opened to the pod.</summary>
     private string Claimed(string claim)
     {
         string volume = _core.ReadNamespacedPersistentVolumeClaim(claim, _pod.Namespace()).Spec.VolumeName;
-        string folder = Directory.CreateDirectory(_core.ReadPersistentVolume(volume).Spec.HostPath.Path).FullName;
-        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111);
+        string folder = _core.ReadPersistentVolume(volume).Spec.HostPath.Path;
+        if (Directory.Exists(folder)) return folder;
+        Directory.CreateDirectory($"{folder}/lost+found");
+        OpenToGroup(folder);
         return folder;
     }
 
-    private string Fill(string folder, V1Volume volume)
+    private void OpenToGroup(string folder) => Assert.Equal(0,
+        Shell.Run("sh", ["-ec", $"chgrp -R {_pod.Spec.SecurityContext.FsGroup} '{folder}'; chmod -R 2775 '{folder}'"]).Code);
+
+    private string Fill(V1Volume volume)
     {
-        Directory.CreateDirectory(folder);
+        string folder = Directory.CreateDirectory($"/run/pods/{_pod.Uid()}/volumes/{volume.Name}").FullName;
+        if (volume.EmptyDir is not null)
+        {
+            if (Directory.GetFileSystemEntries(folder).Length == 0) OpenToGroup(folder);
+            return folder;
+        }
+
         IEnumerable<KeyValuePair<string, string>> files = volume switch
         {
             { Secret: { } secret } => Secret(secret.SecretName),
@@ -105,7 +140,14 @@ internal sealed partial class Launch
             { Projected.Sources: { } sources } => sources.SelectMany(Projected),
             _ => throw new NotSupportedException(volume.Name),
         };
-        foreach ((string name, string text) in files) File.WriteAllText(Path.Combine(folder, name), text);
+        foreach ((string name, string text) in files)
+        {
+            string path = Path.Combine(folder, name), draft = $"{folder}.{Guid.NewGuid():N}";
+            if (File.Exists(path) && File.ReadAllText(path) == text) continue;
+            File.WriteAllText(draft, text);
+            File.Move(draft, path, overwrite: true);
+        }
+
         return folder;
     }
 

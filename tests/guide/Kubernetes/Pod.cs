@@ -17,14 +17,16 @@ namespace Hexad.Guide.Kubernetes;
 /// <summary>What a kubelet does for one pod: it runs, probes and stops the containers, and reports the status.</summary>
 internal sealed class Pod
 {
-    private const int LookEveryMs = 100, RetryMs = 1000;
+    private const int LookEveryMs = 100, RetryMs = 1000, RefreshEveryMs = 10_000;
 
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(1) };
 
     private readonly ICoreV1Operations _core;
     private readonly PodNetwork _network;
     private readonly TaskCompletionSource _deleted = new();
-    private int _sandbox;
+    private int _sandbox, _unshare;
+    private Launch? _main;
+    private volatile bool _isKilled;
 
     public Pod(ICoreV1Operations core, PodNetwork network, V1Pod definition, string logs)
     {
@@ -41,7 +43,7 @@ internal sealed class Pod
     public string Address => _network.AddressOf(_sandbox);
 
     /// <summary>The process of its first container.</summary>
-    public int ProcessId { get; private set; }
+    public int ProcessId => ImageRoot.FirstProcessOf(_unshare);
 
     public bool IsDeleted => _deleted.Task.IsCompleted;
 
@@ -51,6 +53,16 @@ internal sealed class Pod
     private V1Container Main => Definition.Spec.Containers[0];
 
     public void Delete() => _deleted.TrySetResult();
+
+    /// <summary>Ends its first container at once. It is started again unless the pod is deleted.</summary>
+    public void Kill()
+    {
+        _isKilled = true;
+        Shell.Signal("KILL", ProcessId);
+    }
+
+    /// <summary>As <c>kubectl exec</c>, with a line for the shell of the image.</summary>
+    public Outcome Exec(string line) => ImageRoot.Exec(ProcessId, _main!.User, [.. _main.Assignments, "sh", "-c", line]);
 
     /// <summary>The status and the text of a page; null if there is no answer.</summary>
     public (HttpStatusCode Status, string Text)? Get(string port, string path, string? authorization = null)
@@ -78,7 +90,7 @@ internal sealed class Pod
             _sandbox = _network.Add();
             Report("Pending", isReady: false);
             bool hasSucceeded = (Definition.Spec.InitContainers ?? []).All(RunWithRestarts) && RunContainers();
-            PodNetwork.Remove(_sandbox);
+            _network.Remove(_sandbox);
             Report(hasSucceeded ? "Succeeded" : "Failed", isReady: false);
             _deleted.Task.Wait();
             var now = new V1DeleteOptions { GracePeriodSeconds = 0, Preconditions = new V1Preconditions { Uid = Definition.Uid() } };
@@ -105,7 +117,8 @@ internal sealed class Pod
             if (TryPrepare(container) is not { } launch) continue;
             int code = Run(container, launch);
             bool isServer = policy == "Always" && Definition.Spec.Containers.Contains(container);
-            if (isServer ? code != 0 || !IsDeleted : policy == "Always" && code != 0 && !IsDeleted)
+            if (_isKilled) _isKilled = false;
+            else if (isServer ? code != 0 || !IsDeleted : policy == "Always" && code != 0 && !IsDeleted)
                 Fault = $"{container.Name} has ended with the code {code}";
             if (IsDeleted || policy == "Never" || (code == 0 && !isServer)) return code == 0;
             if (isServer) Report("Running", isReady: false);
@@ -130,26 +143,32 @@ internal sealed class Pod
     private int Run(V1Container container, Launch launch)
     {
         File.AppendAllText(Log, $"kubelet: {DateTime.UtcNow:T} {container.Name} starts at {Address} on {Definition.Spec.NodeName}\n");
-        using Process process = PodNetwork.Start(_sandbox, launch, Log);
-        if (container == Main) ProcessId = process.Id;
+        using Process process = _network.Start(_sandbox, launch, Log);
+        if (container == Main) (_unshare, _main) = (process.Id, launch);
         if (container == Main) Report("Running", isReady: container.ReadinessProbe is null);
-        Watch(container, process);
+        Watch(container, process, launch);
         // The process may have ended meanwhile, so the signal may fail.
-        if (!process.HasExited) Shell.Run("sh", ["-c", $"kill -TERM {process.Id}"]);
+        if (!process.HasExited) Shell.Run("sh", ["-c", $"kill -TERM $(cat /proc/{process.Id}/task/{process.Id}/children)"]);
         if (!process.WaitForExit(TimeSpan.FromSeconds(Definition.Spec.TerminationGracePeriodSeconds!.Value))) process.Kill();
         process.WaitForExit();
         return process.ExitCode;
     }
 
     /// <summary>Returns when the container has ended, or is to be stopped.</summary>
-    private void Watch(V1Container container, Process process)
+    private void Watch(V1Container container, Process process, Launch launch)
     {
         var clock = Stopwatch.StartNew();
         Prober? Of(V1Probe? probe) => probe is null ? null : new Prober(this, probe, clock);
         Prober? startup = Of(container.StartupProbe), liveness = Of(container.LivenessProbe), readiness = Of(container.ReadinessProbe);
         bool isReady = false;
-        while (!IsDeleted && !process.WaitForExit(LookEveryMs))
+        for (long refreshMs = RefreshEveryMs; !IsDeleted && !process.WaitForExit(LookEveryMs);)
         {
+            if (clock.ElapsedMilliseconds >= refreshMs)
+            {
+                launch.Refresh();
+                refreshMs = clock.ElapsedMilliseconds + RefreshEveryMs;
+            }
+
             if (startup is { Verdict: not true })
             {
                 if (startup.Look() == false) return;

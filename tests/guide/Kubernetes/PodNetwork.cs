@@ -1,37 +1,32 @@
+using System.Collections.Generic;
 using System.Diagnostics;
-using System.IO;
 using System.Linq;
-using System.Runtime.InteropServices;
-using System.Threading;
 using Hexad.Processes;
 using Xunit;
 
 namespace Hexad.Guide.Kubernetes;
 
 /// <summary>
-/// What a container runtime gives to pods: a network namespace on a bridge, an address that no pod has had before, and a root directory in
-/// which only the volumes can be written. Packets to a pod that has ended get no answer. The control plane and the clients are at the hub.
+/// What a container runtime gives to pods: a network namespace on a bridge, an address, and the files of the image, of which only the
+/// volumes can be written. Packets to a pod that has ended get no answer. The control plane and the clients are at the hub.
 /// </summary>
 internal sealed class PodNetwork
 {
-    private const string Root = "/run/root";
-
-    private readonly bool _usesIpv6;
+    private readonly bool _usesIpv6, _reusesAddresses;
+    private readonly ImageRoot _image;
+    private readonly Queue<int> _freed = [];
     private int _last = 1;
 
-    public PodNetwork(bool usesIpv6)
+    /// <param name="usesIpv6">In place of IPv4.</param>
+    /// <param name="reusesAddresses">Whether a pod gets the address that another has had, if there is one.</param>
+    public PodNetwork(bool usesIpv6, bool reusesAddresses)
     {
-        _usesIpv6 = usesIpv6;
+        (_usesIpv6, _reusesAddresses) = (usesIpv6, reusesAddresses);
+        Run("mount -t tmpfs -o mode=755 none /run");
+        _image = new ImageRoot("/run/root");
         Run($"""
-            mount -t tmpfs -o mode=755 none /run
-            mkdir -p {Root}/etc {Root}/app {Root}/dotnet {Root}/data
-            for folder in usr bin lib lib64 proc dev; do
-              if [ -d /$folder ]; then mkdir {Root}/$folder; mount --rbind /$folder {Root}/$folder; fi
-            done
-            mount --bind "$0" {Root}/dotnet
-            echo 'hosts: dns' >{Root}/etc/nsswitch.conf
-            touch {Root}/etc/resolv.conf
-            echo "$1" >/run/resolv.conf
+            chmod 755 {_image.Folder}/tmp {_image.Folder}/data
+            echo "$0" >/run/resolv.conf
             if [ -e /etc/resolv.conf ]; then mount --bind /run/resolv.conf /etc/resolv.conf; else
               mkdir -p "$(dirname "$(readlink -m /etc/resolv.conf)")"; cp /run/resolv.conf "$(readlink -m /etc/resolv.conf | grep ^/run/)"
             fi
@@ -41,7 +36,7 @@ internal sealed class PodNetwork
             ip link set hub up
             ip route add {Services} dev hub
             ip netns add first
-            """, Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../..")), Resolver("127.0.0.1", "clients"));
+            """, Resolver("127.0.0.1", "clients"));
     }
 
     /// <summary>The address of the bridge.</summary>
@@ -54,30 +49,31 @@ internal sealed class PodNetwork
     public static string Resolver(string server, string space) =>
         $"nameserver {server}\nsearch {space}.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n";
 
-    public static void Remove(int sandbox) => Run($"ip link delete pod{sandbox}; ip netns delete pod{sandbox}");
-
-    /// <summary>Starts the program of an image.</summary>
-    public static Process Start(int sandbox, Launch launch, string log)
+    public void Remove(int sandbox)
     {
-        string mounts = string.Join('\n', launch.Mounts.Select(static mount =>
-            $"[ -e '{Root}{mount.Path}' ] || mkdir -p '{Root}{mount.Path}'; mount --bind '{mount.Source}' '{Root}{mount.Path}'"));
-        return Shell.Start("nsenter", [$"--net=/run/netns/pod{sandbox}", "unshare", "--mount", "sh", "-ec", $"""
-            exec >>"$0" 2>&1
-            mount --bind '{Path.GetDirectoryName(launch.Program)}' {Root}/app
-            {mounts}
-            exec chroot --userspec={launch.User} {Root} /usr/bin/env -i -C /data DOTNET_ROOT=/dotnet "$@"
-            """, log, .. launch.Variables.Select(static variable => $"{variable.Key}={variable.Value}"),
-            $"/app/{Path.GetFileName(launch.Program)}", .. launch.Arguments]);
+        Run($"ip link delete pod{sandbox}; ip netns delete pod{sandbox}");
+        lock (_freed) _freed.Enqueue(sandbox);
+    }
+
+    /// <summary>Starts the first process of a container, as the child of the result.</summary>
+    public Process Start(int sandbox, Launch launch, string log)
+    {
+        string root = _image.Folder, mounts = string.Join('\n', launch.Mounts.Select(mount =>
+            $"[ -e '{root}{mount.Path}' ] || mkdir -p '{root}{mount.Path}'; mount --bind '{mount.Source}' '{root}{mount.Path}'"));
+        return Shell.Start("nsenter", [$"--net=/run/netns/pod{sandbox}", "unshare", .. _image.Start(launch.Program,
+            $"exec >>'{log}' 2>&1\n{mounts}", launch.User, [.. launch.Assignments, ImageRoot.Entrypoint, .. launch.Arguments])]);
     }
 
     /// <summary>Makes the network namespace of a pod, and returns its number.</summary>
     public int Add()
     {
-        int sandbox = Interlocked.Increment(ref _last);
+        int sandbox;
+        // The latest that was freed is probably that of the same pod.
+        lock (_freed) sandbox = _reusesAddresses && _freed.Count > 1 ? _freed.Dequeue() : ++_last;
         Run($"""
             ip -batch - <<END
             netns add pod{sandbox}
-            link add name pod{sandbox} type veth peer name eth0 netns pod{sandbox}
+            link add name pod{sandbox} type veth peer name eth0 address 02:00:00:01:{sandbox / 256:x2}:{sandbox % 256:x2} netns pod{sandbox}
             link set pod{sandbox} master hub up
             END
             nsenter --net=/run/netns/pod{sandbox} ip -batch - <<END

@@ -22,7 +22,7 @@ internal sealed class Site
         Assert.True(Environment.ProcessId == 1 && NetworkInterface.GetAllNetworkInterfaces().Length == 1, "A site needs new namespaces");
         string[] settings = Environment.GetEnvironmentVariable(Variable)!.Split(',');
         (Version, DnsCacheSeconds, Folder) = (settings[0], CNumber.Int32(settings[2]), Directory.CreateDirectory(settings[3]).FullName);
-        Network = new PodNetwork(usesIpv6: settings[1] == "ipv6");
+        Network = new PodNetwork(usesIpv6: settings[1] == "ipv6", reusesAddresses: settings[1] == "reused");
         Plane = new ControlPlane(Version, Network, DnsCacheSeconds, Folder);
         Kubelet = new Kubelet(Plane.Client, Network, Folder);
     }

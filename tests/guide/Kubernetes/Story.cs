@@ -15,10 +15,12 @@ namespace Hexad.Guide.Kubernetes;
 internal sealed class Story
 {
     private readonly List<string> _values;
+    private readonly string _chart;
     private Writers? _writers;
     private long _longestMs;
 
-    private Story(Tenant tenant) => (Tenant, _values) = (tenant, [$"dnsCacheSeconds={tenant.Site.DnsCacheSeconds}"]);
+    private Story(Tenant tenant, string chart) =>
+        (Tenant, _chart, _values) = (tenant, chart, chart == Chart.Folder ? [$"dnsCacheSeconds={tenant.Site.DnsCacheSeconds}"] : []);
 
     public Tenant Tenant { get; }
 
@@ -30,9 +32,11 @@ internal sealed class Story
     public Credentials Client { get; set; } = Credentials.None;
 
     /// <summary>Runs a story in a namespace with this name, and reads back what the clients have written.</summary>
-    public static void Run(string name, Action<Story> steps)
+    public static void Run(string name, Action<Story> steps) => Run(name, Chart.Folder, steps);
+
+    public static void Run(string name, string chart, Action<Story> steps)
     {
-        var story = new Story(new Tenant(Site.Shared, name));
+        var story = new Story(new Tenant(Site.Shared, name), chart);
         try
         {
             steps(story);
@@ -71,7 +75,7 @@ internal sealed class Story
     }
 
     /// <summary>Runs <c>helm upgrade --install</c> with all values so far, and these for once. It waits only for the hooks.</summary>
-    public Outcome Submit(params string[] values) => Tenant.Helm(["upgrade", "--install", "hexad", Chart.Folder, "--timeout=15m",
+    public Outcome Submit(params string[] values) => Tenant.Helm(["upgrade", "--install", "hexad", _chart, "--timeout=15m",
         .. _values.Concat(values).Select(static value => $"--set={value}")]);
 
     /// <summary>Runs an upgrade that has to fail in a hook, whose log has the reason.</summary>
@@ -84,10 +88,21 @@ internal sealed class Story
     /// <summary>Installs or upgrades the release with more values, waits for the result, and checks the shape of the cluster.</summary>
     public void Upgrade(string what, int shards, int replicas, params string[] values)
     {
-        _values.AddRange([$"shards={shards}", $"replicas={replicas}", .. values]);
-        Step(what, () => Complete(Submit()));
+        Step(what, () => Change([$"shards={shards}", $"replicas={replicas}", .. values]));
         AssertShape(shards, replicas);
     }
+
+    /// <summary>Installs or upgrades the release with more values, and waits for the result.</summary>
+    public void Change(params string[] values)
+    {
+        _values.AddRange(values);
+        Complete(Submit());
+    }
+
+    /// <summary>Returns once each client has had a write acknowledged since the call.</summary>
+    public void AwaitWrites() => _writers!.AwaitWrites();
+
+    public void WithoutClients(Action action) => _writers!.Hold(action);
 
     /// <summary>Waits for the result of a command of Helm, which has to have succeeded.</summary>
     public void Complete(Outcome helm)
@@ -109,7 +124,7 @@ internal sealed class Story
         }
 
         Print(report);
-        _writers ??= new Writers(new Endpoint($"hexad-client.{Tenant.Name}.svc", 6379), Client);
+        _writers ??= new Writers(new Endpoint($"{(_chart == Chart.Folder ? "hexad-client" : "hexad")}.{Tenant.Name}.svc", 6379), Client);
     }
 
     /// <summary>Every node knows all pods and no others, and each shard has its share of the slots, on different machines.</summary>

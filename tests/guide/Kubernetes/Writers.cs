@@ -31,13 +31,33 @@ internal sealed class Writers : IDisposable
         TakeLongestWait();
     }
 
-    /// <summary>Waits for another write of each client. Returns the longest wait since the last call, and the last error in it.</summary>
-    public (long Ms, string Fault) TakeLongestWait()
+    /// <summary>Waits for another write of each client.</summary>
+    public void AwaitWrites()
     {
         int[] before = [.. _writers.Select(static writer => writer.Count)];
         Patience.Until(() => _writers.Zip(before).All(static pair => pair.First.Count > pair.Second), "all clients have written",
             PatienceMs, () => string.Join('\n', _writers.Select(static writer => writer.LastFault)));
+    }
+
+    /// <summary>The same. Returns the longest wait since the last call, and the last error in it.</summary>
+    public (long Ms, string Fault) TakeLongestWait()
+    {
+        AwaitWrites();
         return _writers.Select(static writer => writer.TakeLongest()).ToList().MaxBy(static wait => wait.Ms);
+    }
+
+    /// <summary>No write is sent during the action, and none waits.</summary>
+    public void Hold(Action action)
+    {
+        foreach (Writer writer in _writers) writer.Turn.Enter();
+        try
+        {
+            action();
+        }
+        finally
+        {
+            foreach (Writer writer in _writers) writer.Turn.Exit();
+        }
     }
 
     /// <summary>Stops the clients, and reads every write that was acknowledged.</summary>
@@ -63,6 +83,9 @@ internal sealed class Writers : IDisposable
 
         public int Count => _count;
 
+        /// <summary>Held from the first attempt of a write to its acknowledgement.</summary>
+        public Lock Turn { get; } = new();
+
         public string LastFault { get; private set; } = "";
 
         public (long Ms, string Fault) TakeLongest()
@@ -79,6 +102,7 @@ internal sealed class Writers : IDisposable
         {
             while (!ended.Wait(PauseMs))
             {
+                using Lock.Scope turn = Turn.EnterScope();
                 long start = Stopwatch.GetTimestamp();
                 LastFault = "";
                 while (TryCall("SET", Key(_count), $"{_count}") is null)

@@ -1,0 +1,45 @@
+{{- range $when := list "pre" "post" }}
+---
+{{- if eq $when "pre" }}
+# Drains the pods that the change removes, and waits until an update is safe.
+{{- else }}
+# Gives the cluster the new settings.
+{{- end }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $.Release.Name }}-{{ $when }}-upgrade
+  annotations:
+    helm.sh/hook: {{ $when }}-upgrade,{{ $when }}-rollback
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        {{- merge (dict "app" (printf "%s-apply" $.Release.Name)) (default dict $.Values.podLabels) | toYaml | nindent 8 }}
+    spec:
+      {{- include "durable.pod" $ | nindent 6 }}
+      restartPolicy: Never
+      containers:
+        - name: apply
+          {{- include "durable.container" $ | nindent 10 }}
+          {{- include "durable.smallResources" $ | nindent 10 }}
+          args:
+            - apply
+            - --peers={{ include "durable.peers" $ }}
+            - --wait={{ int $.Values.patienceSeconds }}
+            {{- include "durable.settings" $ | nindent 12 }}
+            {{- if eq $when "pre" }}
+            - --before-update
+            {{- end }}
+          volumeMounts:
+            {{- include "durable.mounts" $ | nindent 12 }}
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        {{- include "durable.volumes" $ | nindent 8 }}
+        - name: tmp
+          emptyDir: {}
+{{- end }}

@@ -1,0 +1,31 @@
+{{- if .Values.serviceMonitor.enabled }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ quote .Release.Name }}
+  labels:
+    {{- merge (dict) (default dict .Values.serviceMonitor.labels) (dict "app" .Release.Name) | toYaml | nindent 4 }}
+spec:
+  selector:
+    matchLabels:
+      app: {{ quote .Release.Name }}
+  endpoints:
+    - port: metrics
+      path: /metrics
+      interval: {{ .Values.serviceMonitor.interval }}
+      basicAuth:
+        username:
+          name: {{ .Release.Name }}-monitor
+          key: username
+        password:
+          name: {{ include "durable.secret" . | quote }}
+          key: monitor-password
+---
+# The Prometheus Operator reads the name of a user from a Secret, too.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ .Release.Name }}-monitor
+stringData:
+  username: monitor
+{{- end }}

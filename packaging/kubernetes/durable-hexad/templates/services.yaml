@@ -1,0 +1,40 @@
+# For clients. Each pod that is ready serves all commands.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ quote .Release.Name }}
+  {{- with .Values.service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  {{- with .Values.service.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  selector:
+    app: {{ quote .Release.Name }}
+  ports:
+    - name: redis
+      port: 6379
+    {{- if or .Values.tls.plainPort (not .Values.tls.required) }}
+    - name: {{ ternary "plain" "tls" .Values.tls.required }}
+      port: 6378
+    {{- end }}
+---
+# Gives each pod its name. Pods look for each other before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-pods
+  labels:
+    app: {{ quote .Release.Name }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app: {{ quote .Release.Name }}
+  ports:
+    - name: metrics
+      port: 9121

@@ -1,0 +1,78 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Processes;
+using k8s.Models;
+using Xunit;
+
+namespace Hexad.Guide.Kubernetes;
+
+/// <summary>What the real helm makes of the chart durable-hexad.</summary>
+public sealed class DurableChartTests
+{
+    private static readonly string[] Everything =
+    [
+        "pods=5", "secret=s", "users.shop=application", "memory=512Mi", "cpu.limit=2", "storage.className=fast", "tls.required=true",
+        "tls.plainPort=true", "tls.secret=t", "tls.privateAuthority=true", "tls.hostNames={redis.example}", "backup.address=s3://b/p",
+        "backup.endpoint=https://s3.example", "backup.region=r", "backup.existing=restore", "standby=true", "service.type=LoadBalancer",
+        "service.annotations.a=b", "service.loadBalancerSourceRanges={10.0.0.0/8}", "serviceMonitor.enabled=true", "podLabels.team=x",
+        "serviceMonitor.labels.release=p", "image.pullSecrets={r}", "podAnnotations.a=b", "nodeSelector.disk=ssd", "priorityClassName=high",
+        "tolerations[0].operator=Exists", "topologySpreadConstraints[0].topologyKey=rack",
+    ];
+
+    [Fact]
+    public void The_chart_passes_the_lint_and_has_the_version_of_the_program()
+    {
+        Outcome outcome = Chart.Helm(["lint", "--strict", Chart.DurableFolder, .. Everything.Select(static value => $"--set={value}")]);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+        string version = typeof(ChartTests).Assembly.GetName().Version!.ToString(3);
+        Assert.Contains($"\nversion: {version}\nappVersion: \"{version}\"\n", File.ReadAllText($"{Chart.DurableFolder}/Chart.yaml"));
+    }
+
+    [Fact]
+    public void The_program_knows_all_arguments_and_the_hooks_have_the_settings_of_the_pods()
+    {
+        List<object> objects = Chart.Parse(Template(Everything).Output);
+        IList<string> ofPod = PodOf(objects).Containers[0].Args;
+        Assert.Contains("--node-memory=319mb", ofPod);
+        Assert.Contains("--user=monitor=monitoring", ofPod);
+        Assert.Single(objects.OfType<ServiceMonitor>());
+        foreach (IList<string> arguments in objects.OfType<V1Job>().Select(static job => job.Spec.Template.Spec.Containers[0].Args).Append(ofPod))
+        {
+            string help = Shell.Run(SourceTree.Hexad, ["help", arguments[0]]).Output;
+            Assert.All(arguments.Skip(1), argument => Assert.Matches($@"\s{argument.Split('=')[0]}\s", help));
+            Assert.All(arguments.Skip(1).Except(ofPod), static argument => Assert.Matches("^--(peers|wait|before-update)", argument));
+        }
+    }
+
+    [Fact]
+    public void Rendering_repeats_itself_and_growing_restarts_no_pod()
+    {
+        Assert.Equal(Template(Everything).Output, Template(Everything).Output);
+        List<object> one = Chart.Parse(Template("pods=1").Output), three = Chart.Parse(Template().Output);
+        Assert.Equivalent(PodOf(one), PodOf(three), strict: true);
+        Assert.Empty(one.OfType<V1PodDisruptionBudget>());
+        Assert.Single(three.OfType<V1PodDisruptionBudget>());
+    }
+
+    [Theory]
+    [InlineData("replicas=3", "replicas")]
+    [InlineData("pods=0", "pods")]
+    [InlineData("memory=1G", "memory")]
+    [InlineData("memory=256Mi", "at least 320Mi")]
+    [InlineData("users.shop=admin", "application")]
+    [InlineData("backup.address=/backups", "address")]
+    [InlineData("backup.address=s3://b/p,cache=true", "cannot have a backup")]
+    [InlineData("tls.plainPort=true", "needs tls.required")]
+    public void Wrong_values_are_named(string value, string text)
+    {
+        Outcome outcome = Template(value);
+        Assert.NotEqual(0, outcome.Code);
+        Assert.Contains(text, outcome.Error);
+    }
+
+    private static V1PodSpec PodOf(List<object> objects) => objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec;
+
+    private static Outcome Template(params string[] values) =>
+        Chart.Helm(["template", "hexad", Chart.DurableFolder, .. values.Select(static value => $"--set={value}")]);
+}

@@ -1,0 +1,186 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
+using System.Net;
+using System.Text;
+using System.Threading.Tasks;
+using Hexad.Client;
+using Hexad.Processes;
+using k8s.Models;
+using Xunit;
+
+namespace Hexad.Guide.Kubernetes;
+
+/// <summary>The chart durable-hexad. scripts/test-kubernetes runs this with reused addresses, and a DNS cache of 30 s.</summary>
+public sealed class DurableStories
+{
+    private static readonly int[] All = [0, 1, 2];
+
+    [Fact(Explicit = true)]
+    public void No_write_is_lost_in_updates_drains_and_the_loss_of_pods_and_volumes() => DurableRelease.Run("days", static release =>
+    {
+        (Story story, Tenant tenant) = (release.Story, release.Tenant);
+        release.Change("install");
+        RunJobs(release);
+        Assert.Equal(3, All.Select(pod => release.Type(pod, "hexad cli -p 6380 config get availability-zone")).Distinct().Count());
+        release.Change("update to more memory", "memory=2Gi");
+        Assert.Contains($"{1536L << 20}", release.Type(1, "hexad cli config get maxmemory"));
+        release.Step("roll back", () => story.Complete(tenant.Helm("rollback", "hexad", "--timeout=15m")));
+        Assert.Contains($"{768L << 20}", release.Type(1, "hexad cli config get maxmemory"));
+        release.Step("drain a host", () => release.Replace([0], () => tenant.Kubectl($"drain {story.Pods[0].Definition.Spec.NodeName}")));
+        release.Step("delete all pods", () => release.Replace(All, () => tenant.Kubectl("delete pod --selector app=hexad")));
+        release.Step("kill all pods", () => release.Replace(All, () => release.Kill(All)));
+        release.Step("each pod loses its volume once the former is ready", () => Array.ForEach(All, pod =>
+        {
+            release.LoseVolumes(pod);
+            tenant.Await(() => story.Pods[pod].Get("metrics", "/health/synced")?.Status == HttpStatusCode.OK, "it is ready");
+        }));
+    });
+
+    [Fact(Explicit = true)]
+    public void One_pod_grows_to_five_and_shrinks_to_three() => DurableRelease.Run("sizes", static release =>
+    {
+        release.Change("install one pod with a backup", ["pods=1", .. release.Backup]);
+        string backup = BackupOf(release);
+        release.Step("evict it", () => release.Replace([0], () =>
+            release.Tenant.Kubectl($"drain {release.Story.Pods[0].Definition.Spec.NodeName}")));
+        release.Change("grow to 2", "pods=2");
+        release.Step("kill the second", () =>
+        {
+            release.Story.Pods[1].Kill();
+            release.Tenant.MakePending(1);
+            release.Story.AwaitWrites();
+            release.Tenant.EndPending(1);
+        });
+        release.Change("grow to 3", "pods=3");
+        Pod first = release.Story.Pods[0];
+        release.Change("grow to 5", "pods=5");
+        release.Story.AssertRefused("hexad-pre-upgrade", "keeps at least as many", "pods=1", "patienceSeconds=30");
+        release.Change("shrink to 3", "pods=3");
+        release.Change("grow to 4, onto an old volume", "pods=4");
+        Assert.Same(first, release.Story.Pods[0]);
+        Assert.Equal(backup, BackupOf(release));
+        release.Type(0, "hexad backup --check --key-file /etc/hexad/secrets/backup.key");
+    });
+
+    [Fact(Explicit = true)]
+    public void Rendered_manifests_are_applied_twice() => DurableRelease.Run("rendered", static release =>
+    {
+        string Apply()
+        {
+            string manifests = release.Tenant.Helm("template", "hexad", Chart.DurableFolder).Output;
+            return release.Tenant.Site.Plane.Run("kubectl", ["diff", "--namespace=rendered", "--filename=-"], manifests) is var difference
+                && release.Tenant.Site.Plane.Run("kubectl", ["apply", "--namespace=rendered", "--filename=-"], manifests).Code == 0
+                ? difference.Output + difference.Error : throw new InvalidOperationException("The manifests are refused");
+        }
+
+        release.Step("apply", () => Assert.NotEmpty(Apply()));
+        Dictionary<int, Pod> pods = release.Story.Pods;
+        release.Step("apply again", () => Assert.Empty(Apply()));
+        Assert.Equal(pods, release.Story.Pods);
+    });
+
+    [Fact(Explicit = true)]
+    public void An_update_with_certificates_and_users_waits_for_a_pending_pod() => DurableRelease.Run("secure", static release =>
+    {
+        (Story story, Tenant tenant) = (release.Story, release.Tenant);
+        using var authority = new Certificates();
+        story.Client = new Credentials("shop", release.Secrets["shop-password"]) { Tls = AddCertificate(tenant, authority) };
+        release.Change("install", "tls.required=true", "tls.secret=certificate", "tls.privateAuthority=true", "users.shop=application",
+            "users.monitor=monitoring");
+        string login = Convert.ToBase64String(Encoding.UTF8.GetBytes($"monitor:{release.Secrets["monitor-password"]}"));
+        Assert.Contains("redis_up 1", story.Pods[1].Get("metrics", "/metrics", $"Basic {login}")?.Text);
+        release.Step("update with one pod Pending", () =>
+        {
+            tenant.MakePending(0);
+            Dictionary<int, Pod> running = story.Pods;
+            Task helm = Task.Run(() => story.Change(["tls.plainPort=true", .. release.Backup]));
+            tenant.Await(() => helm.IsCompleted || tenant.LogOf("hexad-pre-upgrade").Contains("would stop a second"), "the hook waits");
+            Assert.DoesNotContain(running.Values, static pod => pod.IsDeleted);
+            tenant.EndPending(0);
+            helm.Wait();
+        });
+        Assert.Contains("s3://backups/secure", release.Type(2, "hexad status"));
+    });
+
+    [Fact(Explicit = true)]
+    public void The_tasks_of_the_README_work_in_a_pod() => DurableRelease.Run("tasks", static release =>
+    {
+        string hub = release.Tenant.Site.Network.Hub;
+        using Process redis = Shell.Start("redis-server", ["--port", "7001", "--protected-mode", "no", "--save", "", "--dir", "/run"]);
+        release.Story.Change(release.Backup);
+        release.Type(0, $"redis-cli -h {hub} -p 7001 set old 1 && hexad status --wait 300 && hexad import redis://{hub}:7001");
+        release.Type(1, "hexad import --cut-over --yes && hexad cli get old | grep 1");
+        release.Type(2, "hexad status --wait 120 && hexad backup --now && hexad cli flushall && hexad restore --before-flush --merge --yes");
+        release.Step("install, import, and undo a FLUSHALL", () => release.Type(2, "hexad cli get old | grep 1"));
+        Assert.Contains("hexad.tasks.svc", release.Type(0, "hexad connect"));
+        release.Step("other verbs", () =>
+        {
+            release.Type(0, "hexad scale");
+            Assert.Contains("machines", release.Type(0, "hexad scale --shards 2 --yes", exitCode: 1));
+            Assert.Contains("at each start", release.Type(0, "hexad address 10.44.200.1", exitCode: 1));
+            release.Type(1, "hexad service restart --yes");
+            release.Type(2, $"hexad export redis://{hub}:7001 --replace --yes");
+        });
+        release.Step("a changed password is reported, and rotated", () =>
+        {
+            release.Type(0, "hexad rotate secrets --yes");
+            release.SetSecret("join-key", Guid.NewGuid().ToString("N"));
+            release.Tenant.Await(() => release.Story.Pods[1].Exec("hexad status").Output.Contains("rotate join-key"), "it is reported");
+            release.Type(1, "hexad rotate join-key --yes");
+        });
+        release.Step("a stolen pod is shut out", () =>
+        {
+            release.Tenant.MakePending(2);
+            release.Type(0, "hexad rotate --stolen hexad-2.hexad-pods.tasks.svc --yes");
+            release.Type(0, "hexad status");
+        });
+    });
+
+    [Fact(Explicit = true)]
+    public void Lost_volumes_are_recovered_or_restored() => DurableRelease.Run("losses", static release =>
+    {
+        (Story story, Tenant tenant) = (release.Story, release.Tenant);
+        release.Change("install", release.Backup);
+        release.Step("two volumes are lost", () =>
+        {
+            release.LoseVolumes(0, 2);
+            tenant.Await(() => tenant.LogOf("hexad-0").Contains("recover"), "the pod names the way on");
+            release.Type(1, "hexad recover --catch-up --yes");
+        });
+        release.Step("all volumes are lost, and the backup has all writes", () => story.WithoutClients(() =>
+        {
+            release.Type(0, "hexad backup --now");
+            release.LoseVolumes(All);
+            tenant.Await(() => tenant.LogOf("hexad-0").Contains("--existing-backup restore"), "the first pod asks");
+            story.Change("backup.existing=restore");
+        }));
+    });
+
+    private static string BackupOf(DurableRelease release) => release.Type(0, "hexad backup --list --json | grep -m1 from_unix_ms");
+
+    private static ClientTls? AddCertificate(Tenant tenant, Certificates authority)
+    {
+        (string certificate, string key) = authority.Issue("node", host: $"hexad.{tenant.Name}.svc");
+        tenant.AddSecret("certificate", ("tls.crt", File.ReadAllText(certificate)), ("tls.key", File.ReadAllText(key)),
+            ("ca.crt", File.ReadAllText(authority.Authority)));
+        var tls = new TlsArguments();
+        string[] options = ["--tls", "--cacert", authority.Authority, "--sni", $"hexad.{tenant.Name}.svc"];
+        for (int at = 0; at < options.Length; at++) Assert.True(tls.TryTake(options, ref at));
+        return tls.Result;
+    }
+
+    private static void RunJobs(DurableRelease release)
+    {
+        Outcome outcome = Shell.Run("env", ["-C", SourceTree.PathTo("tests/tools/Applications"), "node", "-e", """
+            const { Queue, Worker } = require('bullmq');
+            const connection = { host: process.argv[1], password: process.argv[2] };
+            let done = 0;
+            new Worker('mail', async () => {}, { connection }).on('completed', () => ++done === 100 && process.exit(0));
+            new Queue('mail', { connection }).addBulk(Array.from({ length: 100 }, (_, number) => ({ name: 'send', data: { number } })));
+            """, $"hexad.{release.Tenant.Name}.svc", release.Secrets["password"]], limitMs: 180_000);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+    }
+}
