@@ -54,6 +54,17 @@ public sealed class LoadTests
         }
     }
 
+    [Theory]
+    [InlineData("no", "", false)]
+    [InlineData("no", "protected-mode yes", true)]
+    [InlineData("", "", true)]
+    [InlineData("off", "", null)]
+    public void A_variable_changes_only_the_default_of_protected_mode(string variable, string line, bool? isOn)
+    {
+        var loader = ConfigLoader.Load(new ConfigSources { DefaultProtectedMode = variable, CommandLine = line, Read = _ => [] });
+        Assert.Equal(isOn, loader.Error is null ? loader.Options.ProtectedMode : null);
+    }
+
     [Fact]
     public void A_fault_in_a_file_is_reported_as_the_real_server_does()
     {

@@ -11,7 +11,7 @@ using YamlDotNet.Serialization;
 
 namespace Hexad.Guide;
 
-/// <summary>Containers from the files of the image, in namespaces of their own. Each has an address at which it is not on loopback.</summary>
+/// <summary>Containers from the files of the image, in namespaces of their own. Each has an address beside loopback.</summary>
 public sealed class ContainerImageTests : IDisposable
 {
     private const string User = "999:999", Address = "10.45.0.1", OfRedisTag = "HEXAD_PROTECTED_MODE=no";
@@ -30,12 +30,14 @@ public sealed class ContainerImageTests : IDisposable
     {
         foreach (Process container in _containers)
         {
-            container.Kill();
+            // A process that changes its user no longer ends with its parent.
+            container.Kill(entireProcessTree: true);
             container.WaitForExit();
             container.Dispose();
         }
 
-        Assert.Equal(0, Shell.Run("sh", ["-c", "rm -rf --one-file-system \"$0\" || { sleep 2; rm -rf --one-file-system \"$0\"; }", _folder]).Code);
+        Assert.Equal(0, Shell.Run("sh",
+            ["-c", "rm -rf --one-file-system \"$0\" || { sleep 2; rm -rf --one-file-system \"$0\"; }", _folder]).Code);
     }
 
     [Theory]
@@ -58,7 +60,8 @@ public sealed class ContainerImageTests : IDisposable
         string data = Directory.CreateDirectory(Path.Combine(_folder, "data-0")).FullName;
         Assert.Equal(0, Shell.Run("sh", ["-ec", """
             cd "$0"; redis-server --port 0 --unixsocket s --appendonly yes >/dev/null &
-            until redis-cli -s s set old 1; do sleep 0.1; done; redis-cli -s s shutdown; wait; echo 'appendonly yes' >redis.conf; chown -R 999 .
+            until redis-cli -s s set old 1; do sleep 0.1; done; redis-cli -s s shutdown; wait
+            echo 'appendonly yes' >redis.conf; chown -R 999 .
             """, data]).Code);
         int container = Start([], "redis.conf");
         AwaitHealth(container, "sh", "-c", "redis-cli get old | grep 1");
@@ -72,8 +75,8 @@ public sealed class ContainerImageTests : IDisposable
     [InlineData("-h", "Usage: hexad COMMAND")]
     [InlineData("redis-trib.rb help", "create")]
     [InlineData("init --help", "hexad init")]
-    public void Arguments_of_the_released_image_keep_their_meaning(string command, string text) =>
-        Assert.Contains(text, $"{Shell.Run("unshare", _image.Start(SourceTree.Hexad, "", User, [ImageRoot.Entrypoint, .. command.Split(' ')]))}");
+    public void Arguments_of_the_released_image_keep_their_meaning(string command, string text) => Assert.Contains(text,
+        $"{Shell.Run("unshare", _image.Start(SourceTree.Hexad, "", User, [ImageRoot.Entrypoint, .. command.Split(' ')]))}");
 
     [Fact]
     public void The_Compose_file_of_one_container_serves_and_that_of_three_continues_with_its_data()
@@ -141,8 +144,9 @@ public sealed class ContainerImageTests : IDisposable
             """, User, [.. variables, ImageRoot.Entrypoint, .. command])]);
         _containers.Add(container);
         int first = 0;
-        Patience.Until(() => (first = ImageRoot.FirstProcessOf(container.Id)) != 0 && File.Exists($"/proc/{first}/root{ImageRoot.Entrypoint}")
-            && Directory.Exists($"/proc/{first}/root/dotnet"), "the container runs", explanation: Logs);
+        Patience.Until(() => (first = ImageRoot.FirstProcessOf(container.Id)) != 0
+            && File.Exists($"/proc/{first}/root{ImageRoot.Entrypoint}") && Directory.Exists($"/proc/{first}/root/dotnet"),
+            "the container runs", explanation: Logs);
         return first;
     }
 

@@ -51,6 +51,9 @@ public sealed record CommandText(CommandLineForm Form)
     /// <summary>Whether each command of the cluster tool is written as one of the <see cref="MachineVerbs"/>.</summary>
     public bool UsesVerbs => Form == CommandLineForm.Verbs;
 
+    /// <summary>Whether output leaves out slots and positions, as for the single shard of <c>hexad create</c>.</summary>
+    public Func<bool> HidesSlots { get; init; } = static () => false;
+
     /// <summary>The region with a node at this address; null if that is not known.</summary>
     public Func<string, (string Name, bool IsOwn)?> RegionAt { get; init; } = static _ => null;
 

@@ -75,14 +75,21 @@ public sealed class ContainerTests
         pods.Type(0, "status");
     });
 
-    [Fact]
-    public void After_the_loss_of_two_volumes_only_recover_goes_on() => Play(3, static pods =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_the_loss_of_two_volumes_only_recover_goes_on(bool swapAddresses) => Play(3, pods =>
     {
         pods.StartAll();
         pods.Type(0, "cli -e set key 1");
         Ambient.Sleep(2000);
-        pods.LoseVolume(0);
-        pods.LoseVolume(1);
+        var (first, second) = (pods.LoseVolume(0), pods.LoseVolume(1));
+        if (swapAddresses)
+        {
+            pods.Machines.World.World.Move(
+                [(pods[0], second.Address), (pods[1], first.Address), (first, "10.3.0.1"), (second, "10.3.0.2")]);
+        }
+
         pods.Start(0);
         pods.Start(1);
         pods.AwaitLog(0, "hexad recover");
@@ -155,6 +162,87 @@ public sealed class ContainerTests
         Assert.DoesNotContain("Unlike", pods.Type(1, "status --wait"));
         Hook(pods, 0, "--before-update", "--node-memory", "512mb");
         Assert.Contains($"{512 << 20}", pods.Type(0, "cli config get maxmemory"));
+    });
+
+    [Theory]
+    [InlineData(0, 1, "would stop a second")]
+    [InlineData(2, 0, "can be updated")]
+    public void An_update_waits_for_a_stopped_container_unless_it_begins_with_that(int stopped, int exitCode, string text) =>
+        Play(3, pods =>
+        {
+            pods.StartAll();
+            AwaitStatus(pods);
+            pods.Stop(stopped);
+            Assert.Contains(text, Hook(pods, exitCode, "--before-update", "--wait", "20"));
+        });
+
+    [Fact]
+    public void An_update_takes_no_container_from_the_list_that_may_have_data() => Play(3, static pods =>
+    {
+        pods.StartAll();
+        string former = pods.Deployment.Peers;
+        pods.LoseVolume(0);
+        pods.Deployment.Size = 1;
+        Assert.Contains("keeps at least as many", Hook(pods, 1, "--before-update", "--former-peers", former, "--wait", "20"));
+        Assert.Contains("--no-hooks", Hook(pods, 1, "--before-update", "--wait", "0"));
+        foreach (int ordinal in (int[])[1, 2]) pods[ordinal].PowerFailure();
+        Assert.Contains("--no-hooks", Hook(pods, 1, "--before-update", "--former-peers", former, "--wait", "0"));
+        Hook(pods, 0, "--before-update", "--former-peers", "/before/the/first/installation");
+
+        // The operator leaves the check out.
+        pods.StartAll();
+        pods.Deployment.Size = 3;
+        foreach (int ordinal in (int[])[1, 2]) pods.Start(ordinal);
+        pods.StartAll();
+        Assert.Contains("belong to another cluster", pods.Type(0, "status", exitCode: 1));
+        Assert.Contains("different clusters", Hook(pods, 1, "--wait", "0"));
+    });
+
+    [Fact]
+    public void An_update_waits_while_its_first_container_has_a_copy_that_is_needed() => Play(3, static pods =>
+    {
+        pods.StartAll();
+        AwaitStatus(pods);
+        pods[1].Disk.Place("/data/node-1/node.conf", "no-such-option 1\n"u8.ToArray());
+        pods.Stop(1);
+        pods.Start(1);
+        pods.AwaitLog(1, "no-such-option");
+        Assert.Contains("--no-hooks", Hook(pods, 1, "--before-update", "--wait", "20"));
+    });
+
+    [Fact]
+    public void Apply_changes_a_role_but_revives_no_password_and_drains_nobody_unasked() => Play(3, static pods =>
+    {
+        const string AsShop = "cli --no-auth-warning --user shop --pass leaked";
+        pods.Deployment.Secrets["shop-password"] = "leaked";
+        pods.Deployment.Options.AddRange(["--user", "shop"]);
+        pods.StartAll();
+        OperationFaults.Until(() => pods.Type(2, "cli acl users").Contains("shop"));
+        pods.Deployment.Size = 4;
+        pods.Deployment.Mount(pods[0]);
+        pods.Start(3);
+        pods.AwaitReady(3);
+        pods.Type(1, "apply");
+        Assert.Contains("hexad-3.hexad", AwaitStatus(pods));
+
+        Hook(pods, 0, "--user", "shop=read-only");
+        Assert.StartsWith("NOPERM", pods.Type(1, $"{AsShop} set key 1"));
+        Assert.Equal("0", pods.Type(1, $"{AsShop} exists key"));
+        pods.Type(1, "apply");
+        Assert.StartsWith("NOPERM", pods.Type(1, $"{AsShop} set key 1"));
+
+        string printed = pods.Type(1, "add-user shop --new-password").Split('\n')[0];
+        Assert.Contains("was revoked", AwaitStatus(pods));
+        Assert.Contains("was revoked", pods.Type(1, "apply", exitCode: 1));
+        Assert.Contains("WRONGPASS", pods.Type(1, $"{AsShop} -e ping", exitCode: 1));
+        pods.Deployment.Secrets["shop-password"] = printed;
+        pods.Deployment.Mount(pods[0]);
+        pods.Type(0, "apply");
+        pods.Type(1, "cli -e acl deluser shop");
+        Assert.Contains("was revoked", pods.Type(0, "apply", exitCode: 1));
+
+        pods.Type(1, $"apply --peers {string.Join(',', Enumerable.Range(0, 3).Select(pods.Deployment.NameOf))}");
+        pods.AwaitLog(3, "stays idle");
     });
 
     [Fact]

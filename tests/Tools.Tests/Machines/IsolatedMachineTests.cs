@@ -88,17 +88,18 @@ public sealed class IsolatedMachineTests
     public void A_port_that_the_operator_has_closed_stays_closed_while_the_first_node_cannot_start() => Play(static machines =>
     {
         const string Config = $"{Root}/node-1/node.conf";
-        void Restart(string line)
+        void Restart(string line, int exitCode)
         {
             machines.Type(3, "cli -p 6380 shutdown");
             Ambient.Sleep(3000);
             machines[3].Disk.Place(Config, [.. machines[3].Disk.Peek(Config)!, .. Encoding.ASCII.GetBytes(line)]);
-            machines.Type(3, "service start");
+            machines.Type(3, "service start", exitCode);
         }
 
         machines.Form();
-        Restart("metrics-port 0\n");
-        Restart("no-such-option 1\n");
+        Restart("metrics-port 0\n", exitCode: 0);
+        machines.Type(1, "status --wait");
+        Restart("no-such-option 1\n", exitCode: 1);
         Ambient.Sleep(5000);
         Assert.Throws<ConnectionException>(static () => Probe(3));
     });

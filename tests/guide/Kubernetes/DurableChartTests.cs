@@ -37,11 +37,13 @@ public sealed class DurableChartTests
         Assert.Contains("--node-memory=319mb", ofPod);
         Assert.Contains("--user=monitor=monitoring", ofPod);
         Assert.Single(objects.OfType<ServiceMonitor>());
-        foreach (IList<string> arguments in objects.OfType<V1Job>().Select(static job => job.Spec.Template.Spec.Containers[0].Args).Append(ofPod))
+        IEnumerable<IList<string>> ofHooks = objects.OfType<V1Job>().Select(static job => job.Spec.Template.Spec.Containers[0].Args);
+        foreach (IList<string> arguments in ofHooks.Append(ofPod))
         {
             string help = Shell.Run(SourceTree.Hexad, ["help", arguments[0]]).Output;
             Assert.All(arguments.Skip(1), argument => Assert.Matches($@"\s{argument.Split('=')[0]}\s", help));
-            Assert.All(arguments.Skip(1).Except(ofPod), static argument => Assert.Matches("^--(peers|wait|before-update)", argument));
+            Assert.All(arguments.Skip(1).Except(ofPod),
+                static argument => Assert.Matches("^--((former-)?peers|wait|before-update)", argument));
         }
     }
 
@@ -63,6 +65,9 @@ public sealed class DurableChartTests
     [InlineData("users.shop=admin", "application")]
     [InlineData("backup.address=/backups", "address")]
     [InlineData("backup.address=s3://b/p,cache=true", "cannot have a backup")]
+    [InlineData("standby=true,cache=true", "cannot be a standby")]
+    [InlineData("backup.existing=restore", "needs backup.address")]
+    [InlineData("users.default=application", "built in")]
     [InlineData("tls.plainPort=true", "needs tls.required")]
     public void Wrong_values_are_named(string value, string text)
     {

@@ -86,7 +86,8 @@ internal sealed class DurableRelease
     {
         Dictionary<int, Pod> before = Story.Pods;
         deletion();
-        Tenant.Await(() => Story.Pods is var now && pods.All(pod => now.GetValueOrDefault(pod, before[pod]) != before[pod]), "new pods run");
+        Tenant.Await(() => Story.Pods is var now && pods.All(pod => now.GetValueOrDefault(pod, before[pod]) != before[pod]),
+            "new pods run");
     }
 
     private static string StartBucket()

@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Net;
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Processes;
@@ -49,8 +50,7 @@ public sealed class DurableStories
         release.Change("grow to 2", "pods=2");
         release.Step("kill the second", () =>
         {
-            release.Story.Pods[1].Kill();
-            release.Tenant.MakePending(1);
+            release.Tenant.MakePending(1, kills: true);
             release.Story.AwaitWrites();
             release.Tenant.EndPending(1);
         });
@@ -113,7 +113,8 @@ public sealed class DurableStories
         release.Story.Change(release.Backup);
         release.Type(0, $"redis-cli -h {hub} -p 7001 set old 1 && hexad status --wait 300 && hexad import redis://{hub}:7001");
         release.Type(1, "hexad import --cut-over --yes && hexad cli get old | grep 1");
-        release.Type(2, "hexad status --wait 120 && hexad backup --now && hexad cli flushall && hexad restore --before-flush --merge --yes");
+        release.Type(2, "hexad status --wait 120 && hexad backup --now");
+        release.Type(2, "hexad cli flushall && hexad restore --before-flush --merge --yes");
         release.Step("install, import, and undo a FLUSHALL", () => release.Type(2, "hexad cli get old | grep 1"));
         Assert.Contains("hexad.tasks.svc", release.Type(0, "hexad connect"));
         release.Step("other verbs", () =>
@@ -122,20 +123,33 @@ public sealed class DurableStories
             Assert.Contains("machines", release.Type(0, "hexad scale --shards 2 --yes", exitCode: 1));
             Assert.Contains("at each start", release.Type(0, "hexad address 10.44.200.1", exitCode: 1));
             release.Type(1, "hexad service restart --yes");
-            release.Type(2, $"hexad export redis://{hub}:7001 --replace --yes");
+            release.Type(2, $"redis-cli -h {hub} -p 7001 config set min-replicas-to-write 0");
+            release.Type(2, $"hexad export redis://{hub}:7001 --exact --yes");
         });
         release.Step("a changed password is reported, and rotated", () =>
         {
-            release.Type(0, "hexad rotate secrets --yes");
+            release.Type(0, "hexad rotate secrets");
             release.SetSecret("join-key", Guid.NewGuid().ToString("N"));
             release.Tenant.Await(() => release.Story.Pods[1].Exec("hexad status").Output.Contains("rotate join-key"), "it is reported");
-            release.Type(1, "hexad rotate join-key --yes");
+            release.Type(1, "hexad rotate join-key");
         });
-        release.Step("a stolen pod is shut out", () =>
+        release.Step("a stolen pod is locked out, and replaced", () => release.Story.WithoutClients(() => LockOut(release)));
+    });
+
+    [Fact(Explicit = true)]
+    public void A_second_release_follows_and_takes_the_writes() => DurableRelease.Run("east", static east =>
+    {
+        east.Change("install");
+        DurableRelease.Run("west", west =>
         {
-            release.Tenant.MakePending(2);
-            release.Type(0, "hexad rotate --stolen hexad-2.hexad-pods.tasks.svc --yes");
-            release.Type(0, "hexad status");
+            west.SetSecret("password", east.Secrets["password"]);
+            west.SetSecret("standby-token", east.Type(0, "hexad token").Trim());
+            east.Step("install a standby", () => west.Story.Change("standby=true"));
+            east.Step("switch there and back", () => east.Story.WithoutClients(() =>
+            {
+                west.Type(0, "hexad status --wait 300 && hexad switch --yes && hexad cli set region west");
+                east.Type(1, "hexad status --wait 300 && hexad switch --yes && hexad cli get region | grep west");
+            }));
         });
     });
 
@@ -147,7 +161,7 @@ public sealed class DurableStories
         release.Step("two volumes are lost", () =>
         {
             release.LoseVolumes(0, 2);
-            tenant.Await(() => tenant.LogOf("hexad-0").Contains("recover"), "the pod names the way on");
+            tenant.Await(() => tenant.LogOf("hexad-0").Contains("recover"), "the pod names the next step");
             release.Type(1, "hexad recover --catch-up --yes");
         });
         release.Step("all volumes are lost, and the backup has all writes", () => story.WithoutClients(() =>
@@ -155,11 +169,31 @@ public sealed class DurableStories
             release.Type(0, "hexad backup --now");
             release.LoseVolumes(All);
             tenant.Await(() => tenant.LogOf("hexad-0").Contains("--existing-backup restore"), "the first pod asks");
-            story.Change("backup.existing=restore");
+            Outcome helm = tenant.Helm("upgrade", "hexad", Chart.DurableFolder, "--reuse-values", "--no-hooks",
+                "--set=backup.existing=restore");
+            Assert.True(helm.Code == 0, helm.ToString());
+            release.Replace([0], () => tenant.Kubectl("delete pod hexad-0"));
         }));
     });
 
-    private static string BackupOf(DurableRelease release) => release.Type(0, "hexad backup --list --json | grep -m1 from_unix_ms");
+    private static void LockOut(DurableRelease release)
+    {
+        const string Command = "hexad rotate --stolen hexad-2.hexad-pods.tasks.svc";
+        release.Tenant.MakePending(2);
+        string code = Regex.Match(release.Type(0, Command, exitCode: 1), "--confirm [0-9a-f]+").Value;
+        string output = release.Type(0, $"{Command} {code}");
+        release.SetSecret("password", Regex.Match(output, "rediss://default:([0-9a-f]+)@").Groups[1].Value);
+        release.SetSecret("join-key", Guid.NewGuid().ToString("N"));
+        release.Tenant.Await(() => release.Story.Pods[0].Exec("cat /etc/hexad/secrets/join-key").Output.Trim()
+            == release.Secrets["join-key"], "the pod has the new Secret");
+        release.Type(0, "hexad rotate join-key");
+        release.Story.Client = new Credentials(null, release.Secrets["password"]);
+        release.Tenant.Kubectl("delete --wait=false pvc data-hexad-2");
+        release.Tenant.EndPending(2);
+        release.Type(0, "hexad backup off --yes");
+    }
+
+    private static string BackupOf(DurableRelease release) => release.Type(0, "hexad backup --list | grep -o 'from [^ ]*'");
 
     private static ClientTls? AddCertificate(Tenant tenant, Certificates authority)
     {

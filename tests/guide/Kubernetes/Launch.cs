@@ -135,7 +135,7 @@ internal sealed partial class Launch
         IEnumerable<KeyValuePair<string, string>> files = volume switch
         {
             { Secret: { } secret } => Secret(secret.SecretName),
-            { ConfigMap: { } map } => Map(map.Name, isOptional: false),
+            { ConfigMap: { } map } => Map(map.Name, map.Optional == true),
             { DownwardAPI.Items: { } items } => Fields(items),
             { Projected.Sources: { } sources } => sources.SelectMany(Projected),
             _ => throw new NotSupportedException(volume.Name),

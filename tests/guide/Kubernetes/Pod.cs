@@ -54,7 +54,7 @@ internal sealed class Pod
 
     public void Delete() => _deleted.TrySetResult();
 
-    /// <summary>Ends its first container at once. It is started again unless the pod is deleted.</summary>
+    /// <summary>Ends its first container at once. It stays down until the pod is deleted.</summary>
     public void Kill()
     {
         _isKilled = true;
@@ -117,7 +117,7 @@ internal sealed class Pod
             if (TryPrepare(container) is not { } launch) continue;
             int code = Run(container, launch);
             bool isServer = policy == "Always" && Definition.Spec.Containers.Contains(container);
-            if (_isKilled) _isKilled = false;
+            if (_isKilled) _deleted.Task.Wait();
             else if (isServer ? code != 0 || !IsDeleted : policy == "Always" && code != 0 && !IsDeleted)
                 Fault = $"{container.Name} has ended with the code {code}";
             if (IsDeleted || policy == "Never" || (code == 0 && !isServer)) return code == 0;

@@ -40,7 +40,8 @@ internal sealed class Story
         try
         {
             steps(story);
-            (int acknowledged, int lost) = story._writers!.Verify();
+            // A standby has no steps and no clients of its own.
+            (int acknowledged, int lost) = story._writers?.Verify() ?? (0, 0);
             story.Print($"{lost} of {acknowledged} acknowledged writes are lost; longest wait of a client {story._longestMs} ms");
             Assert.Equal(0, lost);
             story.Tenant.AssertNoCrash();
@@ -124,7 +125,8 @@ internal sealed class Story
         }
 
         Print(report);
-        _writers ??= new Writers(new Endpoint($"{(_chart == Chart.Folder ? "hexad-client" : "hexad")}.{Tenant.Name}.svc", 6379), Client);
+        string service = _chart == Chart.Folder ? "hexad-client" : "hexad";
+        _writers ??= new Writers(new Endpoint($"{service}.{Tenant.Name}.svc", 6379), () => Client);
     }
 
     /// <summary>Every node knows all pods and no others, and each shard has its share of the slots, on different machines.</summary>

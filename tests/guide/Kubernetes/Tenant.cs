@@ -63,9 +63,10 @@ internal sealed class Tenant
     /// Deletes a pod whose successor stays Pending until <see cref="EndPending"/>, while all others can be placed: no machine can
     /// attach its volume.
     /// </summary>
-    public void MakePending(int ordinal)
+    public void MakePending(int ordinal, bool kills = false)
     {
         Kubectl($"label nodes --selector tenant={Name} {VolumeOf(ordinal)}=detached");
+        if (kills) Pods[ordinal].Kill();
         Kubectl($"delete pod hexad-{ordinal}");
         Await(() => Site.Core.ListNamespacedPod(Name, labelSelector: "app=hexad").Items.Any(static pod =>
             pod.Status.Conditions?.Any(static state => state.Reason == "Unschedulable") == true), "the scheduler finds no machine");

@@ -23,7 +23,7 @@ internal sealed class Writers : IDisposable
     private readonly Writer[] _writers;
     private readonly Thread[] _threads;
 
-    public Writers(Endpoint service, Credentials credentials)
+    public Writers(Endpoint service, Func<Credentials> credentials)
     {
         _writers = [.. Tags.Select(tag => new Writer(service, credentials, tag))];
         _threads = [.. _writers.Select(writer => new Thread(() => writer.Run(_ended)) { IsBackground = true })];
@@ -73,7 +73,7 @@ internal sealed class Writers : IDisposable
         foreach (Thread thread in _threads) thread.Join();
     }
 
-    private sealed class Writer(Endpoint service, Credentials credentials, string tag)
+    private sealed class Writer(Endpoint service, Func<Credentials> credentials, string tag)
     {
         private readonly Dictionary<Endpoint, Connection> _connections = [];
         private readonly Lock _lock = new();
@@ -156,9 +156,9 @@ internal sealed class Writers : IDisposable
             {
                 if (!_connections.TryGetValue(target, out Connection? connection))
                 {
-                    var options = new ConnectOptions { ConnectTimeoutMs = 250, ReplyTimeoutMs = 10_000, Tls = credentials.Tls };
+                    var options = new ConnectOptions { ConnectTimeoutMs = 250, ReplyTimeoutMs = 10_000, Tls = credentials().Tls };
                     _connections[target] = connection = Connection.Open(target, options);
-                    if (credentials.Authenticate(connection) is { } refusal)
+                    if (credentials().Authenticate(connection) is { } refusal)
                         throw new ConnectionException(ConnectionFault.Refused, refusal);
                 }
 

@@ -33,13 +33,22 @@ spec:
             {{- include "durable.settings" $ | nindent 12 }}
             {{- if eq $when "pre" }}
             - --before-update
+            - --former-peers=/etc/hexad/peers/peers
             {{- end }}
           volumeMounts:
             {{- include "durable.mounts" $ | nindent 12 }}
             - name: tmp
               mountPath: /tmp
+            - name: peers
+              mountPath: /etc/hexad/peers
+              readOnly: true
       volumes:
         {{- include "durable.volumes" $ | nindent 8 }}
         - name: tmp
           emptyDir: {}
+        # Before the change, it still has the former list. Argo CD runs this hook before the first installation too.
+        - name: peers
+          configMap:
+            name: {{ $.Release.Name }}-peers
+            optional: true
 {{- end }}

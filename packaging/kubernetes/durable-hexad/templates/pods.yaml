@@ -1,6 +1,11 @@
 {{- $name := .Release.Name }}
 {{- $tls := .Values.tls }}
 {{- if and .Values.cache (hasPrefix "s3:" .Values.backup.address) }}{{ fail "A cache cannot have a backup." }}{{ end }}
+{{- if and .Values.cache .Values.standby }}{{ fail "A cache cannot be a standby." }}{{ end }}
+{{- if and .Values.backup.existing (not .Values.backup.address) }}{{ fail "backup.existing needs backup.address." }}{{ end }}
+{{- range list "default" "hexad" }}
+{{- if hasKey (default dict $.Values.users) . }}{{ fail (printf "The user %s is built in. Choose another name." .) }}{{ end }}
+{{- end }}
 {{- if and $tls.plainPort (not $tls.required) }}{{ fail "tls.plainPort needs tls.required. Without it, port 6379 has no TLS." }}{{ end }}
 {{- if and $tls.privateAuthority (not $tls.secret) }}{{ fail "tls.privateAuthority needs tls.secret." }}{{ end }}
 {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,43}[a-z0-9])?$" $name) }}

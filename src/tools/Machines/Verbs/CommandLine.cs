@@ -58,10 +58,14 @@ internal sealed class CommandLine
 {
     private readonly List<(string Name, string Value)> _flags;
 
+    // Those of variables follow them.
+    private readonly int _typedCount;
+
     public CommandLine(MachineCommand command, string[] arguments, ToolConsole console)
     {
         (Verb, Console) = (command.Name, console);
         (Arguments, _flags) = new VerbParser(command).Parse(arguments);
+        _typedCount = _flags.Count;
         if (command.IsForContainers) _flags.AddRange(OptionVariables.Read(command, [.. command.Flags.Where(flag => !Has(flag.Name))]));
         Directory = MachineDirectory.Choose(Value("--dir"), command.IsForContainers ? MachineDirectory.ContainerPath : null);
     }
@@ -113,9 +117,13 @@ internal sealed class CommandLine
     {
         Program = name => (Value("--dir") is { } dir ? $"{MachineDirectory.Variable}={Invocation.Word(dir)} " : "") + Invocation.Of(name),
         MachineFrame = new CommandFrame(Invocation.Command, Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : ""),
+        HidesSlots = () => Directory.Exists && Directory is { Settings.StartsAlone: true, IsSingleShard: true },
     };
 
     public bool Has(string flag) => Value(flag) is not null;
+
+    /// <summary>Whether an argument has it, and not only a variable.</summary>
+    public bool IsTyped(string flag) => _flags.Take(_typedCount).Any(given => given.Name == flag);
 
     public string? Value(string flag) => Values(flag).LastOrDefault();
 

@@ -30,7 +30,8 @@ internal static class NodeFailures
         at.Life.Call(at.Dice.Of(at.Server.Nodes), "SHUTDOWN");
         at.Until(() =>
         {
-            if (service is { HasEnded: false }) at.Life.Operator.Type(at.Server, "service start");
+            if (at.Server.Ordinal is not null) at.Server.RestartContainerOnceEnded();
+            else if (service is { HasEnded: false }) at.Life.Operator.Type(at.Server, "service start");
         });
     }
 

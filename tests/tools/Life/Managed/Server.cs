@@ -72,6 +72,13 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
         world.StartHexad(Hardware, ["service", "run"], Stream.Null, new JournalStream(world, Hardware)).Variables.Clear();
     }
 
+    /// <summary>A container ends with its last node, and its platform starts it again.</summary>
+    public void RestartContainerOnceEnded()
+    {
+        region.Deployment!.ProcessOn(Hardware)?.WaitForExit(5000);
+        Supervise();
+    }
+
     public IDisposable CutPower()
     {
         if (Hardware.IsOn) Hardware.PowerFailure();

@@ -44,6 +44,9 @@ internal enum VolumeState
 /// <param name="Remark">Why it waits, or why its state is unknown.</param>
 internal sealed record PeerAnswer(string Name, VolumeState State, string Attempt = "", string Authorities = "", string Remark = "")
 {
+    // Between the dashes of PEM are labels and line ends, and the much longer certificates.
+    private const int MaxLabelLength = 64;
+
     public string Sentence => State switch
     {
         VolumeState.Unknown => $"{Name} {Remark}.",
@@ -53,6 +56,10 @@ internal sealed record PeerAnswer(string Name, VolumeState State, string Attempt
         VolumeState.Retired => $"{Name} has the data of a machine that was taken out. To begin a new cluster, give it an empty volume.",
         _ => $"{Name} is a member.",
     };
+
+    /// <summary>Members of one cluster do, also while its authority is replaced. Both texts are in PEM.</summary>
+    public bool SharesAuthorityWith(string authorities) =>
+        Authorities.Split("-----").Where(static part => part.Length > MaxLabelLength).Any(authorities.Contains);
 
     /// <summary>Without a key, the signature is empty.</summary>
     public string[] Encode(JoinKey? key, string nonce)

@@ -15,12 +15,12 @@ internal sealed class Enrollment(MachineDirectory machine, Membership membership
 
     /// <summary>
     /// Null unless a member of another name is listed at this address. That member has yet to report its new one, and would be taken for
-    /// replaced.
+    /// replaced. One that is lost never will.
     /// </summary>
-    public static string? WhyAddressIsTaken(Roster roster, string name, string address) =>
-        roster.MemberAt(address) is not { } other || other.Name == name ? null
-            : $"{roster.HostAt(address)} is still listed at this container's address {other.Address}. Start it. If it is gone for good, "
-                + $"run 'hexad drain {address} --lost' on a member.";
+    public static string? WhyAddressIsTaken(MachineFacts facts, string name, string address) =>
+        facts.Roster.MemberAt(address) is not { } other || other.Name == name || facts.Goal.Find(address)?.State == MachineState.Lost ? null
+            : $"{facts.Roster.HostAt(address)} is still listed at this container's address {other.Address}. Start it. If it is gone for "
+                + $"good, run 'hexad drain {address} --lost' on a member.";
 
     public string[] Describe(string nonce) =>
         new PeerAnswer(ContainerSettings.Of(machine)?.Name ?? "", VolumeState.Member, Authorities: Authorities)
@@ -44,7 +44,6 @@ internal sealed class Enrollment(MachineDirectory machine, Membership membership
         using var node = new NodeSession(machine, machine.Nodes);
         Dictionary<string, string> entries = ReadCommitted(node);
         MachineFacts facts = MachineFacts.Of(entries) ?? throw new MachineException("The cluster is not managed. See 'hexad status'.");
-        if (WhyAddressIsTaken(facts.Roster, name, address) is { } reason) throw new MachineException(reason);
         ManagedMachine[] predecessors =
         [
             .. facts.Roster.Members.Where(member => member.Name == name).Select(member => facts.Goal.Find(member.Address))
@@ -60,6 +59,11 @@ internal sealed class Enrollment(MachineDirectory machine, Membership membership
                 throw new MachineException($"A machine with the name {name} runs at {predecessor.Name}. Stop one of the two.");
             if (state.WhyNotLost(predecessor, CommandText.Verbs) is { } need) throw new MachineException(need);
         }
+
+        if (WhyAddressIsTaken(facts, name, address) is not { } reason) return;
+        // Empty containers may have each other's former addresses. None could join if each waited to replace its predecessor.
+        new Registration(machine, node).GiveUp(name);
+        throw new MachineException(reason);
     }
 
     private static Dictionary<string, string> ReadCommitted(NodeSession node)
@@ -70,8 +74,8 @@ internal sealed class Enrollment(MachineDirectory machine, Membership membership
         }
         catch (MachineException e)
         {
-            throw new MachineException($"The cluster does not serve now: {e.Message.TrimEnd('.')}. If it has lost most of its volumes, "
-                + "run 'hexad recover' on a member that has its data.");
+            throw new MachineException("The cluster does not serve now. If it has lost most of its volumes, run 'hexad recover --catch-up' "
+                + $"on a member that has its data, and leave this container running. ({e.Message.TrimEnd('.')})");
         }
     }
 
@@ -80,7 +84,12 @@ internal sealed class Enrollment(MachineDirectory machine, Membership membership
     {
         ContainerSettings container = ContainerSettings.Of(machine) ?? throw new MachineException("This machine is no container.");
         string[] peers = container.Peers;
-        if (peers[0] != container.Name && peers[0] != name) throw new MachineException($"Only {peers[0]} admits new containers.");
+        if (peers[0] != container.Name && peers[0] != name)
+        {
+            throw new MachineException($"Only {peers[0]} admits new containers. If it is down, start it, with an empty volume if its own "
+                + "is lost.");
+        }
+
         if (!peers.Contains(name)) throw new MachineException($"The list of peers of {container.Name} does not have {name} yet.");
     }
 }

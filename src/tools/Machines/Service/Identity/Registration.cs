@@ -46,15 +46,20 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
         throw new MachineException($"The cluster does not have {Address} among its machines. See 'hexad status' on another.");
     }
 
+    /// <summary>Declares the members with the name of a container lost, since that has started with an empty volume.</summary>
+    public void GiveUp(string name) => Commit(facts => facts with { Goal = WithLost(facts, member => member.Name == name) });
+
     // A container whose volume was empty takes the place of the member with its name at once. That member's data is gone.
     private ClusterGoal WithoutPredecessor(MachineFacts facts)
     {
         if (Name.Length == 0) return facts.Goal;
-        if (Enrollment.WhyAddressIsTaken(facts.Roster, Name, Address) is { } reason) throw new MachineException(reason);
-        return facts.Roster.Members.Where(member => member.Name == Name && member.Address != Address)
-            .Select(member => facts.Goal.Find(member.Address)).OfType<ManagedMachine>()
-            .Aggregate(facts.Goal, static (goal, predecessor) => goal.With(predecessor with { State = MachineState.Lost }));
+        if (Enrollment.WhyAddressIsTaken(facts, Name, Address) is { } reason) throw new MachineException(reason);
+        return WithLost(facts, member => member.Name == Name && member.Address != Address);
     }
+
+    private static ClusterGoal WithLost(MachineFacts facts, Func<KnownMachine, bool> isLost) =>
+        facts.Roster.Members.Where(isLost).Select(member => facts.Goal.Find(member.Address)).OfType<ManagedMachine>()
+            .Aggregate(facts.Goal, static (goal, predecessor) => goal.With(predecessor with { State = MachineState.Lost }));
 
     private void Maintain(DutyContext context)
     {

@@ -50,6 +50,14 @@ internal static class UserCommand
         if (exists) line.Print($"When all clients of {name} have the new password, run: hexad add-user {name} {Rotate} {Finish}");
     }
 
+    /// <summary>Replaces the rights of a user, who keeps its passwords.</summary>
+    public static void ChangeRole(CommandLine line, NodeSession node, string name, UserRole role)
+    {
+        if (role.ReadsOptions) RequireHiddenSecrets(node);
+        node.Call(["ACL", "SETUSER", name, "resetkeys", "resetchannels", "clearselectors", "-@all", .. role.Rules]);
+        AuditLog.Write(line.Machine, $"gave the user {name} the role {role.Name}");
+    }
+
     private static bool IsBuiltIn(string name) => name is "default" or MachineDirectory.User;
 
     private static int Run(CommandLine line)

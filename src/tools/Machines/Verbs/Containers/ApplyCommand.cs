@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
@@ -14,21 +15,27 @@ namespace Hexad.Machines;
 internal static class ApplyCommand
 {
     private const int DefaultWaitSeconds = 600, RetryMs = 3000;
+    private const string SkipAdvice = "If the update must begin nevertheless, leave this check out: helm upgrade --no-hooks";
 
     private static readonly Flag BeforeUpdate =
         new("--before-update", "", "Only drains, lowers the memory, and checks that a container can stop");
 
+    private static readonly Flag FormerPeers =
+        new("--former-peers", "NAME,...|FILE", "For a job: the containers before the update; a missing file means none");
+
+    private static readonly Flag KeepOthers = new("--keep-others", "", "Drains no container (default in a container, without --peers)");
+
     private static readonly Flag Wait = new("--wait", "SECONDS", $"How long a job keeps trying (default: {DefaultWaitSeconds})");
 
     public static readonly MachineCommand Command = new("apply", "", $"""
-        Gives a cluster of containers the settings of 'hexad run'. It drains the containers that are not among the peers.
+        Applies changed options of 'hexad run' to a cluster of containers. With --peers, it drains the other containers.
         In a container of the cluster, it takes that container's options. Elsewhere, it needs --peers and --secrets.
         {OptionVariables.Help}
         """,
         [
             new(ContainerOptions.Peers.Name, ContainerOptions.Peers.Value, "The containers that the cluster is to have"),
             new(ContainerOptions.Secrets.Name, ContainerOptions.Secrets.Value, "Has the file join-key"),
-            ContainerOptions.Port, .. ClusterSettings.Flags, BeforeUpdate, Wait,
+            ContainerOptions.Port, .. ClusterSettings.Flags, BeforeUpdate, FormerPeers, KeepOthers, Wait,
         ], Run)
     { Example = "--peers hexad-0,hexad-1,hexad-2 --secrets /run/secrets", IsForContainers = true };
 
@@ -54,11 +61,13 @@ internal static class ApplyCommand
         if (!Files.FolderExists(new ContainerFolder(line.Directory).Root) && !line.Directory.Exists) return AskMember(line);
         ContainerSettings container = ContainerSettings.Of(line.Machine) ?? throw NoContainer();
         bool IsGiven(string argument) => line.Has(argument.Split('=')[0]);
+        bool hasOtherPeers = line.IsTyped(ContainerOptions.Peers.Name);
         ClusterSettings.Run(line, WithoutVariables,
         [
             $"{ContainerOptions.Peers.Name}={ContainerOptions.SourceOfPeers(line) ?? container.PeerSource}",
-            .. container.ClusterArguments.Where(argument => !IsGiven(argument)),
-            .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate]),
+            // Its own list may be from before the cluster has grown. Another list is given to shrink, and not for its other options.
+            .. hasOtherPeers ? [] : container.ClusterArguments.Where(it => !IsGiven(it)).Append(KeepOthers.Name),
+            .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate, KeepOthers]),
         ]);
         return 0;
     }
@@ -79,13 +88,22 @@ internal static class ApplyCommand
             if (line.Has(BeforeUpdate.Name)) RequireAllButLast(peers, machine, node);
         }
 
+        List<string> obstacles = [];
         foreach (Difference difference in settings.DifferencesIn(node, machine, container.Secrets))
         {
             if (line.Has(BeforeUpdate.Name) && !difference.PrecedesUpdate) break;
+            if (difference.Obstacle is { } obstacle)
+            {
+                obstacles.Add(obstacle);
+                continue;
+            }
+
             line.Print($"To change: {difference.Text}.");
             difference.Apply(line);
         }
 
+        if (!line.Has(BeforeUpdate.Name)) settings.RememberPasswords(node, container.Secrets);
+        if (obstacles.Count > 0) throw new MachineException($"{string.Join(' ', obstacles)} The other settings are applied.");
         line.Print(line.Has(BeforeUpdate.Name) ? "The containers can be updated." : "The cluster has the given settings.");
         return 0;
     }
@@ -94,12 +112,12 @@ internal static class ApplyCommand
     {
         MachineFacts facts = MachineFacts.Of(node.Facts.Read(MachineFacts.Prefix))!;
         KnownMachine[] leaving = [.. facts.Roster.Members.Where(member => member.Name.Length > 0 && !peers.Contains(member.Name)
-            && facts.Goal.Find(member.Address) is { State: not MachineState.Lost })
+            && !line.Has(KeepOthers.Name) && facts.Goal.Find(member.Address) is { State: not MachineState.Lost })
             .OrderByDescending(static member => member.Name, StringComparer.Ordinal)];
         int stayingCount = facts.Goal.Machines.Count(it => it.Stays && !Array.Exists(leaving, member => member.Address == it.Name));
         if (leaving.Length > 0 && stayingCount < ClusterGoal.FewestMachines && !facts.Goal.AwaitsMachines)
         {
-            throw new MachineException($"Only {stayingCount} machines would stay, and a cluster that has had {ClusterGoal.FewestMachines} "
+            throw new MachineException($"Too few machines would stay: a cluster that has had {ClusterGoal.FewestMachines} "
                 + "keeps at least as many. Nothing was changed.");
         }
 
@@ -114,11 +132,20 @@ internal static class ApplyCommand
     {
         MachineFacts facts = MachineFacts.Of(node.Facts.Read(MachineFacts.Prefix))!;
         string[] members = [.. peers.Intersect(facts.Roster.Members.Select(static member => member.Name))];
-        if (members.Length < ClusterGoal.FewestMachines) return;
+        if (members.Length < ClusterGoal.FewestMachines || facts.Goal.Replicas == 0) return;
         var protocol = new PeerProtocol(() => JoinKey.Of(machine)!, machine.Settings.ServiceAt(machine.Settings.Address).Port);
-        if (Array.Find(protocol.Ask(members[..^1]), static it => it.State != VolumeState.Member) is not { } missing) return;
-        throw new MachineException($"{missing.Sentence} An update would stop a second container. If it must begin nevertheless, "
-            + "leave this check out: helm upgrade --no-hooks");
+        string? reason = Array.Find(protocol.Ask(members[..^1]), static it => it.State != VolumeState.Member) is { } missing
+            ? $"{missing.Sentence} An update would stop a second container." : WhyNeeded(members[^1], facts, machine, node);
+        if (reason is not null) throw new MachineException($"{reason} {SkipAdvice}");
+    }
+
+    // The others may run without having the data.
+    private static string? WhyNeeded(string name, MachineFacts facts, MachineDirectory machine, NodeSession node)
+    {
+        ObservedCluster cluster = ClusterObserver.StateAt(node, machine, CommandText.Verbs).Cluster;
+        return facts.Roster.Members.Where(member => member.Name == name).Select(member => facts.Goal.Find(member.Address))
+            .OfType<ManagedMachine>().Where(listed => cluster.Nodes.Any(it => listed.Addresses.Contains(it.Address)))
+            .Select(listed => new DepartureCheck(cluster, listed).WhyNeeded()).FirstOrDefault(static reason => reason is not null);
     }
 
     private static void Drain(CommandLine line, KnownMachine member, string option) =>
@@ -133,26 +160,40 @@ internal static class ApplyCommand
         _ = new ClusterSettings(line);
         var protocol = new PeerProtocol(() => JoinKey.In(secrets)!, ContainerOptions.PortIn(line) + MachineSettings.BusOffset);
         string[] arguments =
-            [$"{ContainerOptions.Peers.Name}={string.Join(',', peers)}", .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate])];
+        [
+            $"{ContainerOptions.Peers.Name}={string.Join(',', peers)}",
+            .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate, KeepOthers]),
+        ];
+        string[] mayLeave = line.Value(FormerPeers.Name) is not { } former ? peers
+            : PeerList.IsFile(former) && !Files.Exists(former) ? [] : [.. PeerList.Read(former).Except(peers)];
         long endMs = Ambient.NowMs + (1000L * (line.Number(Wait.Name, 0, int.MaxValue) ?? DefaultWaitSeconds));
-        for (string? printed = null; ; Ambient.Sleep(RetryMs))
+        string? printed = null;
+        for (int attempt = 0; ; attempt++, Ambient.Sleep(RetryMs))
         {
-            (bool isDone, string text) = Attempt(protocol, protocol.Ask(peers), arguments, line.Has(BeforeUpdate.Name));
+            PeerAnswer[] answers = protocol.Ask([.. peers.Union(mayLeave)]);
+            PeerAnswer[] members = Array.FindAll(answers, static answer => answer.State == VolumeState.Member);
+            (bool isDone, string text) = members is [] ? WithoutMember(answers, mayLeave, line.Has(BeforeUpdate.Name))
+                : Array.Find(members, it => !it.SharesAuthorityWith(members[0].Authorities)) is { } stranger
+                    ? (false, $"{members[0].Name} and {stranger.Name} belong to different clusters. Run 'hexad status' in both.")
+                : Call(protocol, members[attempt % members.Length], arguments);
             if (text != printed) line.Print(printed = text);
             if (isDone) return 0;
             if (Ambient.NowMs >= endMs) throw new MachineException("The settings are not applied. The lines above say why.");
         }
     }
 
-    private static (bool IsDone, string Text) Attempt(PeerProtocol protocol, PeerAnswer[] answers, string[] arguments, bool precedesUpdate)
+    // The update may be what lets the containers start. It must not take one from their list that may have data: they would form a
+    // cluster without asking it.
+    private static (bool IsDone, string Text) WithoutMember(PeerAnswer[] answers, string[] mayLeave, bool precedesUpdate)
     {
-        if (Array.Find(answers, static answer => answer.State == VolumeState.Member) is not { } member)
-        {
-            // The update may be what lets the containers start. One with another key may have data, and may have to be drained.
-            bool hasNoCluster = Array.TrueForAll(answers, static answer => answer.State != VolumeState.OtherKey);
-            return (precedesUpdate && hasNoCluster, $"No member answers. {string.Join(' ', answers.Select(static it => it.Sentence))}");
-        }
+        bool isHarmless = Array.TrueForAll(answers, answer => answer.State is VolumeState.Empty or VolumeState.Retired
+            || (answer.State != VolumeState.OtherKey && !mayLeave.Contains(answer.Name)));
+        string text = $"No member answers. {string.Join(' ', answers.Select(static it => it.Sentence))}";
+        return (precedesUpdate && isHarmless, precedesUpdate && !isHarmless ? $"{text} {SkipAdvice}" : text);
+    }
 
+    private static (bool IsDone, string Text) Call(PeerProtocol protocol, PeerAnswer member, string[] arguments)
+    {
         try
         {
             return protocol.Call(member, PeerProtocol.Apply, arguments) is [var exitCode, var output]

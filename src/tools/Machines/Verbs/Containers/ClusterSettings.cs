@@ -27,7 +27,9 @@ internal sealed class ClusterSettings
 
     private readonly long? _nodeBytes;
     private readonly string? _endpoint, _region, _plainPort;
-    private readonly (string Name, UserRole Role)[] _users;
+
+    // Without a role, a new user is an application, and one that exists keeps its rights.
+    private readonly (string Name, UserRole? Role)[] _users;
 
     /// <summary>Throws if an option is invalid.</summary>
     public ClusterSettings(CommandLine line)
@@ -39,7 +41,7 @@ internal sealed class ClusterSettings
             throw MachineException.Usage($"{Endpoint.Name} needs a URL that begins with https:// or http://.");
         if (_plainPort is not (null or "on" or "off")) throw MachineException.Usage($"{PlainPort.Name} needs on or off.");
         _users = [.. line.Values(User.Name).Select(static text => text.Split('=', 2))
-            .Select(static parts => (UserCommand.RequireNewName(parts[0]), UserRole.Find(parts.ElementAtOrDefault(1))))];
+            .Select(static parts => (UserCommand.RequireNewName(parts[0]), parts is [_, var role] ? UserRole.Find(role) : null))];
     }
 
     /// <summary>The place of the backup; null if none is given.</summary>
@@ -77,13 +79,8 @@ internal sealed class ClusterSettings
         }
 
         // The users of a standby follow its source.
-        foreach ((string name, UserRole role) in _users.Where(user => !node.IsStandby()))
-        {
-            string password = PasswordOf(name, secrets);
-            if (UserPasswords.HashesIn(node.Call("ACL", "GETUSER", name)).Contains(UserPasswords.HashOf(password))) continue;
-            yield return new Difference($"the user {name} does not exist, or has another password",
-                line => UserCommand.Provide(line, node, name, role, password));
-        }
+        foreach ((string name, UserRole? role) in _users.Where(user => !node.IsStandby()))
+            foreach (Difference difference in OfUser(node, name, role, secrets)) yield return difference;
 
         if (_plainPort is not null && ClientView.Read(machine, node).Ports.HasPlain != (_plainPort == "on"))
         {
@@ -98,12 +95,53 @@ internal sealed class ClusterSettings
         }
     }
 
+    /// <summary>Notes the mounted passwords that the users have, also from <c>add-user</c>, so that none returns once revoked.</summary>
+    public void RememberPasswords(NodeSession node, MountedSecrets secrets)
+    {
+        foreach ((string name, _) in _users.Where(user => !node.IsStandby()))
+        {
+            string hash = UserPasswords.HashOf(PasswordOf(name, secrets));
+            if (HasPassword(node, name, hash) && !ProvidedUser.Of(node, name).HasHad(hash))
+                ProvidedUser.Update(node.Facts, name, user => user.With(hash));
+        }
+    }
+
     /// <summary>Runs another verb for the same machine, and throws if that fails.</summary>
     public static void Run(CommandLine line, MachineCommand verb, params string[] arguments)
     {
         if (verb.Body(new CommandLine(verb, [.. arguments, $"--dir={line.Directory.Root}"], line.Console)) != 0)
             throw new MachineException($"'hexad {verb.Name}' has failed.");
     }
+
+    private static IEnumerable<Difference> OfUser(NodeSession node, string name, UserRole? role, MountedSecrets secrets)
+    {
+        string password = PasswordOf(name, secrets), hash = UserPasswords.HashOf(password);
+        bool exists = node.Call("ACL", "USERS").Elements.Any(user => user.Text == name);
+        var provided = ProvidedUser.Of(node, name);
+        if (exists && role is not null && role.Name != provided.Role)
+        {
+            yield return new Difference($"the user {name} has not been given the role {role.Name}", line =>
+            {
+                UserCommand.ChangeRole(line, node, name, role);
+                ProvidedUser.Update(node.Facts, name, user => user with { Role = role.Name });
+            });
+        }
+
+        if (HasPassword(node, name, hash)) yield break;
+        yield return new Difference($"the user {name} does not exist, or has another password", line =>
+        {
+            UserRole ofNewUser = role ?? UserRole.Find(null);
+            UserCommand.Provide(line, node, name, ofNewUser, password);
+            ProvidedUser.Update(node.Facts, name, user => user.With(hash) with { Role = exists ? user.Role : ofNewUser.Name });
+        })
+        {
+            Obstacle = !provided.HasHad(hash) ? null
+                : $"{secrets.PathOf(MountedSecrets.FileOfUser(name))} has a password that was revoked. Put a new one there.",
+        };
+    }
+
+    private static bool HasPassword(NodeSession node, string name, string hash) =>
+        UserPasswords.HashesIn(node.Call("ACL", "GETUSER", name)).Contains(hash);
 
     private static string PasswordOf(string user, MountedSecrets secrets) =>
         secrets.Require(MountedSecrets.FileOfUser(user), $"The user {user}");
@@ -119,7 +157,7 @@ internal sealed class ClusterSettings
         string keyFile = secrets.PathOf(MountedSecrets.BackupKeyFile);
         bool hasKey = !Files.ReadLines(keyFile).Except([.. machine.FindSecret(BackupTarget.KeySecret)?.Split('\n') ?? [], ""]).Any();
         return hasKey && BackupTarget.IsStoredAccess(machine, keyFile: null, usesInstanceRole: false) ? null
-            : "the bucket has another key or login";
+            : "the bucket has another key or other credentials";
     }
 }
 
@@ -130,4 +168,7 @@ internal sealed record Difference(string Text, Action<CommandLine> Apply)
 {
     /// <summary>Whether the cluster must change before its containers do, since these will be smaller.</summary>
     public bool PrecedesUpdate { get; init; }
+
+    /// <summary>Why it must not be applied, and what to do first; usually null.</summary>
+    public string? Obstacle { get; init; }
 }

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
@@ -20,14 +21,26 @@ internal static class ContainerFindings
                 .. ApplyCommand.SettingsOf(container, line).DifferencesIn(node, machine, container.Secrets).Select(difference =>
                     Finding.Note(FindingCode.SettingDiffers, container.Name, $"Unlike in this container's options, {difference.Text}.",
                         "A container that starts never changes its cluster.",
-                        "To apply its options: " + line.Commands.ForMachine("apply").If(Precondition.Chosen))),
+                        RemedyOf(difference, line.Commands))),
             ];
         }
         catch (MachineException e)
         {
             return [Finding.Risk(FindingCode.NotExamined, container.Name, "The options of this container cannot be examined.", e.Message,
-                "Mend that cause.")];
+                "Fix that cause.")];
         }
+    }
+
+    private static Remedy RemedyOf(Difference difference, CommandText commands) =>
+        (difference.Obstacle is { } obstacle ? $"{obstacle} Then: " : "To apply its options: ")
+        + commands.ForMachine("apply").If(Precondition.Chosen);
+
+    private static PeerAnswer[] MembersOfOtherClusters(string[] names, MachineDirectory machine)
+    {
+        if (names is [] || JoinKey.Of(machine) is not { } key) return [];
+        string own = Files.ReadAllText(machine.Certificates.Files.AuthorityFile);
+        return Array.FindAll(new PeerProtocol(() => key, machine.Settings.ServiceAt(machine.Settings.Address).Port).Ask(names),
+            answer => answer.State == VolumeState.Member && !answer.SharesAuthorityWith(own));
     }
 
     private static IEnumerable<Finding> OfPeers(ContainerSettings container, MachineDirectory machine, ClusterGoal goal)
@@ -35,7 +48,14 @@ internal static class ContainerFindings
         Roster roster = new MachineIdentity(machine).Roster;
         string[] absent = [.. container.Peers.Except(goal.Machines.Where(static it => it.Stays).Select(it => roster.HostAt(it.Name)))];
         const string Remedy = "Start the containers. The log of each says what it waits for.";
-        if (SetupMarks.AwaitsPeers(machine))
+        if (MembersOfOtherClusters(absent, machine) is [_, ..] strangers)
+        {
+            yield return Finding.Fault(FindingCode.AwaitsMachines, "",
+                $"These peers belong to another cluster: {string.Join(", ", strangers.Select(static it => it.Name))}.",
+                "Clients reach both clusters, and each has only its own writes.",
+                "Export the data of the cluster that you will not keep, and give its containers empty volumes.");
+        }
+        else if (SetupMarks.AwaitsPeers(machine))
         {
             yield return Finding.Fault(FindingCode.AwaitsMachines, "", "This machine admits clients once the cluster has three copies.",
                 absent.Length > 0 ? $"It waits for {string.Join(", ", absent)}." : "", absent.Length > 0 ? Remedy : "Wait.");
@@ -43,7 +63,8 @@ internal static class ContainerFindings
         else if (absent.Length > 0)
         {
             yield return new Finding(goal.AwaitsMachines ? Severity.Risk : Severity.Note, FindingCode.AwaitsMachines, "",
-                $"These peers are not in the cluster: {string.Join(", ", absent)}.", "", Remedy);
+                $"These peers are not in the cluster: {string.Join(", ", absent)}.", "",
+                "If you have drained them, take them off this container's list. Otherwise start them: their logs say what they wait for.");
         }
     }
 }

@@ -29,7 +29,7 @@ internal sealed class ContainerOptions
     [
         new("--cert", "FILE", "Your own certificate, with its chain; its renewals are followed"),
         new("--key", "FILE", "Its private key"),
-        new("--cacert", "FILE", "Its authority, if the system does not know that"),
+        new("--cacert", "FILE", "Its CA, if the system does not know that"),
     ];
 
     /// <summary>Those that count only when the cluster is formed, and that <c>create</c> has under the same names.</summary>
@@ -37,8 +37,8 @@ internal sealed class ContainerOptions
     [
         Port,
         new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below"),
-        new("--cache", "", "Evicts keys when memory is full, and keeps no log of changes"),
-        new("--lost-after", "DURATION", "Silence after which a machine's copies are rebuilt (default: 10m)"),
+        new("--cache", "", "Evicts keys when memory is full, and keeps no change log"),
+        new("--lost-after", "DURATION", "How long a machine may be down before its copies are rebuilt (default: 10m)"),
     ];
 
     private static readonly Flag Address = new("--address", "IP", "Its address, if it has several; it then listens on no other");

@@ -30,7 +30,7 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
     public void Form()
     {
         if (line.Has("--cache") && options.Cluster.Target is not (null or BackupAssignment.Off))
-            throw new MachineException("A cache keeps no log of changes, which a backup needs.");
+            throw new MachineException("A cache keeps no change log, which a backup needs.");
         string[] source = !_hasBackup ? line.ArgumentsOf(ContainerOptions.StandbyOf)
             : options.Cluster.HasBucket
                 ? [$"{RebuildSource.FromBackup}={options.Cluster.Target}", $"--key-file={Secrets.PathOf(MountedSecrets.BackupKeyFile)}"]
