@@ -87,7 +87,7 @@ internal static class Program
                 ServerProgram.Run),
             StandIn(new("cli", "[OPTION]… [COMMAND]…", "Sends commands to a server", [], "set hello world"),
                 FirstProcess.EndsOnSigterm((name, arguments) => CliProgram.Run(name, arguments, new HelpSource(BuiltInDocs.Write)))),
-            StandIn(new("trib", "COMMAND [OPTION]… [NODE]…", "Manages a cluster by hand", [], "check 127.0.0.1:7000"),
+            StandIn(new("trib", "COMMAND [OPTION]… [NODE]…", "Manages a manually configured cluster", [], "check 127.0.0.1:7000"),
                 FirstProcess.EndsOnSigterm(TribProgram.Run), "redis-trib.rb"),
             StandIn(new("benchmark", "[OPTION]… [COMMAND]…", "Measures the performance of a server", [], "-t get -P 16"),
                 FirstProcess.EndsOnSigterm(BenchmarkProgram.Run)),

@@ -129,7 +129,7 @@ public sealed class DoctorTests : IDisposable
     public void The_advice_for_an_option_can_be_followed(string name, string value, string advice)
     {
         (_a.Replies["CONFIG GET *"], _b.Replies["CONFIG GET *"]) = (ArrayOf(name, value), ArrayOf(name, "other"));
-        Assert.Contains(advice, Assert.Single(Lines(Examine(), "To mend it"), line => line.Contains(name, StringComparison.Ordinal)));
+        Assert.Contains(advice, Assert.Single(Lines(Examine(), "To fix it"), line => line.Contains(name, StringComparison.Ordinal)));
     }
 
     [Theory]

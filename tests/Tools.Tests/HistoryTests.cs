@@ -171,7 +171,7 @@ public sealed class HistoryTests : IDisposable
         Assert.Equal([20, 30, 40], Stamps());
         Assert.Equal(0, ScriptedCluster.Run([.. prune, "--yes", "--min-snapshots", "2"]).Item1);
         Assert.Equal([30, 40], Stamps());
-        Assert.Matches("backup\n  snapshot-00000002 .*\n  snapshot-00000003 .*\nRestorable until", ScriptedCluster.Run(list).Item2);
+        Assert.Matches("backup\n  snapshot-00000002 .*\n  snapshot-00000003 .*\nThe latest restore point", ScriptedCluster.Run(list).Item2);
         File.Delete(_folder.SegmentOf(3));
         Assert.Matches("(?s)changes-00000003.bin.*Nothing can be restored", ScriptedCluster.Run(list).Item2);
     }

@@ -64,7 +64,7 @@ public sealed class MembershipFindingTests : IDisposable
         _a.Replies["CLUSTER NODES"] = Bulk($"{_a.Id} {_a.Address}@1 myself,master - 0 0 1 connected 0-16383\n");
         _a.Replies["CLUSTER INFO"] = Bulk("cluster_known_nodes:1\r\n");
         string found = Run("doctor", _b.Address).Output;
-        Assert.Single(found.Split('\n'), static line => line.Contains("To mend it", StringComparison.Ordinal));
+        Assert.Single(found.Split('\n'), static line => line.Contains("To fix it", StringComparison.Ordinal));
         Assert.Contains($"add-node {_b.Address} {_a.Address}", found, StringComparison.Ordinal);
         Assert.Contains("with an empty directory", Run("add-node", _b.Address, _a.Address).Output, StringComparison.Ordinal);
         Assert.Empty(_b.Changes);

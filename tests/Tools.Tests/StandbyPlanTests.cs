@@ -112,7 +112,7 @@ public sealed class StandbyPlanTests
         Assert.True(node.Server.Asked.Contains("CLUSTER STANDBY FOLLOW 127.0.0.1 1 REPLACE"), output);
         Assert.DoesNotContain("CLUSTER STANDBY RESET", node.Server.Asked);
         Assert.Contains("(It differs).", Run("lag", node.Address).Output, StringComparison.Ordinal);
-        foreach ((string isStandby, string refusal) in ((string, string)[])[(":1", "is a standby itself."), (":0", "source needs its log")])
+        foreach ((string isStandby, string refusal) in ((string, string)[])[(":1", "is a standby itself."), (":0", "needs its change log")])
         {
             node.Replies["CLUSTER STANDBY DESCRIBE 127.0.0.1 1"] = Map("era", ":0", "standby", isStandby);
             Assert.Contains(refusal, Run(arguments).Output, StringComparison.Ordinal);

@@ -26,7 +26,7 @@ public sealed class BucketTakeoverTests : MachinesScene
         refused 'machine 127.0.0.1 does not respond' hexad status
         hexad cli -p 6380 --wait 120 --wait-for name=hexad-backup:own:2 info facts
         hexad cli --wait 60 --wait-for OK set price 20
-        await sh -c "hexad status | grep 'written by 127.0.0.[23], restores until'"
+        await sh -c "hexad status | grep 'written by 127.0.0.[23], latest restore point'"
         await sh -c "hexad cli --cluster readers | grep -c '^backup' | grep -x 1"
         await sh -c "hexad restore --pattern price --dry-run | grep '1 are equal'"
 

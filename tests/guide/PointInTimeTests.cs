@@ -207,7 +207,7 @@ public sealed class PointInTimeTests : ContentsScene
             Succeed("restore", source[0].Address, History, "--cluster-until", first, "--cluster-replace");
             Assert.Equal(2, backup.Await("covers the times").Split("has a gap").Length - 1);
             Succeed("changes", source[0].Address, "off");
-            backup.Await("The log of changes is off");
+            backup.Await("The change log is off");
             AssertBackupWithoutLogWarns(source);
             Succeed("changes", source[0].Address, "on");
             backup.Await("covers the times");
@@ -491,7 +491,7 @@ public sealed class PointInTimeTests : ContentsScene
     private void AssertBackupWithoutLogWarns(ServerProcess[] nodes)
     {
         using var backup = new Backup(nodes[0], Path.Combine(Folder, "without-log"));
-        backup.Await("The log of changes is off");
+        backup.Await("The change log is off");
         // Each of the two backups names itself whenever it tries a node.
         foreach (ServerProcess node in nodes)
         {

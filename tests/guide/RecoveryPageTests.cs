@@ -286,7 +286,7 @@ public sealed class RecoveryPageTests : PageScene
         write 1 30
         hexad cli --cluster check $port | grep 'All 16384 slots covered'
         hexad cli --cluster info $port | grep '30 keys in 3 masters'
-        hexad cli --cluster doctor $port | grep 'To mend it'
+        hexad cli --cluster doctor $port | grep 'To fix it'
         hexad cli --cluster backup $port backup
         test $(hexad cli --cluster call $port flushall | grep -c ': OK') = 3
         hexad cli --cluster restore $port backup

@@ -19,6 +19,7 @@ internal sealed class FiguresText : InfoText
         "mem_clients_normal", "used_memory_dataset",
         "txn_committed", "txn_reads", "txn_refused", "txn_unknown", "txn_locked_slots", "txn_lock_waiters", "txn_lock_waits", "txn_intents",
         "txn_decisions", "txn_oldest_record_ms", "txn_held_for_backup",
+        "cluster_single_shard",
         "cluster_enabled", "cluster_key_groups", "cluster_key_groups_version", "cluster_key_groups_changing", "cluster_key_groups_move",
     ];
 

@@ -43,7 +43,7 @@ public static class BucketProbe
     /// <summary>The warning for a login that is about to be stored; null if it does not expire.</summary>
     public static string? WarningOfLogin(Func<string, string?>? variables) =>
         string.IsNullOrWhiteSpace(variables?.Invoke("AWS_SESSION_TOKEN")) ? null
-            : "This login is temporary, since AWS_SESSION_TOKEN is set. When it expires, often within hours, nothing is uploaded any more. "
+            : "These credentials are temporary, since AWS_SESSION_TOKEN is set. Uploads stop when it expires, often within hours. "
                 + "Run 'hexad backup' with this bucket and a permanent access key, or with --instance-role.";
 
     private static byte[] Contents(int round) => [.. "Hexad has tested its login with this object: "u8, (byte)('0' + round)];

@@ -230,7 +230,7 @@ public sealed class S3Store : IObjectStore
                 DeleteObjectsException { Response.DeleteErrors: [var first, ..] } => $"{first.Code}: {first.Message}",
                 AmazonServiceException { ErrorCode: { Length: > 0 } code } => $"{code}: {e.Message}",
                 HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-                    $"{e.GetBaseException().Message}. The certificate of a private authority is named in AWS_CA_BUNDLE",
+                    $"{e.GetBaseException().Message}. The certificate of a private CA is named in AWS_CA_BUNDLE",
                 _ => e.Message,
             };
             string message = $"Could not {action}: {cause.ReplaceLineEndings(" ").TrimEnd('.')}.";

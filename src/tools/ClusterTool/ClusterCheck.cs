@@ -41,7 +41,8 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
     /// <summary>Whether the cluster is formed, accepts writes and passes the checks; prints the refusal otherwise.</summary>
     public bool CanTakeKeys(bool quiet)
     {
-        if (!map.IsUnformed) return StandbyGuard.IsWritable(map, log) && Run(quiet);
+        bool PassesUnseen() => log.Commands.HidesSlots() && new ClusterCheck(map, ClusterLog.Quiet(log.Commands), request).Run(quiet);
+        if (!map.IsUnformed) return StandbyGuard.IsWritable(map, log) && (PassesUnseen() || Run(quiet));
         log.Bad($"[ERR] Node {map.Nodes[0].Address} is not in a cluster. Create one first: "
             + log.Commands.Tool("create HOST:PORT HOST:PORT HOST:PORT"));
         return false;

@@ -21,7 +21,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         foreach (Finding found in findings)
         {
             log.Bad(found.Problem);
-            log.Line($"   {found.Reason}\n   To mend it: {found.Remedy}");
+            log.Line($"   {found.Reason}\n   To fix it: {found.Remedy}");
             log.Report.Results.Add([("problem", found.Problem), ("reason", found.Reason), ("remedy", found.Remedy.Text), .. found.Labels]);
         }
 

@@ -31,7 +31,7 @@ internal static class HealthPrinter
         }
 
         foreach (Finding fault in faults) log.Bad($"[ERR] {fault.ToLine()}");
-        if (faults.Count == 0 && !isCovered) log.Bad($"[ERR] Some slots are in no shard. To mend it: {shards.Recover}");
+        if (faults.Count == 0 && !isCovered) log.Bad($"[ERR] Some slots are in no shard. To fix it: {shards.Recover}");
         else if (faults.Count == 0) log.Good($"[OK] {shards.Count} durable {(shards.Count == 1 ? "shard serves" : "shards serve")}.");
         return faults.Count == 0 && isCovered;
     }

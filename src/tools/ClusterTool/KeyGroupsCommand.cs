@@ -180,7 +180,7 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         });
         if (exitCode != 0 && keys.HasDeleted)
         {
-            log.Bad("[ERR] Keys have been deleted already, so keep the backup that has them. Mend the cause and repeat this command, or "
+            log.Bad("[ERR] Keys have been deleted already, so keep the backup that has them. Fix the cause and repeat this command, or "
                 + $"bring them back now:\n{WayBack(map.Nodes[0].Address, "BACKUP", target)}");
         }
 

@@ -144,7 +144,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     /// <summary>The same for switching the log of changes on.</summary>
     public bool LogChanges(ManualResetEventSlim stop)
     {
-        console.WriteLine("Switching the log of changes on");
+        console.WriteLine("Switching the change log on");
         console.Flush();
         return RunTool(log => new ChangesCommand(new ClusterRequest { Command = "changes" }, log).Run(nodes[0].Endpoint, ["on"]), stop);
     }

@@ -195,7 +195,7 @@ public static class UpProgram
         Option<int?> timeout = NumberOption("--node-timeout", "MS", "cluster-node-timeout, in milliseconds (default: 15000)");
         var detach = new Option<bool>("--detach") { Description = "Returns once all nodes are healthy, and leaves the cluster running" };
         var durable = new Option<bool>("--durable") { Description = "Makes the shards durable: no acknowledged write is lost" };
-        var changes = new Option<bool>("--changes") { Description = "Keeps a log of changes that XREAD reads; implies --durable" };
+        var changes = new Option<bool>("--changes") { Description = "Keeps a change log that XREAD reads; implies --durable" };
         var standby = new Option<bool>("--standby") { Description = "Starts a standby too, 100 ports higher; implies --changes" };
         var single = new Option<bool>("--single-shard")
         {

@@ -52,7 +52,7 @@ public sealed class DoctorTests
         foreach (ServerProcess node in cluster.Nodes.Skip(1)) node.Kill();
         Patience.Until(() => survivor.Ask("DBSIZE").Contains("CLUSTERDOWN", StringComparison.Ordinal), "the shard stops");
         Outcome report = Tool("doctor", survivor.Address);
-        Assert.True(report.Code == 1 && report.Output.Contains("To mend it", StringComparison.Ordinal), report.ToString());
+        Assert.True(report.Code == 1 && report.Output.Contains("To fix it", StringComparison.Ordinal), report.ToString());
     }
 
     [Fact]

@@ -116,7 +116,7 @@ public sealed class BucketDialectTests
             Ambient.SetVariable(name, "key");
         machines.Form();
         string said = machines.Type(1, $"backup {Address} --max-age 1s");
-        Assert.Contains("This login is temporary", said);
+        Assert.Contains("These credentials are temporary", said);
         Assert.Contains("Old history cannot be deleted", said);
         machines.Type(1, "backup --now");
         AwaitFinding(isExpected: true);

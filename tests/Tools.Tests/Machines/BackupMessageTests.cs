@@ -20,7 +20,7 @@ public sealed class BackupMessageTests
         foreach ((string typed, string meant) in new[] { ("list", "--list"), ("check", "--check"), ("now", "--now"), ("s3:/x", "s3://x") })
             Assert.Matches($"(?s)Did you mean '[^']*backup {meant} .*is backed up to /", machines.Type(1, $"backup {typed} --dir /own"));
         Assert.DoesNotContain("Did you mean", machines.Type(1, "backup ./list --dir /own"));
-        Assert.StartsWith("hexad backup: All machines need the login", machines.Type(1, $"backup {Url} --dir /own", exitCode: 1));
+        Assert.StartsWith("hexad backup: All machines need the credentials", machines.Type(1, $"backup {Url} --dir /own", exitCode: 1));
     });
 
     [Fact]
@@ -44,9 +44,9 @@ public sealed class BackupMessageTests
     {
         BackUp(machines);
         machines.World.Buckets.Create("foreign", "owner");
-        Assert.DoesNotContain("stored login", machines.Type(1, "backup s3://foreign/shop", exitCode: 1));
+        Assert.DoesNotContain("stored credentials", machines.Type(1, "backup s3://foreign/shop", exitCode: 1));
         Ambient.SetVariable("AWS_ACCESS_KEY_ID", null);
-        Assert.Matches("stored login.*AWS_ACCESS_KEY_ID", machines.Type(1, "backup s3://foreign/shop", exitCode: 1));
+        Assert.Matches("stored credentials.*AWS_ACCESS_KEY_ID", machines.Type(1, "backup s3://foreign/shop", exitCode: 1));
     });
 
     [Fact, Trait("stage", "soak")]

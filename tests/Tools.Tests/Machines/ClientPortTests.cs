@@ -114,7 +114,7 @@ public sealed class ClientPortTests
         FormSingleShard(machines, " --cache");
         Assert.Contains("evict jobs", machines.Type(1, "connect rq"));
         Assert.DoesNotContain("Warning", machines.Type(1, "connect redis-py"));
-        Assert.Contains("only once it is divided", machines.Type(1, "key-groups"));
+        Assert.Contains("only once it is resharded", machines.Type(1, "key-groups"));
     });
 
     [Fact]

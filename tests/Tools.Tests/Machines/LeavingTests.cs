@@ -130,6 +130,22 @@ public sealed class LeavingTests
         Assert.Contains("machine.conf, line 16", machines.Type(2, "status", exitCode: 1));
     });
 
+    [Theory]
+    [InlineData("tcp-backlog 1024")]
+    [InlineData("enable-debug-command local")]
+    [InlineData("tls-session-cache-size 100")]
+    public void Status_is_ok_between_the_restarts_that_change_an_option(string line) => Play(machines =>
+    {
+        machines.Form();
+        foreach (int number in (int[])[1, 2, 3])
+        {
+            Append(machines[number].Disk, "common.conf", line);
+            machines.Type(number, "service restart");
+            Assert.Equal(number < 3, machines.Type(number, "status --wait").Contains($"Note: The option {line.Split(' ')[0]}"));
+            if (number == 1) Assert.Contains($"Risk: The option {line.Split(' ')[0]}", machines.Type(1, "status --strict", exitCode: 1));
+        }
+    });
+
     private static void Append(Disk disk, string file, string line) =>
         disk.Place($"{Root}/{file}", [.. disk.Peek($"{Root}/{file}")!, .. Encoding.UTF8.GetBytes(line + "\n")]);
 

@@ -99,7 +99,7 @@ public sealed class ManagedImportTests
         AwaitStatus(machines, 1, "on 10.1.0.3: following");
         mend();
         source.Call("ACL", "DELUSER", "mover");
-        Assert.Contains("another address or login: hexad import URL", AwaitStatus(machines, 1, "WRONGPASS"));
+        Assert.Contains("another address or other credentials: hexad import URL", AwaitStatus(machines, 1, "WRONGPASS"));
         source.Call("INCR", "a");
         machines.Type(2, $"import {source.Url}");
         Until(() => machines.Type(1, "cli get a") == "2");

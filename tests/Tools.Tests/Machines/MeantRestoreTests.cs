@@ -81,7 +81,7 @@ public sealed class MeantRestoreTests
         Assert.DoesNotContain("silent", machines.Type(1, "backup --check"));
         machines[3].PowerFailure();
         Ambient.Sleep(15_000);
-        Assert.Contains("10.1.0.3 has been silent", machines.Type(1, "backup --check"));
+        Assert.Contains("10.1.0.3 has been unresponsive", machines.Type(1, "backup --check"));
     });
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class ReadAfterVerbTests
         else machines.Form();
 
         machines.Type(2, "backup /backups");
-        AssertAllPrint(machines, "status", "restores until");
+        AssertAllPrint(machines, "status", "latest restore point");
         machines.Type(2, "backup --max-age 1d");
         AssertAllPrint(machines, "status", "keeps only 1 day");
         machines.Type(3, "backup --max-age 30d");

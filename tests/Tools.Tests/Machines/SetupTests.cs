@@ -121,7 +121,7 @@ public sealed class SetupTests : SetupScene
     [InlineData("--host-name bücher.test", "a host name")]
     [InlineData("--zone --cache", "needs a value")]
     [InlineData("--cach", "--cache")]
-    [InlineData("--cache --backup folder", "no log of changes")]
+    [InlineData("--cache --backup folder", "no change log")]
     [InlineData("--cert c", "--key")]
     public void An_invalid_option_changes_nothing(string flags, string reason) => AssertRefused(reason, () => Init(1, flags.Split(' ')));
 

@@ -14,6 +14,7 @@ public sealed class SingleMachineTests
     public void It_serves_at_once_and_is_ok_only_with_a_backup_on_other_storage() => Play(static machines =>
     {
         Assert.Contains("only one copy", machines.Type(1, "create"));
+        Assert.EndsWith("\n1 problem", machines.Type(1, "status", exitCode: 1));
         Assert.Equal("OK", machines.Type(1, "cli -e set key 1"));
         Assert.Matches("(?s)Risk: This machine has the only copy.*so is all data.*1 problem$", machines.Type(1, "status --wait 5", 1));
         machines[1].Disk.MakeFolder("/mnt/other");
@@ -21,6 +22,7 @@ public sealed class SingleMachineTests
         Assert.Contains("on the same disk", machines.Type(1, "status --wait 5", exitCode: 1));
         machines.Type(1, "backup /mnt/other/history --yes");
         Assert.Matches("(?s)Note: This machine has the only copy.*last few seconds.*OK$", machines.Type(1, "status --wait"));
+        machines.Type(1, "status --strict");
         Assert.Equal(200, Deployment.Probe("10.1.0.1", "synced"));
     });
 
@@ -44,6 +46,19 @@ public sealed class SingleMachineTests
         Assert.Equal("1", machines.Type(1, "cli get key"));
         Assert.Contains("needs three machines", machines.Type(1, "service check --downgrade", exitCode: 1));
         Assert.Contains("three machines", machines.Type(1, "scale --replicas 2", exitCode: 1));
+    });
+
+    [Fact]
+    public void The_verbs_of_a_single_shard_speak_of_no_slots_or_positions() => Play(static machines =>
+    {
+        FormTwo(machines);
+        machines[2].Disk.MakeFolder("/mnt/other");
+        string[] commands =
+            ["backup /mnt/other/history", "cli -e flushall", "restore --before-flush --merge", "backup --list", "status --wait", "scale"];
+        Assert.All(commands, command => Assert.DoesNotMatch("(?i)slot|position", machines.Type(2, command)));
+        machines[1].PowerFailure();
+        Ambient.Sleep(10_000);
+        Assert.DoesNotMatch("(?i)slot|position", machines.Type(2, "recover --catch-up --yes"));
     });
 
     [Fact]

@@ -150,7 +150,7 @@ public sealed class SingleShardMachineTests
         machines[2].PowerFailure();
         Ambient.Sleep(20_000);
         Assert.Contains("gone for good, recover the stopped shards, let another", machines.Type(3, "status", exitCode: 1));
-        Assert.Contains("To mend it", machines.Type(3, "cli --cluster doctor 10.1.0.3:6379", exitCode: 1));
+        Assert.Contains("To fix it", machines.Type(3, "cli --cluster doctor 10.1.0.3:6379", exitCode: 1));
         machines.Type(3, "cli --cluster recover 10.1.0.3:6379 --cluster-yes");
         Assert.Equal("2", machines.Type(3, "cli -e incr kept"));
     });

@@ -59,7 +59,7 @@ public sealed class TheftTests
         string output = machines.Type(1, $"{Thefts.AcceptingCommand(list)} --strike machine:10.1.0.7 --strike user:intruder");
 
         Assert.Contains("ca.crt", output.Split('\n')[0]);
-        Assert.Contains("Revoke the bucket's login", output.Split('\n')[^1]);
+        Assert.Contains("Revoke the bucket's credentials", output.Split('\n')[^1]);
         Assert.All(opened, AssertEnded);
         foreach (Endpoint port in ports) Assert.All(logins, login => Assert.StartsWith("WRONGPASS", LogIn(port, login)));
         string[] known = [.. loot.Values, .. SecretsOn(machines, 7).Values];
@@ -104,7 +104,7 @@ public sealed class TheftTests
         Assert.Contains("No region knows", machines.Type(1, "rotate --stolen 10.1.0.33", exitCode: 1));
         Assert.Contains("has not been stolen", machines.Type(3, Listing, exitCode: 1));
         Assert.Contains("no entry", machines.Type(1, $"{command} --strike user:shpo", exitCode: 1));
-        Assert.Contains("cannot strike itself", machines.Type(1, $"{command} --strike machine:10.1.0.1", exitCode: 1));
+        Assert.Contains("cannot revoke itself", machines.Type(1, $"{command} --strike machine:10.1.0.1", exitCode: 1));
         Assert.Contains("another list", machines.Type(2, command.Replace("10.1.0.3", "none"), exitCode: 1));
         Assert.Contains("Nothing was changed", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "user:shop\nno", Listing)));
 

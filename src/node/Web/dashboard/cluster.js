@@ -25,6 +25,9 @@ export const isMissing = node => isSilent(node) && !['joining', 'unknown'].inclu
 
 export const servesSlots = node => node.role === 'primary' && Boolean(node.slots);
 
+// A single shard has all slots, so they say nothing.
+export const showsSlots = () => cluster.isCluster && !cluster.nodes.some(node => node.figures?.cluster_single_shard === '1');
+
 // The shards that have data: those with slots, or a single server.
 export const servingShards = () => cluster.shards.filter(([first]) => !cluster.isCluster || first.slots);
 

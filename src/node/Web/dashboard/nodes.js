@@ -1,5 +1,5 @@
 // The table of the nodes, machine by machine.
-import { cluster, commandsOf, connectionsOf, driftOf, isAlive, isMissing, slotsIn } from './cluster.js';
+import { cluster, commandsOf, connectionsOf, driftOf, isAlive, isMissing, showsSlots, slotsIn } from './cluster.js';
 import { byId, cells, fill, make, show } from './dom.js';
 import { bytes, count, counted } from './format.js';
 import { damageOf, lacksReplica } from './shard-findings.js';
@@ -19,6 +19,7 @@ export function showNodes() {
   byId('node-rows').classList.toggle('by-machine', isByMachine);
   fill(byId('node-rows'), rows, item => item.id,
     (row, item) => 'heading' in item ? showMachine(row, item.heading) : showNode(row, item, isByMachine), 'tr');
+  byId('node-rows').closest('table').classList.toggle('without-slots', cluster.isCluster && !showsSlots());
   byId('no-nodes').hidden = nodes.length > 0;
 }
 

@@ -1,5 +1,5 @@
 // The map of the slots: their owners and their load.
-import { cluster, isMissing, slotCount, slotsIn, slotsPerGroup } from './cluster.js';
+import { cluster, isMissing, showsSlots, slotCount, slotsIn, slotsPerGroup } from './cluster.js';
 import { byId, show } from './dom.js';
 import { count } from './format.js';
 
@@ -30,7 +30,7 @@ function loadOfGroups() {
 
 // One pixel for each slot, which the browser enlarges.
 export function showMap() {
-  byId('slots').hidden = !cluster.isCluster;
+  byId('slots').hidden = !showsSlots();
   const context = byId('map').getContext('2d');
   const image = context.createImageData(mapWidth, slotCount / mapWidth);
   const moving = new Set(cluster.moves.flatMap(move => [...slotsIn(move.slots)]));

@@ -19,14 +19,14 @@ public static class ChangeFindings
         foreach (ObservedNode node in nodes.Where(static node => node.Serves && !node.LogsChanges))
         {
             yield return Finding.Fault(FindingCode.LogOff, node.Address,
-                $"{node.Address}: the log of changes is off for this shard, but not for all.",
+                $"{node.Address}: the change log is off for this shard, but not for all.",
                 "Readers of its slots get an error.", commands.ForCluster("changes", node.Address, "on"));
         }
 
         foreach (ObservedNode node in nodes.Where(static node => node.LogsChanges && node.Info["aof_enabled"] == "0"))
         {
             yield return Finding.Risk(FindingCode.LogNotStored, node.Address,
-                $"{node.Address} has no append-only file, so it keeps no log of changes.",
+                $"{node.Address} has no append-only file, so it keeps no change log.",
                 "The history of its shard has a copy less, and a gap for the time in which this node is the primary.",
                 "appendonly yes, also in its configuration file");
         }
@@ -47,7 +47,7 @@ public static class ChangeFindings
         if (nodes.Max(static node => node.Info.Number("changes_stamp_ahead_ms")) is > AheadToleranceMs and var aheadMs)
         {
             yield return Finding.Risk(FindingCode.StampsAhead, "",
-                $"The stamps of the log of changes are {aheadMs / 1000} s ahead of a clock.",
+                $"The stamps of the change log are {aheadMs / 1000} s ahead of a clock.",
                 "The order of changes holds, but their ids do not tell the time.",
                 "synchronize the clocks. Stamps never go back, so they are right again when that time has passed");
         }
@@ -64,7 +64,7 @@ public static class ChangeFindings
         if (isUnread && info.Number("changes_backup_idle_ms") is > 0 and var idleMs)
         {
             yield return Finding.Risk(FindingCode.BackupIdle, "",
-                $"The continuous backup has not read the log of changes for {idleMs / 60_000} minutes.",
+                $"The continuous backup has not read the change log for {idleMs / 60_000} minutes.",
                 restorable is null ? "No later time can be restored from its folder." : $"It {Reach(restorable)}.",
                 "start it again, with the same folder");
         }
@@ -77,7 +77,7 @@ public static class ChangeFindings
         else if (isUnread && info["changes_backup_position"] is null)
         {
             // A cluster may have the log for its stream alone.
-            yield return Finding.Note(FindingCode.NoBackup, "", "No continuous backup reads the log of changes.",
+            yield return Finding.Note(FindingCode.NoBackup, "", "No continuous backup reads the change log.",
                 "The data cannot be restored to a time.",
                 commands.ForCluster("backup", node.Address, Placeholder.Folder, commands.Option("continuous")).If(Precondition.Chosen));
         }

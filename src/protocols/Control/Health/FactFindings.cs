@@ -31,7 +31,7 @@ public static class FactFindings
             // The last one of its kind is the subject of another finding.
             bool isHidden = readers.Any(other => other.Kind == reader.Kind && other.IdleMs <= SilenceMs);
             yield return new Finding(isHidden ? Severity.Risk : Severity.Note, FindingCode.ReaderSilent, reader.Id,
-                $"The {reader.Kind} {reader.Id} is registered, and has been silent for {reader.IdleMs / 60_000} minutes.",
+                $"The {reader.Kind} {reader.Id} is registered, and has been unresponsive for {reader.IdleMs / 60_000} minutes.",
                 "It gets no changes, and nodes that leave may have to wait for it.",
                 "start it. If it is gone for good: "
                 + commands.ForCluster("readers", first.Address, "remove", reader.Id).If(Precondition.GoneForGood, reader.Id));

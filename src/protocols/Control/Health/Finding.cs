@@ -74,5 +74,5 @@ public sealed record Finding(Severity Severity, FindingCode Code, string Subject
         new(Severity.Note, code, subject, problem, reason, remedy);
 
     /// <summary>What people get, in one line.</summary>
-    public string ToLine() => $"{Problem} {Reason} To mend it: {Remedy}";
+    public string ToLine() => $"{Problem} {Reason} To fix it: {Remedy}";
 }

@@ -54,7 +54,7 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
         ManagerPhase.Waiting =>
         [
             new Finding(NeedsOperator(status.Reason) ? Severity.Risk : Severity.Note, FindingCode.ManagerWaits,
-                "", $"The manager waits: {Sentence(status)}", "It goes on by itself when it can.", "If it lasts, mend that cause."),
+                "", $"The manager waits: {Sentence(status)}", "It goes on by itself when it can.", "If it lasts, fix that cause."),
         ],
         ManagerPhase.Paused =>
             [Finding.Note(FindingCode.ManagerPaused, "", "The manager replaces no lost copies.", Sentence(status), Manage("resume"))],

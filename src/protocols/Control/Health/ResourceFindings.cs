@@ -114,7 +114,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
         {
             yield return Finding.Risk(FindingCode.OptionDiffers, "tls-sni-cert-file",
                 $"The certificate for clients that other nodes have is missing on {lacking}.",
-                "Clients that trust only its authority cannot connect there.",
+                "Clients that trust only its CA cannot connect there.",
                 "Set tls-sni-cert-file there. On a machine of 'hexad create', use 'hexad certificate'.");
         }
 
@@ -149,7 +149,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
         {
             yield return Finding.Risk(FindingCode.Loading, node.Address, $"{node.Address} does not load {node.Info["damaged_file"]}.",
                 "That file is damaged, and clients get LOADING.",
-                commands.IsOnMachine ? "'hexad status' on its machine names the ways on." : "See docs/by-hand/persistence.md.");
+                commands.IsOnMachine ? "'hexad status' on its machine lists the next steps." : "See docs/by-hand/persistence.md.");
         }
 
         if (Where(static node => node.Info["loading"] == "1" && !node.IsDamaged) is not [_, ..] loading) yield break;

@@ -43,7 +43,7 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
             Remedy remedy = status.WaitsFor.Count == 0 ? Recover
                 : $"Start {Names(status.WaitsFor)}. If that is impossible: " + Recover.If(Precondition.GoneForGood);
             if (status.WaitsFor.Count == 0 && Nodes.All(other => other.Durability?.Shard != status.Shard || other.IsDamaged))
-                remedy = "First mend one of its damaged copies. Then: " + Recover.If(Precondition.Chosen);
+                remedy = "First fix one of its damaged copies. Then: " + Recover.If(Precondition.Chosen);
             yield return Finding.Fault(FindingCode.ShardStopped, node.Address,
                 $"The shard of {node.Address} has stopped.", reason + ".", remedy);
         }

@@ -16,7 +16,7 @@ public static class SideFindings
         if (AddressesOf(nodes.Where(static node => node["appendonly"] == "0")) is { } unlogged)
         {
             yield return Finding.Risk(FindingCode.NoPersistence, unlogged, $"These nodes have appendonly no: {unlogged}.",
-                "As primaries, they could keep no log of changes for the other side.", "give them appendonly yes");
+                "As primaries, they could keep no change log for the other side.", "give them appendonly yes");
         }
 
         foreach (IGrouping<string?, InfoFields> alike in nodes.GroupBy(static node => node["link_problem"]))

@@ -100,7 +100,7 @@ public static class StandbyText
         {
             "copying" => ("its first copy has not ended", "wait"),
             "source-unreachable" => ("it cannot read from its source",
-                "mend the network or the login. If the source has another address, name that: "
+                "fix the network or the credentials. If the source has another address, name that: "
                 + commands.ForCluster("standby", address, Placeholder.SourceAddress).If(Precondition.AddressChanged, status.Source)
                 + ifLost),
             "source-stalled" => ("a shard of the source has stopped, or has an open transaction", $"run {commands.Doctor} on the source"),

@@ -37,7 +37,8 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
         string[] silent = [.. others.Where(other => !cluster.Nodes.Any(node => other.Addresses.Contains(node.Address)))
             .Select(static other => other.Name)];
         return silent.Length == 0 || goal.AwaitsMachines || others.Length - silent.Length >= ClusterGoal.FewestMachines ? WhyNeeded()
-            : $"Without {machine.Name}, fewer than {ClusterGoal.FewestMachines} machines would run: {string.Join(", ", silent)} is silent.";
+            : $"Without {machine.Name}, fewer than {ClusterGoal.FewestMachines} machines would run: "
+                + $"{string.Join(", ", silent)} does not respond.";
     }
 
     private static string ShardsText(int count) => count == 1 ? "1 shard" : $"{count} shards";

@@ -34,9 +34,9 @@ internal sealed class DivisionRound(
     public GoalChange? Turnabout()
     {
         if (!Division.IsFinal(division.Stage) && _cluster.Nodes.Any(HasFinishedConversion))
-            return Change(division.FinishEarly(), "The division goes on, since no node of the single shard is left");
+            return Change(division.FinishEarly(), "The resharding goes on, since no node of the single shard is left");
         if (division.AwaitsUndoneRegion && RefusesWrites && _cluster.IsSingleShard && !_cluster.Nodes.Any(HasFinishedConversion))
-            return Change(division.Abandon(WritesHaveMoved), $"The division is called off: {WritesHaveMoved}");
+            return Change(division.Abandon(WritesHaveMoved), $"The resharding is called off: {WritesHaveMoved}");
         if (!division.CanBeCalledOff) return null;
 
         // The standby would get the shards, and its source would be converted before it.
@@ -52,7 +52,7 @@ internal sealed class DivisionRound(
         DivisionStage.Grouping => hold ?? AddGroups(),
         DivisionStage.Restarting => hold ?? Prepare(),
         DivisionStage.Prepared when division.Leads || Division.IsFinal(division.Elsewhere) =>
-            (Decision?)hold ?? Advance("The division can no longer be called off"),
+            (Decision?)hold ?? Advance("The resharding can no longer be called off"),
         DivisionStage.Prepared => AwaitRegion("the source restarts its machines"),
         DivisionStage.Finishing => hold ?? Finish(),
         DivisionStage.Spreading when division.Leads => null,
@@ -105,7 +105,7 @@ internal sealed class DivisionRound(
         }
 
         return observation.Silent is [var silent, ..]
-            ? new Wait(WaitReason.SilentNode, $"the division needs {silent.Name}. Start its machine, or drain that as lost")
+            ? new Wait(WaitReason.SilentNode, $"the resharding needs {silent.Name}. Start its machine, or drain that as lost")
             : new Wait(WaitReason.NotInSync, "the nodes have yet to hear that all have restarted");
     }
 
@@ -125,7 +125,7 @@ internal sealed class DivisionRound(
         if (Array.Find(_toRestart, node => node.Id == division.Turn) is { } restarting)
             return new Wait(WaitReason.Restart, $"the service of {restarting.Host} restarts its node");
         ObservedNode next = _toRestart[0];
-        if (!Membership.IsConverting(next)) return new Wait(WaitReason.NotInSync, $"{next.Address} has yet to hear of the division");
+        if (!Membership.IsConverting(next)) return new Wait(WaitReason.NotInSync, $"{next.Address} has yet to hear of the resharding");
         ObservedNode? successor = _cluster.Replicas[next.Id]
             .FirstOrDefault(static replica => replica.Durability?.State == "in-sync" && !replica.Self.Has("nofailover"));
         return successor is null
@@ -137,7 +137,7 @@ internal sealed class DivisionRound(
     private Decision Send(Intent intent, params string[] command) =>
         unlessBackingOff(NodeSteps.On(Primary, intent, new Order(Primary.Address, ["CLUSTER", .. command])));
 
-    private GoalChange CallOff(string reason) => Change(division.CallOff(reason), $"The division is called off: {reason}");
+    private GoalChange CallOff(string reason) => Change(division.CallOff(reason), $"The resharding is called off: {reason}");
 
     private GoalChange Advance(string text) => Change(division.Advance(), text);
 

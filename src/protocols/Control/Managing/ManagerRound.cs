@@ -132,10 +132,10 @@ internal sealed class ManagerRound(
         if (health.With(Condition.Failing).Select(_cluster.Name).Order(StringComparer.Ordinal).ToArray() is [_, ..] failing)
         {
             if (failing is [var only] && _goal.Division is { } division && health[division.Turn] == Condition.Failing)
-                return new Wait(WaitReason.Restart, $"{only} restarts for the division. After {_goal.DelayMs / 1000} s, it counts as lost");
+                return new Wait(WaitReason.Restart, $"{only} restarts for resharding. After {_goal.DelayMs / 1000} s, it counts as lost");
             bool hasSpare = _placed.Any(node => node is { Serves: false, Self.IsSlave: false } && observation.Stays(node)
                 && health[node.Id] is Condition.Healthy or Condition.Returned);
-            return new Wait(WaitReason.SilentNode, $"these nodes are silent or failing: {string.Join(", ", failing)}. " + (hasSpare
+            return new Wait(WaitReason.SilentNode, $"these nodes are unresponsive or failing: {string.Join(", ", failing)}. " + (hasSpare
                 ? $"After {_goal.DelayMs / 1000} s, their copies are replaced"
                 : "There is no spare for their copies. Start them, or let another machine join"));
         }

@@ -41,7 +41,7 @@ internal sealed class TargetShape(ClusterGoal goal, Copy[] copies, ManagedMachin
     /// <summary>Marks one change as finished, once the cluster has this shape; null if the goal has none left.</summary>
     public GoalChange? Conclusion(int shardCount)
     {
-        if (DividesNow) return new(goal with { Division = goal.Division!.Advance() }, $"The division has ended. Shards: {shardCount}");
+        if (DividesNow) return new(goal with { Division = goal.Division!.Advance() }, $"The resharding has ended. Shards: {shardCount}");
         if (Regrows) return new(goal with { FormerShards = 0 }, $"The cluster has {shardCount} shards again");
         return Array.Find(wholeMachines, static machine => machine.State == MachineState.Joining) is { } joined
             ? new(goal.With(joined with { State = MachineState.Active }), $"Machine {joined.Name} has its share")

@@ -27,8 +27,8 @@ internal sealed class DurableIncident
     /// <summary>Whether its primary serves, although most of its voters have not answered the caller.</summary>
     public bool MayStop => _status.State == "primary" && !DoesMajorityRespond;
 
-    private string Shard => $"The shard of {_newest.Address} "
-        + (_newest.ShardSlots.Count == 0 ? "(no slots)" : $"(slots {Layout.Text(_newest.ShardSlots, brackets: false)})");
+    private string Shard => $"The shard of {_newest.Address}" + (_newest.ShardSlots.Count == 0 ? " (no slots)"
+        : _commands.HidesSlots() ? "" : $" (slots {Layout.Text(_newest.ShardSlots, brackets: false)})");
 
     private bool DoesMajorityRespond => _status.Voters.Count(_cluster.Responds) * 2 > _status.Voters.Count;
 
@@ -214,7 +214,7 @@ internal sealed class DurableIncident
 
     // After a takeover, such commands are only in a kept file.
     private string? WhyIncomplete(ObservedNode heir) => !heir.Storage.HasFailedReplay ? null
-        : $"Commands of the append-only file of {heir.Address} have failed. Mend the cause that its log names, and restart it. "
+        : $"Commands of the append-only file of {heir.Address} have failed. Fix the cause that its log names, and restart it. "
         + $"To go on without them, add {_commands.Option("from")} {heir.Address}.";
 
     private string Cause(DataRanking ranking)

@@ -99,7 +99,7 @@ internal sealed class NodeIncidents(ObservedCluster cluster, CommandText command
             yield break;
         }
 
-        yield return new WayOut("Mend the cause that its log names, and restart it.",
+        yield return new WayOut("Fix the cause that its log names, and restart it.",
             "Nothing is lost. If the file has been rewritten since the start, the previous one is in appendonlydir/kept-*.\n"
             + "This way does not help a node that has loaded damaged files regardless.");
         // The ways of a durable shard are those of a stopped one.

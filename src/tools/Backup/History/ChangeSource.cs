@@ -71,8 +71,8 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     /// <summary>The present era.</summary>
     public long AskForEra() => FindEra()
         ?? throw new StreamRefusal(StandbyGuard.IsStandby(Call("INFO", "standby", "facts").Text)
-            ? "This cluster is a standby, and has no log of changes until it is promoted. Back up its source"
-            : $"The log of changes is off. To switch it on: {commands.Tool($"changes {Node.Host}:{Node.Port} on")}");
+            ? "This cluster is a standby, and has no change log until it is promoted. Back up its source"
+            : $"The change log is off. To switch it on: {commands.Tool($"changes {Node.Host}:{Node.Port} on")}");
 
     /// <summary>A position behind all writes that have been acknowledged.</summary>
     public ChangePosition AskForNow(long era)

@@ -35,7 +35,7 @@ internal sealed class HistoryListing(HistoryFolder history, ClusterLog log)
         }
 
         if (history.LatestPresent(index) is { } latest)
-            log.Line($"Restorable until {TimeText.Of(latest.Last + 1)}. The contents of the files were not checked.");
+            log.Line($"The latest restore point is {TimeText.Of(latest.Last + 1)}. The contents of the files were not checked.");
         else log.Bad($"[ERR] Nothing can be restored from {history.Root}.");
     }
 

@@ -128,7 +128,7 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
         {
             string undo = restoreWith(advice.OptionsToUndo(flush));
             string caveat = doubts.Exists(it => it.Covers(flush.Stamp - 1)) ? " (in the times that have failed a check)" : "";
-            log.Line($"  {TimeText.Of(flush.Stamp)}  {FlushAdvice.Describe(flush)}{caveat}\n    {undo}");
+            log.Line($"  {TimeText.Of(flush.Stamp)}  {advice.Describe(flush)}{caveat}\n    {undo}");
             log.Report.Add("flush", ("unix_ms", flush.Stamp), ("database", flush.Database), ("slots", flush.Slots.Count), ("undo", undo));
         }
     }

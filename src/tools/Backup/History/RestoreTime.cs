@@ -38,7 +38,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         HistoryIndex index = ReadIndex();
         ReplayEnd point = Choose(index);
         long stamp = point.Stamp;
-        log.Line($"The data until {TimeText.Of(stamp + 1)}, which is position {point.Position}.");
+        log.Line($"The data until {TimeText.Of(stamp + 1)}{(log.Commands.HidesSlots() ? "" : $", which is position {point.Position}")}.");
         return index.Find(stamp) is var (span, _) ? (index, span, point) : throw Uncovered(index, "The backup does not cover that time.");
     }
 
@@ -194,9 +194,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
             .. Flush.Latest(history, index, int.MaxValue, fault => log.Warn($"*** Earlier flushes cannot be listed: {fault}"))
                 .Where(request.Chooses).DistinctBy(static flush => (flush.Stamp, flush.Database)).Take(ListedFlushCount),
         ];
-        if (flushes.Count > 0) log.Line($"The last flushes, each with the position that {log.Option("until")} takes to stop before it:");
-        foreach (Flush flush in Enumerable.Reverse(flushes))
-            log.Line($"  {TimeText.Of(flush.Stamp)}  {ReplayEnd.Before(flush).Position}  {FlushAdvice.Describe(flush)}");
+        ListFlushes(flushes);
 
         // A backup that lags or has stopped may lack the flush that the user means.
         if (index.Spans is [.., var last] && Obstacle(last) is { } obstacle) throw new InvalidDataException(obstacle);
@@ -221,7 +219,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         try
         {
             if (source.FindEra() != span.Era) return null;
-            log.Step($">>> Looking for a later flush in the cluster's log of changes. With {log.Option("until")}, this is not needed.");
+            log.Step($">>> Looking for a later flush in the cluster's change log. With {log.Option("until")}, this is not needed.");
             return FirstFlush(source, span) is not { } stamp ? null
                 : $"The cluster was flushed at {TimeText.Of(stamp)}, and the backup ends before that. Start the backup if it does not "
                 + "run, let it catch up, and run this command again.";
@@ -249,5 +247,21 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         }
 
         return null;
+    }
+
+    private void ListFlushes(List<Flush> newestFirst)
+    {
+        if (newestFirst.Count == 0) return;
+        var advice = new FlushAdvice(request, log);
+        // A position serves to choose another flush.
+        if (newestFirst is [var only] && log.Commands.HidesSlots())
+        {
+            log.Line($"The last flush is a {advice.Describe(only)} at {TimeText.Of(only.Stamp)}.");
+            return;
+        }
+
+        log.Line($"The last flushes, each with the position that {log.Option("until")} takes to stop before it:");
+        foreach (Flush flush in Enumerable.Reverse(newestFirst))
+            log.Line($"  {TimeText.Of(flush.Stamp)}  {ReplayEnd.Before(flush).Position}  {advice.Describe(flush)}");
     }
 }

@@ -40,7 +40,7 @@ internal sealed class DumpParts : IDisposable
         }
         catch (Exception e) when (HistoryFolder.IsFault(e) || e is ImportException)
         {
-            log.Warn($"*** {dump.File} is loaded whole, since it cannot be divided into parts in TMPDIR: {e.Message}");
+            log.Warn($"*** {dump.File} is loaded whole, since it cannot be split into parts in TMPDIR: {e.Message}");
         }
 
         if (_parts.Count == 1) Dispose();

@@ -11,8 +11,8 @@ namespace Hexad.Backup;
 internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
 {
     /// <summary>Such as "flushdb 1 in all slots".</summary>
-    public static string Describe(Flush flush) => (flush.Database is { } database ? $"flushdb {database}" : "flushall")
-        + $" in {(flush.Slots.Count == Layout.SlotCount ? "all" : flush.Slots.Count)} slots";
+    public string Describe(Flush flush) => (flush.Database is { } database ? $"flushdb {database}" : "flushall")
+        + (flush.Slots.Count < Layout.SlotCount ? $" in {flush.Slots.Count} slots" : log.Commands.HidesSlots() ? "" : " in all slots");
 
     /// <summary>The options of the restore that undoes a flush, for the keys that the request has chosen.</summary>
     public string OptionsToUndo(Flush flush)

@@ -76,7 +76,7 @@ internal sealed class KeyRestoreReport(
         log.Report.Results.Add([("keys", count)]);
         log.Bad($"[ERR] The restore is partial: {count} keys have arrived"
             + (evicted > 0 ? $", and the cluster has evicted {evicted} keys meanwhile. " : ". ")
-            + (isFull ? $"{import.MemoryAdvice}." : "Mend the error above.")
+            + (isFull ? $"{import.MemoryAdvice}." : "Fix the error above.")
             + $" Then this copies the rest:\n{attempt.Advice.SameKeysWith(ContinuingOption)}{attempt.Advice.PutBack}"
             + (request.WithSettings ? $" {log.Option("with-settings")}" : ""));
     }

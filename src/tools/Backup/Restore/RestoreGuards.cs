@@ -42,14 +42,14 @@ internal sealed class RestoreGuards(ClusterRequest request, RestoreSource source
 
     public void WarnOfWhatIsUndone()
     {
-        string where = request.OnlySlots is null ? "in all slots" : "in the chosen slots";
-        if (request.Databases is not null) where += $" of database {request.Databases}";
+        string where = request.OnlySlots is not null ? " in the chosen slots" : log.Commands.HidesSlots() ? "" : " in all slots";
+        if (request.Databases is not null) where += $" {(where.Length == 0 ? "in" : "of")} database {request.Databases}";
         string functions = request is { OnlySlots: null, Databases: null } ? ", and to its functions" : "";
         string overwriting = request.Exact ? log.Option("exact") : log.Option("replace");
         if (request.Replace)
-            log.Warn($"*** {overwriting} undoes every write since the backup to its keys {where}{functions}.");
+            log.Warn($"*** {overwriting} undoes every write since the backup to its keys{where}{functions}.");
         else if (request.OnlyMissing)
-            log.Warn($"*** Keys that have been deleted since the backup are missing, too, and come back {where}.");
+            log.Warn($"*** Keys that have been deleted since the backup are missing, too, and come back{where}.");
         if (request is { OnlyMissing: true, KeepConflicts: false } && map.Masters.Any(master => request.CountChosenKeys(master) > 0))
         {
             log.Warn("*** A key that has been written again since, such as a queue, gets none of its old data back. "

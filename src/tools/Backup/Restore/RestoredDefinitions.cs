@@ -99,7 +99,7 @@ internal sealed class RestoredDefinitions(
         if (present.TrueForAll(other => other is not null && other.SequenceEqual(code))) return true;
         if (request.Theft?.Includes(code) == true)
         {
-            WarnOnce($"*** Not restored: the function library {name}, which was struck after a theft.");
+            WarnOnce($"*** Not restored: the function library {name}, which was revoked after a theft.");
             return true;
         }
 

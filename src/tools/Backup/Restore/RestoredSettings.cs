@@ -27,7 +27,7 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
         if (areStolen)
         {
             log.Warn("*** Not restored: the users and options of this backup, which are from before the end of a theft. They may have "
-                + "been stolen or struck, and never return. The cluster keeps its own.");
+                + "been stolen or revoked, and never return. The cluster keeps its own.");
             if (request.OnlyDefinitions) log.Bad($"[ERR] Nothing was changed. For the rest, leave out {log.Option("with-settings")}.");
             return request.OnlyDefinitions ? null : [];
         }

@@ -27,7 +27,7 @@ public sealed record TlsFiles(string CertificateFile, string KeyFile, string Aut
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            return $"Cannot use {CertificateFile} with the key {KeyFile} and the authority {AuthorityFile}: {e.Message}";
+            return $"Cannot use {CertificateFile} with the key {KeyFile} and the CA {AuthorityFile}: {e.Message}";
         }
     }
 

@@ -125,7 +125,7 @@ public sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog l
                 // The verbs in a node's error are for its own machines.
                 string region = log.Commands.RegionAt($"{endpoint}") is (var name, false) ? $"In the region {name}, at " : "";
                 log.Bad(!isDown ? $"[ERR] {region}{endpoint}: {fault}"
-                    : $"[ERR] {endpoint} cannot reach a shard ({fault.TrimEnd('.')}). Start its nodes, or mend the network. "
+                    : $"[ERR] {endpoint} cannot reach a shard ({fault.TrimEnd('.')}). Start its nodes, or fix the network. "
                         + $"To see which: {log.Commands.Tool($"doctor {endpoint}")}");
                 return false;
             }

@@ -154,7 +154,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             return "The source is a standby itself. Name the standby first, and then the cluster that accepts writes.";
         if (source.Find("era")?.Integer is null or 0)
         {
-            return $"The source needs its log of changes{(log.Commands.UsesVerbs ? ". Run this on one of its machines" : "")}: "
+            return $"The source needs its change log{(log.Commands.UsesVerbs ? ". Run this on one of its machines" : "")}: "
                 + log.Commands.Tool("changes SOURCE-NODE on");
         }
 

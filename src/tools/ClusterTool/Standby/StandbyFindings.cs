@@ -74,7 +74,8 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
         string fault = quiet.Report.Errors is [var first, ..] ? $"{first}".ReplaceLineEndings(" ") : $"'{address}' is no address";
         if (source is null || SideComparison.Of(node, source, out fault) is not { } difference)
         {
-            log.Warn($"*** Users, options and versions are not compared with those of the source: {fault}. For another address or login, "
+            log.Warn($"*** Users, options and versions are not compared with those of the source: {fault}. "
+                + "For another address or other credentials, "
                 + $"add {log.Option("from")}, {log.Option("from-user")} or {log.Option("from-pass")}.");
             yield break;
         }

@@ -117,7 +117,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
     {
         if (from.IsConverting() is not { } isSourceConverting || to.IsConverting() is not { } isStandbyConverting) return false;
         return !isSourceConverting || !(isStandbySharded || isStandbyConverting)
-            || Fail($"The single shard of {from} is being divided, and might not be able to follow {to}. Finish or cancel the division.");
+            || Fail($"The single shard of {from} is being resharded, and might not be able to follow {to}. Finish or cancel that.");
     }
 
     private bool AreNodesReady(Side from, Side to, Endpoint via)

@@ -25,9 +25,9 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             ChangesVerb.Command]),
         ("Change the cluster", [ScaleVerb.Command, DrainCommand.Command, AddressCommand.Command, KeyGroupsVerb.Command,
             RebalanceVerb.Command, ApplyCommand.Command]),
-        ("Back up and move data", [BackupCommands.Backup, RestoreVerb.Command, ConflictsVerb.Command, ImportVerb.Command,
+        ("Back up and migrate data", [BackupCommands.Backup, RestoreVerb.Command, ConflictsVerb.Command, ImportVerb.Command,
             ExportVerb.Command]),
-        ("Keep a second region", [RegionsCommand.Command, RoleVerbs.Switch, RoleVerbs.Promote, RoleVerbs.Standby]),
+        ("Run a second region", [RegionsCommand.Command, RoleVerbs.Switch, RoleVerbs.Promote, RoleVerbs.Standby]),
         ("Repair", [RecoverVerb.Command, MendCommand.Command, DiscardCommand.Command]),
     ];
 
@@ -39,13 +39,13 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
     { Example = "--backup s3://backups/shop\n--sharded\n--from-backup s3://backups/shop --key-file backup.key" };
 
     private MachineCommand Init => new(Preset.Init.Verb, "",
-        "Sets up the first machine of a cluster, and starts its service. The cluster serves once two more have joined.\n"
+        "Sets up the first machine of a cluster with the older defaults. The cluster serves once two more have joined.\n"
             + "Unlike 'hexad create', it makes several shards by default, and a write waits for all copies that are in sync.",
         InitCommand.InitFlags, line => RunInit(line, Preset.Init))
     { Example = "--single-shard\n--from-backup s3://backups/shop --key-file backup.key" };
 
     private MachineCommand Join => new("join", "TOKEN",
-        "Sets up a further machine, and starts its service. 'hexad create' and 'hexad token' print a token.",
+        "Adds this machine to a cluster, and starts its service. 'hexad create' and 'hexad token' print a token.",
         JoinCommand.Flags, RunJoin)
     { Example = "TOKEN\n--token-file token --successor-of 10.0.0.1" };
 
@@ -55,12 +55,12 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
     { Example = "--valid 10m" };
 
     private MachineCommand Service => new("service", "start|stop|restart|check|run|wait", """
-        Controls the service of this machine: its nodes, and the duties that keep the cluster whole.
+        Starts, stops or checks the Hexad service on this machine.
           start     Starts it, with systemd or in the background. If it runs, starts its nodes that are down.
           stop      Hands the primaries over to other machines, and stops it.
           restart   Both, and waits until its nodes have caught up. Then the next machine can restart.
-          check     Says whether it may stop now, and would start again. stop and restart check that too.
-          run       Runs it in this process.
+          check     Reports whether it is safe to stop now, and whether it would start again. stop and restart check that too.
+          run       Runs it in the foreground.
           wait      Waits until its nodes have caught up.
         """, [StopCommands.Yes, DowngradeCheck.Flag, VerbRun.Json], ControlService)
     { Example = "restart" };

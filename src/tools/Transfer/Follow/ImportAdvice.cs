@@ -74,7 +74,7 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
         string problem = $"{view.Problem}".TrimEnd('.');
         if (login.Tls?.HostNameCheck is HostNameGuard { HasRefused: true }) return $"The source cannot be used at {problem}.";
         if (problem.Contains("certificate verify failed", StringComparison.Ordinal))
-            return $"The source cannot be used at {problem}. If its authority is not a public one, name that with {CaOption(log)} FILE.";
+            return $"The source cannot be used at {problem}. If its CA is not a public one, name that with {CaOption(log)} FILE.";
         return problem.Split(' ') is [_, "NOAUTH" or "WRONGPASS", ..]
             ? $"The source refuses the login at {problem}. Name it as redis://USER:PASSWORD@HOST:PORT"
                 + (log.Commands is { IsOnMachine: true, Form: not CommandLineForm.RedisCli }

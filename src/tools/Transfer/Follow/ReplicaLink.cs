@@ -89,7 +89,7 @@ internal sealed class ReplicaLink(SourceServer source, SourceInfo primary) : ISn
                 Store(_connection.ReadRaw(int.MaxValue));
             if (Failure is null && _shutdown.Poll() is { } lastOffset) LeaveAt(lastOffset);
             if (!HasRoom) _heardAtMs = Ambient.NowMs;
-            if (Ambient.NowMs - _heardAtMs > SilenceMs) End("the server is silent");
+            if (Ambient.NowMs - _heardAtMs > SilenceMs) End("the server is unresponsive");
             if (Failure is not null || !IsAccepted || AwaitsSnapshot || Ambient.NowMs < _acknowledgeAtMs) return;
             _acknowledgeAtMs = Ambient.NowMs + AcknowledgeMs;
             _connection.Write("REPLCONF", "ACK", "0");

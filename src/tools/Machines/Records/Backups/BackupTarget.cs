@@ -114,7 +114,7 @@ internal static class BackupTarget
         }
         catch (IOException e) when (!secrets.ContainsKey(LoginSecret))
         {
-            throw new MachineException($"{e.Message}\nThat was tried with the stored login. For another, set {Variables[0]} and "
+            throw new MachineException($"{e.Message}\nThat was tried with the stored credentials. For others, set {Variables[0]} and "
                 + $"{Variables[1]} for this command, with any other variables of the bucket; sudo passes them on with -E.");
         }
 
@@ -138,7 +138,7 @@ internal static class BackupTarget
     public static BucketOptions GivenOrStored(MachineDirectory machine, Dictionary<string, string> secrets) =>
         (secrets.TryGetValue(LoginSecret, out string? login) ? OptionsOf(login) : StoredOptions(machine)) ?? throw MissingLogin();
 
-    public static MachineException MissingLogin() => new($"All machines need the login of the bucket. Set {Variables[0]} and "
+    public static MachineException MissingLogin() => new($"All machines need the credentials for the bucket. Set {Variables[0]} and "
         + $"{Variables[1]} for this command; sudo passes them on with -E.");
 
     public static bool IsInPackageFolder(string path) => IsWithin(path, PackageFolder);

@@ -16,7 +16,7 @@ internal sealed record FailedCheck(string Place, long UnixMs, long RetryCount, s
     private const int MaxReasonLength = 1000;
 
     public string Outlook =>
-        RetryCount == 0 ? "The service takes a new snapshot, and checks it." : "A new snapshot has not helped, so mend that cause.";
+        RetryCount == 0 ? "The service takes a new snapshot, and checks it." : "A new snapshot has not helped, so fix that cause.";
 
     /// <summary>The failure that an entry has for a backup; null if it has none. Later releases may add lines.</summary>
     public static FailedCheck? Of(BackupAssignment? backup, string? text) =>

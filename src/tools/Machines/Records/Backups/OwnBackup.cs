@@ -23,7 +23,7 @@ internal static class OwnBackup
     {
         if (!own.IsBucket) return new();
         BucketOptions stored = BackupTarget.StoredOptions(machine) ?? throw new MachineException(
-            $"This machine lacks the login of the bucket. Run: {commands.ForMachine("backup", commands.Quoted(own.Target)).Text}");
+            $"This machine lacks the credentials for the bucket. Run: {commands.ForMachine("backup", commands.Quoted(own.Target)).Text}");
         return stored with { Chain = machine.Settings.Cluster };
     }
 

@@ -10,7 +10,7 @@ internal static class StoredBucket
     public static Envelope Open(MachineDirectory machine, string address)
     {
         if (BackupTarget.StoredOptions(machine) is not { KeyFile: { } keyFile, Variables: { } variables } options)
-            throw new MachineException($"This machine lacks the login of the bucket. Run: hexad backup {address}");
+            throw new MachineException($"This machine lacks the credentials for the bucket. Run: hexad backup {address}");
         var keys = KeyRing.Read(keyFile);
         return new Envelope(S3Store.Open(address, variables, options.UsesInstanceRole), keys);
     }

@@ -28,7 +28,7 @@ internal static class DividedSettings
         bool isDivided = QuickCalls.Ask(machine, nodes, AnswerMs, ["CLUSTER", "FACTS", "COPY", ClusterGoal.Entry]).Values
             .Any(static replies => Division.IsConverted(ClusterGoal.Parse(replies[0].Find(ClusterGoal.Entry)?.Text)?.Division?.Stage));
         if (!isDivided) return;
-        throw new MachineException("The source has been divided since this standby was set up as a single shard. On each machine of the "
+        throw new MachineException("The source has been resharded since this standby was set up as a single shard. On each machine of the "
             + "standby, run 'hexad service stop' and move its directory away. Then repeat 'hexad create --standby-of' and the joins.");
     }
 }

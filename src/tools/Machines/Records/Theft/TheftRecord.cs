@@ -53,8 +53,9 @@ internal static class TheftRecord
             && machine.FindSecret(BackupTarget.LoginSecret) is { } login && theft.Includes(LosslessUtf8.GetBytes(KeysIn(login))))
         {
             yield return Finding.Risk(FindingCode.OldSecretAccepted, BackupTarget.LoginSecret,
-                "The backup still uses the bucket's login from before the theft.", "The stolen disk has it, and it can delete all backups.",
-                "Revoke it, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to a new one, and run: "
+                "The backup still uses the bucket's credentials from before the theft.",
+                "The stolen disk has them, and they can delete all backups.",
+                "Revoke them, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to new ones, and run: "
                 + commands.ForMachine("backup", commands.Quoted(backup.Target)).If(Precondition.Chosen));
         }
     }

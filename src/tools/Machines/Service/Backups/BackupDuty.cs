@@ -172,7 +172,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         if (own.IsBucket)
         {
             BucketOptions options = BackupTarget.StoredOptions(machine)
-                ?? throw new MachineException($"This machine lacks the login of the bucket. Run: hexad backup {own.Target}");
+                ?? throw new MachineException($"This machine lacks the credentials for the bucket. Run: hexad backup {own.Target}");
             request = request with { Bucket = options with { Address = own.Target } };
         }
 

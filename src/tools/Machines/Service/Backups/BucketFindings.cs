@@ -17,7 +17,7 @@ internal static class BucketFindings
         {
             yield return Finding.Note(FindingCode.BackupNotPruned, machine.Settings.Address,
                 "Old history stays in the bucket, which grows without limit.", failure,
-                "Give the login of the bucket the right s3:DeleteObject. The backup keeps trying.");
+                "Give the credentials for the bucket the right s3:DeleteObject. The backup keeps trying.");
         }
 
         foreach (string loss in Read(machine, UploadNote.OfLoss))

@@ -80,7 +80,7 @@ internal sealed class RegionNoteDuty(MachineDirectory machine) : IDisposable
         catch (IOException e) when (!note.TakesWrites)
         {
             throw new MachineException($"After a promotion, this region could not upload its backup. {e.Message.TrimEnd('.')}. "
-                + $"For a new login, run 'hexad backup {target}' in this region.");
+                + $"For new credentials, run 'hexad backup {target}' in this region.");
         }
     }
 }

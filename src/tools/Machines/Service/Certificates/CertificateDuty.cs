@@ -29,7 +29,7 @@ internal sealed class CertificateDuty(MachineDirectory machine) : IDisposable
         if (!own.IsInUse || own.CheckOffer().Reason is not { } reason) yield break;
         string address = machine.Settings.Address;
         string problem = own.CheckAccepted().Fitness == Fitness.Fit
-            ? $"The new certificate of {address} is unfit, so its nodes keep the old one." : $"Your certificate on {address} is unfit.";
+            ? $"The new certificate of {address} is invalid, so its nodes keep the old one." : $"Your certificate on {address} is invalid.";
         yield return Finding.Risk(FindingCode.UnfitCertificate, address, problem, reason,
             "Put good files there, or name others with 'hexad certificate' on that machine.");
     }

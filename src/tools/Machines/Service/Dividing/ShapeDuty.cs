@@ -44,7 +44,7 @@ internal sealed class ShapeDuty(MachineDirectory machine, Membership membership,
         if (!IsDue(known)) return;
         using IDisposable? intent = StopIntent.Declare(machine);
         var check = StopCheck.Of(machine, CommandText.Verbs);
-        if (check.Obstacles is [var obstacle, ..]) throw new MachineException($"The node cannot restart for the division. {obstacle}");
+        if (check.Obstacles is [var obstacle, ..]) throw new MachineException($"The node cannot restart for the resharding. {obstacle}");
 
         // The manager names the machine that is missing.
         if (check.WhyNeeded is not null) return;
@@ -53,7 +53,7 @@ internal sealed class ShapeDuty(MachineDirectory machine, Membership membership,
         if (new ConfigCheck(machine).Faults is [var fault, ..])
         {
             machine.StoreShape(isSharded);
-            throw new MachineException($"The node cannot restart for the division. {fault}");
+            throw new MachineException($"The node cannot restart for the resharding. {fault}");
         }
 
         Restart(context);

@@ -18,7 +18,7 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
     private ImportShards Shards => ImportShards.Of(node, machine.Login);
 
     private ClusterRequest Request => SourceSecrets.RequestFor(machine, goal)
-        ?? throw new MachineException($"{machine.Settings.Address} lacks the login of the source.");
+        ?? throw new MachineException($"{machine.Settings.Address} lacks the credentials for the source.");
 
     /// <summary>The request for the cut-over that a goal orders, or for its dry run.</summary>
     public static ClusterRequest ForCutOver(ClusterRequest source, ImportGoal goal) => source with

@@ -59,7 +59,7 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
     public static void RequireFit(SourceAccess access)
     {
         if (access.Encode().Sum(static text => text.Length) <= MaxLength) return;
-        throw new MachineException($"The source's TLS files have over {MaxLength >> 10} KB. Name a file with only its authority.");
+        throw new MachineException($"The source's TLS files have over {MaxLength >> 10} KB. Name a file with only its CA.");
     }
 
     /// <summary>The request for an import's source; null if this machine lacks its secrets.</summary>

@@ -118,7 +118,7 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
         if (next == own.Goal.Division) return;
         ClusterError? error = new GoalStore(node.Node, machine.Login, log.Commands)
             .Amend((goal, _) => goal.Division == own.Goal.Division ? goal with { Division = next } : goal);
-        if (error is not null) throw new MachineException($"This region cannot take part in the division. {error.Line}");
+        if (error is not null) throw new MachineException($"This region cannot take part in the resharding. {error.Line}");
     }
 
     private void Publish(Round round)

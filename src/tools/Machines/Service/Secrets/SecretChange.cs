@@ -145,7 +145,7 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
         {
             if (Ambient.NowMs >= endMs)
             {
-                throw new MachineException($"{absent.Reason} Its nodes serve, and would be cut off. Mend that, as 'hexad status' says, "
+                throw new MachineException($"{absent.Reason} Its nodes serve, and would be cut off. Fix that, as 'hexad status' says, "
                     + "or stop that machine. Then run this command again.");
             }
 

@@ -22,7 +22,7 @@ internal static class UnsealedStore
     {
         RequireNeeded(machine, store);
         string[] names = [.. secrets.Select(static secret => secret.Key)];
-        if (names.Contains(MachineSecrets.OwnAuthority)) throw new MachineException("Only the operator changes that authority.");
+        if (names.Contains(MachineSecrets.OwnAuthority)) throw new MachineException("Only the operator changes that CA.");
         SecretEntry[] passwords =
             [.. UserPasswords.Names.Select(name => SecretEntry.InFiles(machine, name)).Where(it => it.FileNames.Intersect(names).Any())];
         using (store.Writing.Enter())

@@ -37,7 +37,7 @@ internal static class OwnFindings
             catch (Exception e) when (MachineException.IsExpected(e))
             {
                 findings.Add(Finding.Risk(FindingCode.NotExamined, address, $"The machine {address} cannot examine its files.", e.Message,
-                    "Mend that cause."));
+                    "Fix that cause."));
             }
         }
 

@@ -55,7 +55,7 @@ internal static class NodeTroubleFindings
         if (trouble is { Kind: TroubleKind.Restarted, KeepsFailing: false })
             return Finding.Note(FindingCode.NodeFailing, node, problem, trouble.Error, $"The service has started it again. See {log}.");
         return Finding.Risk(FindingCode.NodeFailing, node, problem, trouble.Error,
-            $"Mend that cause; see {log}. The service keeps starting it. To try at once: " + start.If(Precondition.Persists));
+            $"Fix that cause; see {log}. The service keeps starting it. To try at once: " + start.If(Precondition.Persists));
     }
 
     private static AdvisedCommand Mend(string folder, Mending mending, CommandText commands) =>

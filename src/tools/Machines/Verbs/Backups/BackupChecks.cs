@@ -86,8 +86,8 @@ internal static class BackupChecks
         using NodeSession node = NodeSession.ToCluster(machine);
         BackupAssignment own = OwnBackup.Require(node);
         if (!node.IsStandby() && own.ReaderIn(node.Readers())?.IdleMs is > BackupAssignment.SilenceMs and var idleMs)
-            log.Warn($"*** The backup on {own.Machine} has been silent for {idleMs / 1000} s. See '{line.Typed("status")}'.");
-        if (keyFile is not null && !own.IsBucket) throw MachineException.Usage("Only a bucket has a key and a login.");
+            log.Warn($"*** The backup on {own.Machine} has been unresponsive for {idleMs / 1000} s. See '{line.Typed("status")}'.");
+        if (keyFile is not null && !own.IsBucket) throw MachineException.Usage("Only a bucket has a key and credentials.");
 
         string? earlier = node.Known(FailedCheck.Entry);
         BucketOptions stored = OwnBackup.AccessTo(own, machine, line.Commands);

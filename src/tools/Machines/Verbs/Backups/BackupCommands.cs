@@ -16,20 +16,20 @@ internal static class BackupCommands
     private const int PollEveryMs = 250, FailureMs = 30_000, LastUploadMs = 5000;
     private const int SpreadMs = 5000, SpreadPollMs = 500, AnswerMs = 2000;
 
-    private static readonly Flag MaxAge = new("--max-age", "DURATION", "How far back it reaches, such as 30d (default: as before, or 7d)");
-    private static readonly Flag PruneNow = new("--prune-now", "", "Lets a shorter age delete history at once, and not after a day");
+    private static readonly Flag MaxAge = new("--max-age", "DURATION", "The retention period, such as 30d (default: as before, or 7d)");
+    private static readonly Flag PruneNow = new("--prune-now", "", "Applies a shorter retention at once, instead of after a day");
     private static readonly Flag PruneUntil = new(MachineVerbs.PruneUntil, "TIME", "Deletes a directory's history before that time");
     private static readonly Flag DryRun = new(ToolCall.DryRun.Name, "", $"With {PruneUntil.Name}: shows what would be deleted");
     private static readonly Flag Now = new("--now", "", "Adds a snapshot to the running backup, and waits until it can be restored");
     private static readonly Flag List = new("--list", "", "Shows the times that can be restored, with gaps and flushes");
-    private static readonly Flag Check = new("--check", "", "Rehearses a restore of the latest time; status reports a failure");
+    private static readonly Flag Check = new("--check", "", "Tests a restore of the latest point; status reports a failure");
     private static readonly Flag All = new("--all", "", "With --check: reads all history, and replays it from each snapshot to the next");
 
     public static readonly MachineCommand Backup = new("backup", "[DIRECTORY|s3://BUCKET/PREFIX|off]", """
-        Lets the cluster keep a continuous backup, and waits until it can be restored. It has one, so a new target ends the old backup.
-        A directory is on this machine.
+        Starts, lists or verifies the continuous backup. A cluster has one backup, so a new target replaces the old one.
+        A directory is one on this machine.
         For a bucket, all machines get AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL and AWS_CA_BUNDLE
-        from this command, so that another can take over. To change the login or the key, run it again.
+        from this command, so that another can take over. To change the credentials or the key, run it again.
         """,
         [Now, List, Check, All, MaxAge, PruneNow, PruneUntil, DryRun, .. BucketSetup.Flags, Consent.Yes, VerbRun.Json],
         Run)
@@ -130,7 +130,7 @@ internal static class BackupCommands
         }, LastUploadMs, PollEveryMs);
         if (rest is not [var folder, var failure]) return;
         line.Warn($"{service.Host} has not uploaded the end of a former backup yet. It keeps that in {folder}, and goes on trying, "
-            + $"so keep the bucket and its login. {failure}".TrimEnd());
+            + $"so keep the bucket and its credentials. {failure}".TrimEnd());
     }
 
     private static MachineException MissingTarget(CommandLine line)
@@ -171,7 +171,7 @@ internal static class BackupCommands
         MachineDirectory machine = line.Machine;
         BackupAssignment next = change.ApplyTo(present);
         if (!node.IsStandby() && InfoText.Field(node.KnownInfo("changes"), "changes_stream") is null)
-            throw new MachineException($"A backup needs the log of changes: {line.Commands.Tool($"changes {node.Node} on")}");
+            throw new MachineException($"A backup needs the change log: {line.Commands.Tool($"changes {node.Node} on")}");
         if (next.IsBucket)
         {
             if (next.Target == present?.Target) change = change with { Break = BucketSetup.ServerChange(line) };
@@ -179,7 +179,7 @@ internal static class BackupCommands
             return isOther && BucketSetup.FindAgeMs(line, next.Target) is { } ms ? change with { FoundAge = $"{ms / 1000}s" } : change;
         }
 
-        if (BucketSetup.Flags.Any(flag => line.Has(flag.Name))) throw MachineException.Usage("Only a bucket has a key and a login.");
+        if (BucketSetup.Flags.Any(flag => line.Has(flag.Name))) throw MachineException.Usage("Only a bucket has a key and credentials.");
         if (node.KnownGoal()?.Find(machine.Settings.Address) is { Stays: false })
             throw new MachineException("This machine is leaving the cluster, and its backup would end with it. Choose another machine.");
         // The service may have other rights than this command.

@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 /// <summary>The part of <c>hexad backup</c> that only a bucket needs.</summary>
 internal static class BucketSetup
 {
-    public static readonly Flag InstanceRole = new("--instance-role", "", "Takes the bucket's login from the role of the EC2 instance");
+    public static readonly Flag InstanceRole = new("--instance-role", "", "Uses the IAM role of the EC2 instance for the bucket");
 
     public static readonly Flag[] Flags =
     [

@@ -16,7 +16,8 @@ internal static class ConflictsVerb
     ];
 
     public static readonly MachineCommand Command = new("conflicts", "",
-        "Lists the keys of which 'hexad restore --merge' has kept two versions.", [Database, .. Passed, .. ToolCall.Flags], Run)
+        "Lists or resolves the keys for which 'hexad restore --merge' has kept two versions.",
+        [Database, .. Passed, .. ToolCall.Flags], Run)
     { Example = "--pattern 'queue:*' --put-back tail\n--delete" };
 
     private static int Run(CommandLine line)

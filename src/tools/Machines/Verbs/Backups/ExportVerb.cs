@@ -8,19 +8,19 @@ namespace Hexad.Machines;
 internal static class ExportVerb
 {
     public static readonly MachineCommand Command = new("export", "URL|FILE.rdb", """
-        Copies all databases, functions and search indexes to Redis or Valkey: to a server, a cluster, or one dump.
-        It first names what the target cannot hold. Later writes are not copied, so stop the writers for a move.
+        Copies the data to Redis or Valkey, or to an RDB file. That includes all databases, functions and search indexes.
+        It first reports what the target cannot hold. Later writes are not copied, so stop the writers for a migration.
         """,
         [
             new("--for", "SERVER", "What loads the file: a URL, or a name such as redis-7.2 (default: the oldest Redis that can)"),
             new("--replace", "", "Overwrites the file, or keys and function libraries of the same names"),
             new("--exact", "", "Also deletes the keys, libraries and indexes that only the target has, after a question"),
             new("--accept-loss", "", "Leaves out what the target cannot hold, and lets it lose a replica"),
-            new("--allow-eviction", "", "Goes on although the target's memory may not suffice"),
+            new("--allow-eviction", "", "Continues even if the target may not have enough memory"),
             new("--user", "NAME", "The user at the target, if the URL has none"),
-            new("--password-file", "FILE", "Has the target's password"),
+            new("--password-file", "FILE", "Reads the target's password from this file"),
             new("--server-name", "NAME", "The name that the target's certificate must have (default: the host of the URL)"),
-            new("--cacert", "FILE", "The authority that verifies a target at rediss://"),
+            new("--cacert", "FILE", "The CA that verifies a target at rediss://"),
             new("--cert", "FILE", "A client certificate for the target"),
             new("--key", "FILE", "Its private key"),
             new("--dry-run", "", "Shows the report, and changes nothing"),

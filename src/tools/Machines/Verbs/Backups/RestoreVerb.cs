@@ -38,7 +38,7 @@ internal static class RestoreVerb
     ];
 
     public static readonly MachineCommand Command = new("restore", "[DIRECTORY|FILE.rdb|s3://BUCKET/PREFIX]",
-        "Copies the data of a backup into this cluster. The default is the cluster's own backup.",
+        "Restores a backup into this cluster, up to a point in time. The default is the cluster's own backup.",
         [
             .. ToolFlags, new("--key-file", "FILE", "The key for the bucket (default: this cluster's)"), BucketSetup.InstanceRole,
             RestoreSubmission.InTerminal, VerbRun.Json,

@@ -53,7 +53,7 @@ internal sealed class DataComparison(IReadOnlyList<CopyPosition> copies, IReadOn
     public IEnumerable<string> Warnings()
     {
         foreach (CopyPosition copy in copies.Where(copy => copy.Era == 0 || copy.Era != _era))
-            yield return $"The surviving copy{OfSlots(copy)} has no position in the present log of changes, so it cannot catch up.";
+            yield return $"The surviving copy{OfSlots(copy)} has no position in the present change log, so it cannot catch up.";
         if (Ranking is [{ Obstacle: { } obstacle } newest, ..])
             yield return $"No catch-up takes the newest data from {newest.Source.Title}. {obstacle}";
         foreach (SourceReach reach in sources)

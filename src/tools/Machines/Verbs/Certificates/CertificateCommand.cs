@@ -15,8 +15,8 @@ internal sealed class CertificateCommand(CommandLine line)
 
     public static readonly MachineCommand Command = new("certificate", "[remove]", """
         Shows, replaces or removes your own certificate on this machine, without a restart. Unless 'hexad create' has got --cacert, only
-        clients that ask for one of its host names get it, and the nodes keep the cluster's authority.
-        """, [.. GivenCertificate.Flags, new("--cacert", "FILE", "Its authority, if this system does not know that"), VerbRun.Json],
+        clients that ask for one of its host names get it, and the nodes keep the cluster's CA.
+        """, [.. GivenCertificate.Flags, new("--cacert", "FILE", "Its CA, if this system does not know that"), VerbRun.Json],
         static line => new CertificateCommand(line).Run())
     { Example = "--cert fullchain.pem --key privkey.pem" };
 
@@ -27,7 +27,7 @@ internal sealed class CertificateCommand(CommandLine line)
     /// <summary>What clients have to know about a public certificate; null if there is none.</summary>
     public static string? NoticeForClients(MachineDirectory machine) =>
         machine.Certificates.Own is { IsPublic: true } own && CertificateFacts.Of(own.Accepted) is { } facts
-            ? $"Clients that ask for {string.Join(" or ", facts.HostNames)} (SNI) get your certificate, and must trust its authority. "
+            ? $"Clients that ask for {string.Join(" or ", facts.HostNames)} (SNI) get your certificate, and must trust its CA. "
                 + "All others need ca.crt."
             : null;
 
@@ -62,7 +62,7 @@ internal sealed class CertificateCommand(CommandLine line)
     {
         if (Machine.Certificates.AreOwn && line.Has("--cacert"))
         {
-            throw new MachineException("The nodes of this cluster must trust that authority. Add it to "
+            throw new MachineException("The nodes of this cluster must trust that CA. Add it to "
                 + $"{Machine.SecretFile(MachineSecrets.OwnAuthority)} on each machine, and leave --cacert out.");
         }
 
@@ -80,7 +80,7 @@ internal sealed class CertificateCommand(CommandLine line)
     {
         if (!Own.IsInUse)
         {
-            line.Print("This machine has only a certificate of the cluster's authority, and renews that itself.");
+            line.Print("This machine has only a certificate of the cluster's CA, and renews that itself.");
             return;
         }
 

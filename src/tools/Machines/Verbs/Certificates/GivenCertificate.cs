@@ -23,7 +23,7 @@ internal sealed record GivenCertificate(string Pem, CertificateSource Source, st
     public static GivenCertificate Read(CommandLine line) =>
         Read(line, line.Directory.Certificates.Own.Check, isPublic: !line.Directory.Certificates.AreOwn);
 
-    /// <summary>One that is mounted in a container, which may have no machine yet. The nodes never use it, since addresses change.</summary>
+    /// <summary>One that is mounted in a container, which may have no machine yet. The nodes never use it.</summary>
     public static GivenCertificate ReadMounted(CommandLine line)
     {
         GivenCertificate given =
@@ -44,7 +44,7 @@ internal sealed record GivenCertificate(string Pem, CertificateSource Source, st
         {
             bool mayLackAuthority = verdict.Fitness == Fitness.Refused && check.Authorities is null;
             throw new MachineException(reason + (mayLackAuthority
-                ? " The file needs its chain, as in fullchain.pem. 'create' and 'certificate' take a private authority as --cacert." : ""));
+                ? " The file needs its chain, as in fullchain.pem. 'create' and 'certificate' take a private CA as --cacert." : ""));
         }
 
         if (line.Has("--follow-cert")) source = source with { Way = WayToFollow(line.Directory, source) };

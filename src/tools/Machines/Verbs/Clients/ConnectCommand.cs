@@ -93,7 +93,7 @@ internal sealed class ConnectCommand(CommandLine line)
             throw MachineException.Usage("Only the password of the user 'default' can be shown. The cluster stores hashes of the others.");
         if (line.Has("--show-password") && !UserPasswords.IsValid(Machine, node))
         {
-            throw new MachineException("The password has been changed by hand, and the cluster stores only its hash. Leave "
+            throw new MachineException("The password has been changed manually, and the cluster stores only its hash. Leave "
                 + $"--show-password out, or make a new one with '{line.Typed("rotate password")}'.");
         }
 

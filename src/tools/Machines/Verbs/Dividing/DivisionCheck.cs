@@ -24,7 +24,7 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
             return [observation.Busy("An import has yet to be cut over or canceled.")];
         if (StandbyStatus.Of(observation.State.Cluster) is { IsWritable: false })
         {
-            return [Finding.Risk(FindingCode.WritesRefused, "", "This cluster takes no writes, so it cannot begin a division.",
+            return [Finding.Risk(FindingCode.WritesRefused, "", "This cluster takes no writes, so it cannot begin resharding.",
                 "A standby is converted with its source.", "Run this command in the region that takes writes.")];
         }
 
@@ -54,7 +54,7 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
             return $"{other.Host} has Hexad {other.Version}, and this is {Versions.Hexad}";
         if (state.Status.Phase is ManagerPhase.Paused or ManagerPhase.Absent) return $"its manager is {Codes.Of(state.Status.Phase)}";
         if (obstacle is null) return null;
-        return obstacle.Kind == OperationKind.Division ? "an earlier division has yet to end" : "its size is changing";
+        return obstacle.Kind == OperationKind.Division ? "an earlier resharding has yet to end" : "its size is changing";
     }
 
     private Finding? RefusalOf(KnownRegion region)
@@ -81,6 +81,6 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
         if (standbys.Length <= _regions.Count) return [];
         return standbys.Except(_regions.Select(static region => region.Reader)).Select(static id =>
             Finding.Risk(FindingCode.StandbyNotReady, id, $"The standby {id} was not set up with 'hexad create --standby-of'.", WhyStandby,
-                $"Add {ScaleVerb.Force}. That standby then waits until you have converted it by hand."));
+                $"Add {ScaleVerb.Force}. That standby then waits until you have converted it manually."));
     }
 }

@@ -26,7 +26,7 @@ internal static class DivisionStatus
         if (division.HasEnded && !hasStepsLeft) yield break;
         Remedy remedy = "To wait for the manager: " + commands.ForMachine("status", "--wait");
         if (division.CanBeCalledOff) remedy += ". To call it off: " + commands.ForMachine("scale", "--cancel").If(Precondition.Chosen);
-        yield return Finding.Risk(FindingCode.ShardDividing, "", "The division of the single shard has not ended.", "", remedy);
+        yield return Finding.Risk(FindingCode.ShardDividing, "", "The resharding of the single shard has not ended.", "", remedy);
     }
 
     private static string ProgressOf(Division division, ManagedState state)

@@ -16,11 +16,12 @@ internal static class DrainCommand
         + "gets. Nothing here can prevent that: keep them off, or take them out of all clients and load balancers.";
 
     public static readonly MachineCommand Command = new("drain", "MACHINE", """
-        Moves all data off the machine with this address or name, and takes it out. It then deletes its secrets, and stops.
-        If this command is interrupted, the cluster goes on by itself.
+        Removes a machine from the cluster, after moving its data to the others. The machine then deletes its secrets, and stops.
+        MACHINE is an address, or the name of a container. If this command is interrupted, the cluster finishes the drain.
         """,
         [
-            new("--lost", "", "The machine is gone for good"), new("--cancel", "", "Keeps a machine whose drain has not finished"),
+            new("--lost", "", "Removes a machine that will not come back"),
+            new("--cancel", "", "Keeps a machine whose drain has not finished"),
             new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines"), Consent.Yes, VerbRun.Json,
         ],
         Run)

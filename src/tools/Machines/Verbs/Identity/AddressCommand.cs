@@ -15,7 +15,7 @@ internal static class AddressCommand
     private const int PatienceMs = 15_000, PollEveryMs = 200;
 
     public static readonly MachineCommand Command = new("address", "IP", """
-        Gives this machine a new address, and restarts its service. It keeps its data and its place in the cluster.
+        Changes this machine's IP address, and restarts its service. It keeps its data and its place in the cluster.
         Run it on each machine whose address has changed, in any order. If it is interrupted, run it again.
         """,
         [

@@ -91,7 +91,8 @@ internal sealed class ImportStatus(ImportObservation observation, CommandText co
                 + "\n    To replace it by what the source has now, as after a restart that has kept all data: "
                 + commands.ForMachine("import", "--drop-copy").If(Precondition.DataUnneeded)),
             { Phase: ImportPhase.Waiting } reading => Stuck(reading.Reason,
-                "The service keeps trying. If the source has another address or login: " + Chosen(Placeholder.Url) + WithoutSource(goal)),
+                "The service keeps trying. If the source has another address or other credentials: "
+                + Chosen(Placeholder.Url) + WithoutSource(goal)),
             _ => null,
         };
     }
@@ -100,7 +101,7 @@ internal sealed class ImportStatus(ImportObservation observation, CommandText co
         observation.IsOpening ? "The source stays closed." : "The source may refuse writes, as the cluster does.",
         observation.Goal is { NeedsWorker: true } goal
             ? $"The service of {goal.Home ?? goal.Machine} finishes or undoes it. If that lasts, see its log, and check the source."
-            : "If its command has ended, give the service the source's login, so that it can go on: " + Chosen(Placeholder.Url));
+            : "If its command has ended, give the service the source's credentials, so that it can go on: " + Chosen(Placeholder.Url));
 
     private static string LagOf(ImportReading reading) =>
         $"lag {(reading.LagMs is { } ms ? $"{ms} ms" : "unknown")}, {reading.LagBytes} bytes";

@@ -16,30 +16,31 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
     private static readonly Flag[] OfSource =
     [
         new("--user", "NAME", "The user at the source, if the URL has none"),
-        new("--password-file", "FILE", "Has the source's password"),
+        new("--password-file", "FILE", "Reads the source's password from this file"),
         new("--askpass", "", "Asks for that password"),
         new("--sentinel-user", "NAME", "The user at the sentinel that the URL names"),
-        new("--sentinel-password-file", "FILE", "Has that sentinel's password, if it differs from that of its servers"),
+        new("--sentinel-password-file", "FILE", "Reads that sentinel's password, if it differs from that of its servers"),
         new("--server-name", "NAME", "The name that the source's certificate must have (default: the host of the URL)"),
-        new("--cacert", "FILE", "The authority that verifies a source at rediss://"),
+        new("--cacert", "FILE", "The CA that verifies a source at rediss://"),
         new("--cert", "FILE", "A client certificate for the source"),
         new("--key", "FILE", "Its private key"),
         new("--with-settings", "", "Also copies the eviction policy, the notifications and the users"),
         new("--scan", "", "Copies once by SCAN, as from a source that cannot be followed; stop the writers first"),
-        new("--force", "", "Begins although the report has found an obstacle"),
+        new("--force", "", "Starts even if the report has found a problem"),
     ];
 
     private static readonly Flag[] Orders =
     [
-        new("--cut-over", "", "Compares the data, makes the source refuse writes, and opens the cluster"),
-        new("--call-off", "", "Withdraws the order to cut over; the import goes on"),
-        new("--cancel", "", "Ends the import, empties the cluster, and opens it"),
+        new("--cut-over", "", "Compares the data, makes the source reject writes, and enables writes here"),
+        new("--call-off", "", "Cancels a pending cut-over; the import continues"),
+        new("--cancel", "", "Ends the import, deletes the copied data, and enables writes"),
         new("--drop-copy", "", "Copies anew from a source that has lost the history of the present copy"),
     ];
 
     public static readonly MachineCommand Command = new("import", "[URL|FILE.rdb]", """
-        Checks a server, a sentinel, a cluster or a dump, copies it into this empty cluster, and follows its writes. The service does
-        the work, so this command can be ended at any time. Without arguments it shows the progress, and repeats a copy that has failed.
+        Migrates from Redis or Valkey into this empty cluster. It checks a server, a sentinel, a cluster or an RDB file, copies the data,
+        and follows later writes. The service does the work, so this command can be ended at any time.
+        Without arguments it shows the progress, and repeats a copy that has failed.
         """,
         [
             .. OfSource, .. Orders,

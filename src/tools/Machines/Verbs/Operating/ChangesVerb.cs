@@ -7,16 +7,16 @@ internal static class ChangesVerb
 {
     private static readonly Flag[] Limits =
     [
-        new("--max-age", "DURATION", "How far back the log reaches, such as 7d (default: as before, or 24h)"),
+        new("--max-age", "DURATION", "The retention period, such as 7d (default: as before, or 24h)"),
         new("--max-size", "SIZE", "How much of it each node keeps, such as 10gb (default: as before, or 1gb)"),
     ];
 
     public static readonly MachineCommand Command = new(MachineVerbs.Changes, "[on|off|purge TIME|forget READER]", """
-        Controls the log of changes, which backups and standbys read. Without an argument, it lists these readers.
+        Controls the change log (CDC), which backups and standbys read. Without an argument, it lists these readers.
           on        Switches the log on, or changes its limits.
           off       Switches it off, with the loss of its history.
           purge     Deletes its history before a time.
-          forget    Keeps no more history for a reader that is gone for good.
+          forget    Stops retaining history for a reader that will not come back.
         """, [.. Limits, .. ToolCall.Flags], Run)
     { Example = "on --max-age 7d --max-size 10gb", MaxArguments = 2 };
 

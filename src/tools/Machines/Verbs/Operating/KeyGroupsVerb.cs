@@ -9,7 +9,7 @@ internal static class KeyGroupsVerb
     [
         new("--move-keys", "", "Moves the keys that get another slot, while their calls pause; alone, finishes an interrupted move"),
         new("--delete-keys", "", "Deletes the keys that would get another slot"),
-        new("--allow-eviction", "", "Goes on although their new shard would have to evict keys"),
+        new("--allow-eviction", "", "Continues even if their new shard would have to evict keys"),
     ];
 
     public static readonly MachineCommand Command = new(MachineVerbs.KeyGroups, "[add GROUP…|remove NAME]", """
@@ -22,7 +22,7 @@ internal static class KeyGroupsVerb
     {
         if (line.Arguments is not ([] or ["add", _, ..] or ["remove", _]))
             throw MachineException.Usage("Name what to do: add NAME=PREFIX, or remove NAME.");
-        if (line.Machine.IsSingleShard) line.Print("A single shard keeps all keys together. Key groups matter only once it is divided.");
+        if (line.Machine.IsSingleShard) line.Print("A single shard keeps all keys together. Key groups matter only once it is resharded.");
         if (line.Arguments is not []) line.ShowProgress("Changing the key groups");
         if (line.Arguments is not [] && !line.Has(ToolCall.DryRun.Name))
         {

@@ -14,13 +14,14 @@ internal static class ManagerVerb
 
     private static readonly Flag[] Settings =
     [
-        new(MachineVerbs.LostAfter, "DURATION", "Silence after which a machine's copies are rebuilt"),
+        new(MachineVerbs.LostAfter, "DURATION", "How long a machine may be down before its copies are rebuilt"),
         new(MachineVerbs.Spares, "yes|no", "Whether nodes are left spare when a machine joins or leaves"),
         new(Replicas, "COUNT", "Replicas of each shard, if they have come to differ while the manager was off"),
     ];
 
     public static readonly MachineCommand Command = new(MachineVerbs.Manager, "[pause DURATION|resume|on]", """
-        Pauses or adjusts the automatic repair. Without an argument, it shows what the manager does, and fails unless that is idle.
+        Pauses or configures the automatic replacement of lost copies.
+        Without an argument, it shows what the manager does, and fails unless that is idle.
           pause     Begins no repair or move for this time, as during a planned outage.
           resume    Ends a pause.
           on        Changes its settings. It also switches on the manager, durable shards and shared settings, if these are off.

@@ -20,7 +20,7 @@ internal sealed class RebuildSource
 
     public static readonly Flag[] Flags =
     [
-        new(FromBackup, "URL|DIR", "Builds the cluster of a backup again, with its data, users, password and authority"),
+        new(FromBackup, "URL|DIR", "Builds the cluster of a backup again, with its data, users, password and CA"),
         new(KeyFile, "FILE", "The key of that backup's bucket"),
         BucketSetup.InstanceRole,
         new(Until, "TIME", "Takes that backup's data just before this time (default: latest)"),
@@ -154,7 +154,7 @@ internal sealed class RebuildSource
     private static void RequireReadableFolder(CommandLine line, string place)
     {
         if (line.Has(KeyFile) || line.Has(BucketSetup.InstanceRole.Name))
-            throw new MachineException("Only a bucket has a key and a login.");
+            throw new MachineException("Only a bucket has a key and credentials.");
         if (SystemdUnit.Manages(line.Directory) && !(BackupTarget.IsInPackageFolder(place) && ServiceUser.CanRead(place)))
             throw new MachineException($"The service restores the backup. Put it below {BackupTarget.PackageFolder}, for the user hexad.");
     }
@@ -195,11 +195,11 @@ internal sealed class RebuildSource
         yield return settings.StartsAlone ? $"Its data is from {_observation.Point.Place}."
             : $"It then restores {_observation.Point.Place}, and admits clients when it is whole.";
         yield return $"It writes nothing to that backup. '{_line.Typed("status")}' will print the command that begins its own.";
-        yield return "No backup has the options of single nodes, as in node.conf, or the limits of the log of changes.";
+        yield return "No backup has the options of single nodes, as in node.conf, or the limits of the change log.";
         if (HasPassword) yield return "The applications keep their password and ca.crt.";
         if (_doubt is not null) yield return $"Warning: {_doubt} Logins count only under the newest key, since others may be stolen.";
         if (_blueprint is null) yield break;
-        if (PrecedesDivision) yield return "It is a single shard, since that time precedes the division and its key groups.";
+        if (PrecedesDivision) yield return "It is a single shard, since that time precedes the resharding and its key groups.";
         if (_blueprint.HostNames.Count > 0) yield return $"It keeps the host names {string.Join(", ", _blueprint.HostNames)}";
         if (_blueprint.MachineCount > machineCount) yield return $"It had {_blueprint.MachineCount} machines. More can join afterwards.";
         if (ShapeFor(settings.Cluster, settings.Address) is { } former

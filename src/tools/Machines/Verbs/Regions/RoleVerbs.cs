@@ -17,23 +17,23 @@ internal static class RoleVerbs
     private const string WhichRegion = "REGION is a name from 'hexad regions', or a machine's address. The default is this region.";
 
     private static readonly Flag Via = new("--via", "HOST:PORT", "Where the former source reaches it (default: at one of its machines)");
-    private static readonly Flag AcceptGap = new("--accept-gap", "", "Goes on although a backup lacks changes of the former source");
-    private static readonly Flag AcceptLoss = new("--accept-loss", "", "Goes on although slots lack their first copy");
-    private static readonly Flag NoFence = new("--no-fence", "", "Lets the former source go on taking writes, as for a rehearsal");
-    private static readonly Flag Beside = new("--beside", "REGION", "Goes on although that region still takes writes after a rehearsal");
+    private static readonly Flag AcceptGap = new("--accept-gap", "", "Continues even if a backup lacks changes of the former source");
+    private static readonly Flag AcceptLoss = new("--accept-loss", "", "Continues even if the initial copy is incomplete");
+    private static readonly Flag NoFence = new("--no-fence", "", "Leaves the former source writable, as for a drill");
+    private static readonly Flag Beside = new("--beside", "REGION", "Continues even if that region is still writable after a drill");
     private static readonly Flag Replace = new("--replace", "", "Deletes all its keys first, for a new copy");
     private static readonly Flag Of = new(MachineVerbs.Of, "REGION|HOST:PORT", "Its source (default: the region that takes the writes)");
     private static readonly Flag ListLost = new(MachineVerbs.ListLost, "", "Only lists its writes that the promoted region lacks");
 
     public static readonly MachineCommand Switch = new(MachineVerbs.Switch, Argument, $"""
-        Moves the writes to a standby region, without loss. Its source becomes the standby.
-        The service does the work, and goes on if this command or its machine is lost.
+        Performs a planned switchover to a standby region, without data loss. Its source becomes the standby.
+        The service does the work, and continues if this command or its machine is lost.
         {WhichRegion}
         """, [Via, AcceptGap, ToolCall.Patience, .. ToolCall.Flags], RunSwitch)
     { Example = "west --dry-run\nwest" };
 
     public static readonly MachineCommand Promote = new(MachineVerbs.Promote, Argument, $"""
-        Lets a standby region take the writes after its source is lost. It first shows which writes it may lack.
+        Makes a standby region writable after its source is lost. It first shows which writes it may lack.
         The former source is made to refuse writes as soon as it can be reached. A running switch ends.
         {WhichRegion}
         """, [CatchUpOffer.Flag, CatchUpOffer.KeyFile, AcceptLoss, NoFence, Beside, Via, ToolCall.Patience, .. ToolCall.Flags], RunPromote)

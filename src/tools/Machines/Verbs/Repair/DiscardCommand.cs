@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 internal static class DiscardCommand
 {
     public static readonly MachineCommand Command = new("discard", "DIRECTORY|FILE",
-        "Deletes files that this machine has set aside or keeps as kept-*, with the keys in them. 'hexad status' names them.",
+        "Deletes old data files that a repair has left on this machine. 'hexad status' lists them. The keys in them are lost.",
         [VerbRun.Json], Run)
     { Example = "/var/lib/hexad/machine/node-1/kept-5f3a9c21.rdb" };
 

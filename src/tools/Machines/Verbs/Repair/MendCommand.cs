@@ -14,11 +14,11 @@ internal static class MendCommand
     private const int PollEveryMs = 250, TakeMs = 60_000, AnswerMs = 4000;
 
     public static readonly MachineCommand Command = new("mend", "NODE|secrets|slots", """
-        Goes on after damage that 'hexad status' names, and that the service cannot mend by itself.
+        Repairs a node with damaged files, or a machine with damaged secrets. Use it when 'hexad status' tells you to.
           NODE      A node of this machine, such as node-1, whose damaged files are the last copy of their shard,
                     or whose intact files this release cannot load.
           secrets   Replaces the damaged or outdated secrets of this machine with those of another, and restarts the nodes.
-          slots     Ends the report of slots that serve without their keys since 'recover'.
+          slots     Accepts that 'recover' has left slots without their keys, so that status stops reporting it.
         """,
         [
             new(MendAdvice.FlagOf(Mending.StartEmpty), "", "Sets the node's files aside, so that a backup can be restored"),

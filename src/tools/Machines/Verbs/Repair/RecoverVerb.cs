@@ -10,12 +10,12 @@ internal static class RecoverVerb
     private const int ReopenMs = 3000;
 
     public static readonly Flag From =
-        new(AdvisedFlags.RecoverFrom, "HOST:PORT", "The node whose data to go on with (default: the one with the most)");
+        new(AdvisedFlags.RecoverFrom, "HOST:PORT", "The node whose data to keep (default: the one with the most)");
 
     public static readonly MachineCommand Command = new(MachineVerbs.Recover, "", """
-        Lets shards serve again after the loss of several machines.
-        It explains why each has stopped and what each way out loses, and asks before it takes the best one.
-        It also says whether the backup or a standby has newer data.
+        Restarts shards that have lost their quorum, from the best surviving copy.
+        It explains why each has stopped and which writes each option would lose, and asks before it changes anything.
+        It also reports whether the backup or a standby has newer data.
         """, [CatchUpOffer.Flag, CatchUpOffer.KeyFile, From, ToolCall.Patience, .. ToolCall.Flags], Run)
     { Example = "--dry-run\n--catch-up\n--from 10.0.0.3:6381" };
 

@@ -52,7 +52,7 @@ internal static class DivisionCommand
     {
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
-        Division known = observation.State.Goal.Division ?? throw new MachineException("No division is under way.");
+        Division known = observation.State.Goal.Division ?? throw new MachineException("No resharding is under way.");
         ClusterLog log = ScaleOutput.LogOf(line);
         ManagedCluster cluster = node.Manage(log);
         if (!line.Has(ScaleVerb.DryRun))
@@ -61,7 +61,7 @@ internal static class DivisionCommand
         }
         else if (CallOff(observation.State.Goal, known.Id, log) is not null)
         {
-            log.Line("The division can be called off. Nothing was changed.");
+            log.Line("The resharding can be called off. Nothing was changed.");
         }
 
         return ScaleOutput.ExitCodeOf(log);
@@ -88,13 +88,13 @@ internal static class DivisionCommand
         $"3. The primary hands over, and the last machine restarts{(hasStandby ? ", again first in the standby" : "")}.",
         "4. Slots move to the new shards.",
         $"Until step 3 begins, '{line.Typed("scale --cancel")}' or the loss of a machine undoes the restarts.",
-        $"From step 3 on, the division cannot be called off. {WayBack}",
+        $"From step 3 on, the resharding cannot be called off. {WayBack}",
     ];
 
     private static int Resume(CommandLine line, NodeSession node, ScaleObservation observation, Division open, int shardCount)
     {
         if (open.Shards != shardCount || open.Stage == DivisionStage.Undoing)
-            return ScaleOutput.Show(line, new ScaleProposal([], [observation.Busy("Another division has yet to end.")]));
+            return ScaleOutput.Show(line, new ScaleProposal([], [observation.Busy("Another resharding has yet to end.")]));
         var proposal = new ScaleProposal([.. DivisionStatus.Lines(observation.State)], []);
         ScaleOutput.Print(line, proposal);
         ClusterLog log = ScaleOutput.LogOf(line);
@@ -114,10 +114,10 @@ internal static class DivisionCommand
 
     private static ClusterGoal? CallOff(ClusterGoal goal, long id, ClusterLog log)
     {
-        if (goal.Division is not { } division || division.Id != id) log.Fail("That division has ended. Run this command again.");
+        if (goal.Division is not { } division || division.Id != id) log.Fail("That resharding has ended. Run this command again.");
         else if (Division.IsCalledOff(division.Stage)) return goal;
-        else if (!division.CanBeCalledOff) log.Fail($"The division has reached step 3, and cannot be called off. {WayBack}");
-        else if (!division.Leads) log.Fail("The other region has begun this division. Run this command there.");
+        else if (!division.CanBeCalledOff) log.Fail($"The resharding has reached step 3, and cannot be called off. {WayBack}");
+        else if (!division.Leads) log.Fail("The other region has begun this resharding. Run this command there.");
         else return goal with { Division = division.CallOff("the operator has canceled it") };
         return null;
     }
@@ -134,8 +134,8 @@ internal static class DivisionCommand
         if (!cluster.Await(HasEnded, PatienceMs)) return;
         Division ended = last!.Goal.Division!;
         string outcome = ended.Stage == DivisionStage.Done
-            ? $"The shard is divided, and clients keep their settings. Shards: {last.ShardCount} of {ended.Shards}."
-            : $"The division is undone, since {ended.Reason}. The cluster is a single shard, in which the key groups have no effect.";
+            ? $"Resharding is complete, and clients keep their settings. Shards: {last.ShardCount} of {ended.Shards}."
+            : $"The resharding is undone, since {ended.Reason}. The cluster is a single shard, in which the key groups have no effect.";
         if (ended.Stage == wanted && (wanted == DivisionStage.Undone || last.ShardCount >= ended.Shards)) log.Line(outcome);
         else log.Fail(outcome);
     }

@@ -97,7 +97,7 @@ internal sealed class DivisionPlan(
         foreach (CallCostEstimate cost in Costs.Where(static cost => cost.Cores >= NotableCores))
         {
             yield return $"At its rate, the copies for {cost.Observed.Call} would need {CallCostEstimate.Rounded(cost.Cores)} cores, and "
-                + "each node has one. Give its keys one hash tag first, or use larger machines instead of a division.";
+                + "each node has one. Give its keys one hash tag first, or use larger machines instead of resharding.";
         }
 
         if (forecast.Overflowed is [_, ..] calls)
@@ -152,7 +152,7 @@ internal sealed class DivisionPlan(
             remedy += "\n    If the application no longer makes this call: " + (Remedy)forget.If(Precondition.Chosen);
         }
 
-        return remedy + $"\n    To divide the shard all the same, add {ScaleVerb.Force}.";
+        return remedy + $"\n    To split the shard all the same, add {ScaleVerb.Force}.";
     }
 
     private IEnumerable<Finding> OfCalls()

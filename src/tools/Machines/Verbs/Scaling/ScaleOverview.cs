@@ -12,7 +12,7 @@ internal static class ScaleOverview
     {
         var findings = new SizeFindings(observation);
         List<Finding> notes = [.. findings.OfChange(), .. findings.OfRegions()];
-        if (observation.State.Goal.IsDividing) notes.Add(observation.Busy("Its shard is being divided."));
+        if (observation.State.Goal.IsDividing) notes.Add(observation.Busy("Its shard is being resharded."));
         else if (!observation.State.Goal.IsResizing)
             notes.Add(Finding.Note(FindingCode.NextStep, "", "The next step to more room:", "", new GrowthAdvice(observation).NextStep()));
         return new ScaleProposal([.. Lines(observation), ""], []) { Notes = notes, Results = [.. Results(observation)] };

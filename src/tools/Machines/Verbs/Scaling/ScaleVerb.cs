@@ -13,16 +13,17 @@ internal static class ScaleVerb
     private const int MaxReplicas = 4;
 
     public static readonly MachineCommand Command = new("scale", "", """
-        Shows what fits, what is used, and the next step. With a size, it changes the cluster while clients work.
+        Shows or changes the memory, replicas and shards of the cluster. Clients keep working during a change.
+        Without options, it prints the capacity, the usage, and the cheapest way to grow.
         If this command is interrupted, the cluster finishes or undoes the change by itself.
         """,
         [
             new(NodeMemory, "SIZE", "maxmemory of each node"),
             new(Replicas, "COUNT", "Replicas of each shard"),
-            new(Shards, "COUNT", "The number of shards; it divides a single shard"),
+            new(Shards, "COUNT", "The number of shards; it reshards a single shard"),
             new(DryRun, "", "Prints the plan and any refusals, and changes nothing"),
             new(Cancel, "", "Undoes a change that has not finished"),
-            new(Force, "", "Goes on in spite of a refusal that names this option"),
+            new(Force, "", "Overrides a refusal that mentions this option"),
             new(AllowEviction, "", "Lets a cache evict the keys that do not fit"),
             VerbRun.Json,
             Consent.Yes,
@@ -45,7 +46,7 @@ internal static class ScaleVerb
         if (request.Shards is > 1 and int shardCount && (isDividing || observation.State.Cluster.IsSingleShard))
         {
             if (line.Has(NodeMemory) || line.Has(Replicas))
-                throw MachineException.Usage($"A division takes only {Shards}. Change the memory or the replicas before or after it.");
+                throw MachineException.Usage($"Resharding takes only {Shards}. Change the memory or the replicas before or after it.");
             return DivisionCommand.Run(line, observation, shardCount);
         }
 

@@ -51,7 +51,7 @@ internal sealed class SizeFindings(ScaleObservation observation)
                 State.Status.Reason != WaitReason.NoRoom ? wait
                     : "That size has no room either. To keep the present one: " + Keeping(resize)),
             _ => Finding.Note(FindingCode.ResizeUndone, "", $"The cluster has not changed to {wanted}.",
-                $"That was undone, since {resize.CauseText}.", "Mend that, and repeat the command. To end this note: " + cancel),
+                $"That was undone, since {resize.CauseText}.", "Fix that, and repeat the command. To end this note: " + cancel),
         };
     }
 

@@ -82,7 +82,7 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
     private IEnumerable<Finding> OfState()
     {
         CommandText commands = observation.Commands;
-        Remedy status = "Mend that first. To see how: " + commands.ForMachine("status");
+        Remedy status = "Fix that first. To see how: " + commands.ForMachine("status");
         Remedy byHand = MemoryByHand();
         if (State.Goal.WhyNotUnderstood is { } reason) yield return Finding.Risk(FindingCode.UnknownGoal, "", reason, "", status);
         foreach (ManagedMachine machine in State.Goal.Machines.Where(static machine => machine.State != MachineState.Lost))
@@ -122,7 +122,7 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
         Operation? obstacle = RefusingOperation();
         if (obstacle?.Kind == OperationKind.Division)
         {
-            Finding busy = observation.Busy("Its shard is being divided.");
+            Finding busy = observation.Busy("Its shard is being resharded.");
             yield return busy with { Remedy = busy.Remedy + byHand };
         }
         else if (OtherWork(obstacle) is { } work)

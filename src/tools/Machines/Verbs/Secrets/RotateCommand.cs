@@ -12,15 +12,15 @@ internal static class RotateCommand
 
     public static readonly MachineCommand Command = new("rotate", "password|authority|secrets|join-key", """
         Replaces a secret on all machines, also those of a second region.
-        The service does the work, and goes on if this command or its machine is lost.
-        Most machines of each region must run. The others catch up.
+        The service does the work, and continues if this command or its machine is lost.
+        A majority of the machines in each region must be online. The others catch up later.
           password    The password of applications. The old one works until --finish.
-          authority   The certificate authority. The old one signs until --finish.
+          authority   The certificate authority (CA). The old one signs until --finish.
           secrets     Those between nodes and between machines. All tokens become invalid.
           join-key    The key with which containers join. Like the password of a container, it comes from the mounted secrets.
         """,
         [
-            new("--finish", "", "Takes the old password or authority away, once all clients have the new one"),
+            new("--finish", "", "Revokes the old password or CA, once all clients have the new one"),
             OldClients.Option,
             new("--forget-other-regions", "", "Leaves out the other regions from now on, since they are gone for good"),
             .. TheftCommand.Flags, VerbRun.Json,
@@ -139,7 +139,7 @@ internal static class RotateCommand
         if (name == "secrets") return "The secrets between nodes and between machines are new, and all earlier tokens are invalid.";
         if (rounds == RotationRounds.All)
         {
-            return "The authority between the machines' services is new. Clients and nodes use yours: to change that, edit "
+            return "The CA between the machines' services is new. Clients and nodes use yours: to change that, edit "
                 + $"{machine.SecretFile(MachineSecrets.OwnAuthority)} on each machine, and restart its service.";
         }
 
@@ -148,7 +148,7 @@ internal static class RotateCommand
         string finish = line.Typed($"rotate {name} --finish");
         return name == MachineSecrets.Password
             ? $"{ClientAccess.Report(line)}\nGive all clients this new password. Then run '{finish}'."
-            : $"{machine.TrustFile} now has the old and the new authority. Give it to all clients. Then run '{finish}'.";
+            : $"{machine.TrustFile} now has the old and the new CA. Give it to all clients. Then run '{finish}'.";
     }
 
     // Returns what is printed after the last round.
@@ -166,7 +166,7 @@ internal static class RotateCommand
         {
             if (UserPasswords.HasOnlyFormer(machine, node))
                 throw new MachineException($"The new password has been revoked, so clients would have no password. First run '{begin}'.");
-            result = $"The new password has been revoked, so only those that were set by hand remain. To replace them, run '{begin}'.";
+            result = $"The new password has been revoked, so only those that were set manually remain. To replace them, run '{begin}'.";
         }
         else if (name == MachineSecrets.Password && UnprintedPassword.IsMarked(machine, node, ledger))
         {

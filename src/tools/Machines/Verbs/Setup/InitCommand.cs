@@ -20,10 +20,10 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
 
     private static readonly Flag[] ClusterFlags =
     [
-        new("--cacert", "FILE", "The private authority of your own certificates, which the nodes then trust too"),
+        new("--cacert", "FILE", "The private CA of your own certificates, which the nodes then trust too"),
         new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below"),
         new("--port", "PORT", "The port for clients, with which all others move (default: 6379)"),
-        new("--cache", "", "Evicts keys when memory is full, and keeps no log of changes"),
+        new("--cache", "", "Evicts keys when memory is full, and keeps no change log"),
         new("--backup", "DIRECTORY|URL", "Keeps a continuous backup there, or in s3://BUCKET/PREFIX"),
         .. RebuildSource.Flags,
         new("--standby-of", "TOKEN|FILE", "Makes this cluster the standby of the one that has printed the token"),
@@ -31,7 +31,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory; a single shard: 77 %)"),
         new("--replicas", "1|2", "Replicas of each shard (default: 1)"),
         new("--no-spares", "", "Uses all nodes for data, so that lost copies wait for a new machine"),
-        new("--lost-after", "DURATION", "Silence after which a machine's copies are rebuilt (default: 10m)"),
+        new("--lost-after", "DURATION", "How long a machine may be down before its copies are rebuilt (default: 10m)"),
     ];
 
     public static readonly Flag[] InitFlags =
@@ -90,7 +90,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         var backup = RebuildSource.Read(line);
         MachineSettings settings = WithOptions(Defaults(source, backup));
         if (settings.IsCache && (source is not null || line.Has("--backup")))
-            throw new MachineException("A cache keeps no log of changes, which a backup and a standby need.");
+            throw new MachineException("A cache keeps no change log, which a backup and a standby need.");
         if (line.Has(SingleShard)) settings = settings with { IsDivided = false };
         settings = settings with { StartsAlone = preset.StartsAlone && settings.IsUndivided };
         if (settings.IsUndivided) RequireSingleShardFits(settings, source);
@@ -128,7 +128,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         else if (isAlone)
         {
             long bytes = ClusterGoal.BytesThatFit(shardCount: 1, settings.NodeMemoryBytes);
-            line.Print($"It holds {SizeText.Of(bytes)} of data.");
+            line.Print($"It has room for {SizeText.Of(bytes)} of data.");
             if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
         }
         else if (state.Phase == MembershipPhase.Waiting)
@@ -187,7 +187,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         if (line.Has(Sharded))
         {
             throw new MachineException($"The {(source is null ? "backup" : "source")} has a single shard, and the new cluster gets its "
-                + $"shape. Leave {Sharded} out; 'hexad scale' can divide the shard later.");
+                + $"shape. Leave {Sharded} out; 'hexad scale' can split the shard later.");
         }
 
         if (source is { Settings.IsUndivided: false })

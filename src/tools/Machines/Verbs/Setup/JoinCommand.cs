@@ -105,7 +105,7 @@ internal sealed class JoinCommand(CommandLine line)
         line.Print("The cluster stays a single shard, and holds as much as before. A machine without a copy is a spare: it serves\n"
             + $"clients, and takes the copy of one that is lost or drained. To take a machine out: {line.Typed("drain ADDRESS")}");
         string trial = line.Typed("scale --shards 2 --dry-run");
-        line.Print(machineCount >= MachinesOfTwoShards ? $"For more room, see whether the shard can be divided: {trial}"
+        line.Print(machineCount >= MachinesOfTwoShards ? $"For more room, see whether the shard can be resharded: {trial}"
             : $"For a copy on each machine: {line.Typed($"scale --replicas {machineCount - 1}")}\n"
                 + $"For more room, two shards need one more machine. To see whether your calls allow them: {trial}");
     }

@@ -28,6 +28,6 @@ internal sealed record Problem(Finding Cause, IReadOnlyList<Finding> Effects)
         // Shards that do not serve need more than the remedy of the cause, if that is impossible.
         if (Cause.Remedy.Advises("recover") || Cause.Code == FindingCode.DamagedSecret) yield break;
         if (Effects.SelectMany(static effect => effect.Remedy.Commands).FirstOrDefault(static it => it.Verb == "recover") is { } recover)
-            yield return $"    If the cause cannot be mended, first see the ways out for these shards, and what each loses: {recover}";
+            yield return $"    If you cannot fix the cause, see the recovery options for these shards, and what each loses: {recover}";
     }
 }

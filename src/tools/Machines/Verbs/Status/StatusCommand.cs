@@ -15,10 +15,10 @@ internal static class StatusCommand
     private const int FirstPauseMs = 250, LongestPauseMs = 2000, HandoverMs = 2000;
 
     public static readonly MachineCommand Command = new("status", "",
-        "Shows the machines, the shards, the backup and what is wrong. It ends with OK and exit code 0 only if all is well.",
+        "Shows the health of the cluster, and how to fix each problem. It ends with OK and exit code 0 only if all is well.",
         [
             new("--wait", "[SECONDS]", "Waits up to this long until all is well (default: 600)") { Implied = "600" },
-            new("--strict", "", "Also fails for a weaker setting or a slow member, and without a backup"),
+            new("--strict", "", "Also fails for a weaker or differing option, a slow member, or a missing backup"),
             new("--all", "", "Prints in full the findings that follow from another"),
             VerbRun.Json,
         ], Run)
@@ -101,7 +101,7 @@ internal static class StatusCommand
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. Beside(operations, ofSecrets, commands)];
             IEnumerable<string> ofOperations = operations.Select(static it => $"Work:     {it.Summary}");
             var observation = new Observation([.. report.Overview(), .. import.Overview, .. ofOperations, ""], findings,
-                report.MayShowHandover || report.MayShowElection(findings))
+                report.MayShowHandover || report.MayShowElection(findings) || report.State.Status.Reason == WaitReason.NewGoal)
             {
                 Results = report.Results().Concat(import.Results).Concat(operations.Select(static it => it.Result)),
                 FollowsLongCommand = report.FollowsLongCommand,
@@ -145,7 +145,7 @@ internal static class StatusCommand
         MembershipPhase.Waiting =>
             Finding.Fault(FindingCode.AwaitsMachines, "", state.Text, "", "To print a token for that: " + commands.ForMachine("token")),
         MembershipPhase.Failing => Finding.Fault(FindingCode.SetupFailing, address, "A step of the set-up has failed.", state.Text,
-            "Mend that cause. The service repeats the step, and its log has the details."),
+            "Fix that cause. The service repeats the step, and its log has the details."),
         _ => Finding.Fault(FindingCode.SetupUnfinished, address, state.Text, "", "To wait: " + commands.ForMachine("status", "--wait")),
     };
 

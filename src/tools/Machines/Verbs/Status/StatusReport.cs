@@ -3,6 +3,8 @@ using System.Linq;
 
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Core;
+using Hexad.Options;
 
 namespace Hexad.Machines;
 
@@ -21,7 +23,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// <summary>Whether the cluster was set up with <c>--cache</c>.</summary>
     public bool IsCache { get; init; }
 
-    /// <summary>Whether weaker settings, a slow member and the lack of a backup are risks.</summary>
+    /// <summary>Whether weaker or differing options, a slow member and the lack of a backup are risks.</summary>
     public bool IsStrict { get; init; }
 
     /// <summary>Has the names of containers.</summary>
@@ -82,7 +84,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     [
         .. Table([["MACHINE", "STATE", "PRIMARIES", "REPLICAS", "SPARES", "VERSION", HasContainers ? "CONTAINER" : ""],
             .. State.Goal.Machines.Select(RowOf)]), "",
-        .. Table([["PRIMARY", "REPLICAS", "SLOTS", "KEYS", "MEMORY"], .. Primaries.Select(RowOf)]), "",
+        .. Table([ShardRow("PRIMARY", "REPLICAS", "SLOTS", "KEYS", "MEMORY"), .. Primaries.Select(RowOf)]), "",
         $"Data:     {SizeText.Of(State.DataBytes)}"
             + (State.IsFull ? ", which fills the cluster"
                 : State.CapacityBytes > 0 ? $" of the {SizeText.Of(State.CapacityBytes)} that fit" : ", without a limit"),
@@ -154,10 +156,10 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     };
 
     private Finding WithStrictness(Finding found) =>
-        IsStrict && found.Code is FindingCode.WeakSetting or FindingCode.NoBackup or FindingCode.SlowMember
+        IsStrict && found.Code is FindingCode.WeakSetting or FindingCode.NoBackup or FindingCode.SlowMember or FindingCode.OptionDiffers
             ? found with { Severity = Severity.Risk } : found;
 
-    private Finding ProblemOf(Finding found) => found with { Severity = SeverityOf(found), Remedy = "To mend it: " + found.Remedy };
+    private Finding ProblemOf(Finding found) => found with { Severity = SeverityOf(found), Remedy = "To fix it: " + found.Remedy };
 
     private Severity SeverityOf(Finding found) => found.Code switch
     {
@@ -168,8 +170,13 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         FindingCode.ManagerWorks or FindingCode.ManagerWaits or FindingCode.ManagerPaused => Severity.Risk,
         // That is usual with key groups. A shard that fills up has a finding of its own.
         FindingCode.UnevenKeys => Severity.Note,
+        FindingCode.OptionDiffers when IsChangedByRestarts(found.Subject) => Severity.Note,
         _ => found.Severity,
     };
+
+    // Such an option is in each machine's files, so it differs until the last machine has restarted.
+    private static bool IsChangedByRestarts(string option) => SharedOptions.Has(option) && !OptionComparison.IsSecret(option)
+        && option is not ("cluster-single-shard" or "appendonly" or "import-mode") && NodeOptions.Find(option) is { CanBeShared: false };
 
     private static string Listed(IEnumerable<string> words) => string.Join(",", words.Distinct().DefaultIfEmpty("-"));
 
@@ -194,9 +201,12 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     {
         string replicas = Listed(Cluster.Replicas[primary.Id].Select(static node => node.Address));
         return Cluster.Find(primary.Id) is { } node
-            ? [node.Address, replicas, $"{primary.Slots.Count}", $"{node.Keys}", SizeText.Of(node.UsedBytes ?? 0)]
-            : [primary.Address, replicas, $"{primary.Slots.Count}", "?", "?"];
+            ? ShardRow(node.Address, replicas, $"{primary.Slots.Count}", $"{node.Keys}", SizeText.Of(node.UsedBytes ?? 0))
+            : ShardRow(primary.Address, replicas, $"{primary.Slots.Count}", "?", "?");
     }
+
+    private string[] ShardRow(string primary, string replicas, string slots, string keys, string memory) =>
+        Commands.HidesSlots() ? [primary, replicas, keys, memory] : [primary, replicas, slots, keys, memory];
 
     // Sentinels name the machine with the primary of slot 0. If that goes last, their clients move once.
     private string[] RestartOrder() => [.. State.Goal.Machines.Where(static machine => machine.State != MachineState.Lost)
@@ -215,7 +225,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private string BackupText() => Backup is not { IsOn: true } ? HasSeparateBackup ? "by a separate service" : "none"
         : $"{Backup.Target}, written by {Backup.Machine}, "
             + (FailedCheck.Of(Backup, FailedCheckEntry) is not null ? "has failed its last check"
-                : Backup.RestorableUntilMs(Readers) is { } ms ? $"restores until {TimeText.Of(ms)}" : "has not reported what it restores")
+                : Backup.RestorableUntilMs(Readers) is { } ms ? $"latest restore point {TimeText.Of(ms)}" : "has no restore point yet")
             + (IsStandby ? "; paused while this cluster is a standby" : "");
 
     private bool IsDown(ManagedMachine machine) => LivingNodes(machine) == 0 && !Services[machine.Name].Answers;
@@ -348,7 +358,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     }
 
     private Finding Pending(FindingCode code, string subject, string problem) => Finding.Risk(code, subject, problem, "",
-        ManagerFails ? "First mend the step that keeps failing."
+        ManagerFails ? "First fix the step that keeps failing."
         : code == FindingCode.FewCopies && State.Status.Reason == WaitReason.NoSpare && Cluster.Missing.Count == 0
             ? "Let another machine join. To print a token for that: " + Commands.ForMachine("token").If(Precondition.Chosen)
         : code == FindingCode.FewCopies && Cluster.Missing.Count > 0 && !Cluster.Spares.Any()

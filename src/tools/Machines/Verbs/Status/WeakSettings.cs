@@ -58,7 +58,7 @@ internal static class WeakSettings
         var quorum = new Setting("min-replicas-to-write", "0",
             "When a machine is lost, its shards refuse writes until they have a new copy.")
         {
-            IsWeak = value => InfoFields.NumberIn(value) == state.Goal.Replicas,
+            IsWeak = value => state.Goal.Replicas > 0 && InfoFields.NumberIn(value) == state.Goal.Replicas,
         };
         foreach (Setting setting in OfAll.Append(quorum).Append(Backlog(state)).Concat(isCache ? [] : OfStores))
         {

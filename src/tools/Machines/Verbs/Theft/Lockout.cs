@@ -45,8 +45,8 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         List<Contact> keyless = _exchange.Spread(Machines.Select(static listed => listed.Service).Except(Services));
         if (keyless.Find(static contact => contact.State != ContactState.Silent) is { } running)
         {
-            throw new MachineException($"{running.Service.Host} runs, but the list has no key of it. Mend or upgrade it if "
-                + $"necessary, and run the command without --confirm. Or stop it, or strike it. {running.Reason}".TrimEnd());
+            throw new MachineException($"{running.Service.Host} runs, but the list has no key of it. Fix or upgrade it if "
+                + $"necessary, and run the command without --confirm. Or stop it, or revoke it. {running.Reason}".TrimEnd());
         }
 
         Spread();

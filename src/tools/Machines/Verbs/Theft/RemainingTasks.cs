@@ -27,7 +27,7 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
         if (line.Machine.Certificates.Own.IsInUse)
         {
             yield return "The stolen disk has a key of your own certificates, and can pose as that machine. Revoke them, and get new ones "
-                + $"('{line.Typed("certificate --help")}'). If the nodes use them too, replace your authority, and run this command again.";
+                + $"('{line.Typed("certificate --help")}'). If the nodes use them too, replace your CA, and run this command again.";
         }
 
         if (ContainerSettings.Of(line.Machine) is { SecretsFolder: [_, ..] folder })
@@ -37,7 +37,7 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
         }
 
         if (SourceSecrets.NamesOn(line.Machine).Any())
-            yield return $"The stolen disk has the login of an import's source. Change it, and run '{line.Typed("import URL")}' again.";
+            yield return $"The stolen disk has the password of an import's source. Change it, and run '{line.Typed("import URL")}' again.";
 
         foreach (AccessEntry region in confirmed.RegionEntries)
         {
@@ -71,8 +71,8 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
             yield return $"Copy secrets/{BackupTarget.KeySecret} to a safe place again. It has a new key, and the old ones.";
         if (shown.In(region.Id).ValueOf(AccessKind.Secret, BackupTarget.LoginSecret) is not null)
         {
-            yield return "Revoke the bucket's login, and run 'hexad backup' with a new one. Until then, the stolen one can read older "
-                + "backups, and delete all.";
+            yield return "Revoke the bucket's credentials, and run 'hexad backup' with new ones. Until then, the stolen ones can read "
+                + "older backups, and delete all.";
         }
     }
 }

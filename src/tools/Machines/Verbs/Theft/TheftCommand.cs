@@ -12,8 +12,8 @@ internal sealed class TheftCommand(CommandLine line)
 
     public static readonly Flag[] Flags =
     [
-        new(Stolen, "ADDRESS,...|none", "After a theft: shuts these machines out, and replaces all secrets at once"),
-        new(Strike, "ENTRY", "Removes this entry of the list that --stolen shows; can be repeated"),
+        new(Stolen, "ADDRESS,...|none", "After a theft: locks these machines out, and replaces all secrets at once"),
+        new(Strike, "ENTRY", "Revokes this entry of the list that --stolen shows; can be repeated"),
         new(Confirm, "CODE", "Accepts the list with this code, and asks no question"),
     ];
 
@@ -43,7 +43,7 @@ internal sealed class TheftCommand(CommandLine line)
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            throw new MachineException($"{e.Message}\nThe stolen secrets may still give access. Mend that, and run: {Accepting(shown)}");
+            throw new MachineException($"{e.Message}\nThe stolen secrets may still give access. Fix that, and run: {Accepting(shown)}");
         }
 
         AuditLog.Write(_machine, $"rotation after the theft of {StolenText} finished");
@@ -94,12 +94,12 @@ internal sealed class TheftCommand(CommandLine line)
             throw Unconfirmed($"Nothing was changed. Add {Strike} ENTRY for each that is not yours, and run: {Accepting(list)}");
         while (true)
         {
-            string answer = Consent.Ask(line, "Type an entry to strike it, 'yes' to accept the rest, or 'no': ") ?? "no";
+            string answer = Consent.Ask(line, "Type an entry to revoke it, 'yes' to accept the rest, or 'no': ") ?? "no";
             if (answer == "yes") return list;
             if (answer == "no") throw Unconfirmed("Nothing was changed.");
             string? refusal = WhyNotStrikable(list, answer);
             if (refusal is null) _struck.Add(answer);
-            line.Print(refusal ?? $"{answer} is struck.");
+            line.Print(refusal ?? $"{answer} will be revoked.");
         }
     }
 
@@ -145,8 +145,8 @@ internal sealed class TheftCommand(CommandLine line)
     private string? WhyNotStrikable(AccessList list, string label) => list.Entries.FirstOrDefault(entry => entry.Label == label) switch
     {
         null => $"The list has no entry '{label}'.",
-        { Kind: AccessKind.Region } region when region.Region == _machine.Settings.Cluster => "This region cannot strike itself.",
-        { Kind: AccessKind.Machine } listed when listed.Name == _machine.Settings.Address => "This machine cannot strike itself.",
+        { Kind: AccessKind.Region } region when region.Region == _machine.Settings.Cluster => "This region cannot revoke itself.",
+        { Kind: AccessKind.Machine } listed when listed.Name == _machine.Settings.Address => "This machine cannot revoke itself.",
         { Kind: AccessKind.Secret, Name: BackupTarget.KeySecret } => "Older backups need that key. New ones get another.",
         _ => null,
     };
