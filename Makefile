@@ -4,6 +4,8 @@
 # make deb        builds the Debian package of that program, or of HEXAD_BINARY, in out/packages
 # make packages   builds NuGet packages, a Debian package, a container image and Kubernetes manifests in out/packages
 # make dist       builds what a release page offers in out/dist: the packages, archives for x86-64 and arm64, and checksums
+# make try        builds it and starts the recommended set-up in the background: three machines at 127.0.2.1 to 127.0.2.3
+# make try-stop   stops them
 # make demo       builds it and starts a durable cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
 # make test       runs the short tests, and smoke tests with real servers; scripts/run-tests NAME runs a program or a class
 # make test-rest  runs the others on the native program, with the long ones and the last release; PROGRAM=Guide selects a test program
@@ -39,7 +41,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 export INSTRUCTION_SET
 
-.PHONY: all install deb packages dist demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos life soak fuzz clean
+.PHONY: all install deb packages dist try try-stop demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos life soak fuzz clean
 
 all:
 	@scripts/build
@@ -61,6 +63,14 @@ dist:
 	@scripts/prepare build packages arm64
 	@scripts/packages
 	@scripts/dist
+
+try:
+	@scripts/prepare build
+	@scripts/build
+	@scripts/try
+
+try-stop:
+	@scripts/try stop
 
 demo:
 	@scripts/prepare build

@@ -60,8 +60,7 @@ public sealed partial class DocumentationTests : PageScene
     [Fact, Trait("stage", "smoke")]
     public void The_demo_kills_the_primary_of_a_key_and_the_key_survives()
     {
-        string[] blocks = Commands(Read("README.md"));
-        Run($"{{\n{blocks[0]}}} > printed", blocks[1], """
+        Run("make demo > printed", "out/hexad cli -h 127.1.0.1 mset alice 100 bob 0 # prints OK", """
             hint() { sed -n "s/^$1: *//p" printed | grep .; }
             write=$(hint 'Write a key'); kill=$(hint 'Kill its primary'); read=$(hint 'Read the key')
             out/hexad cli -h 127.0.0.1 -p 6379 get alice # prints 100
@@ -71,8 +70,30 @@ public sealed partial class DocumentationTests : PageScene
             test "${kill##* }" = "$(out/hexad cli -h 127.0.0.1 -p 6379 info server | sed -n 's/^process_id:\([0-9]*\).*/\1/p')"
             $kill
             while out/hexad cli -e -h 127.0.0.1 -p 6379 ping; do sleep 0.01; done
-            """, string.Join('\n', blocks[2..]), "$read # prints world");
+            out/hexad cli -h 127.1.0.1 mget alice bob # prints 100
+            $read # prints world
+            """);
     }
+
+    [Fact, Trait("stage", "smoke")]
+    public void The_first_command_of_the_README_starts_machines_that_survive_the_printed_kill() => Run(
+        $"{{\n{Commands(Read("README.md"))[0]}}} > printed", Played(Sessions(Read("README.md"))[0]), """
+        hint() { sed -n "s/^$1: *//p" printed | grep .; }
+        test "$(hint 'Kill the primary')" = 'kill -9 $(cat hexad-trial/1/pid)'
+        eval "$(hint 'Use the commands')"
+        $(hint 'Connect a client') | grep 26379
+        dashboard=$(hint Dashboard)
+        curl -s -u "default:${dashboard##* }" "${dashboard%%,*}" | grep '<title>Hexad'
+        make try > printed
+        make try-stop
+        make try > printed
+        $(hint 'Read the key') # prints 100
+        """);
+
+    [Fact, Trait("stage", "smoke")]
+    public void The_classic_cluster_of_the_README_promotes_a_replica() => Run(
+        $"for name in server cli trib; do ln -s '{SourceTree.Hexad}' bin/redis-$name; done", Played(Sessions(Read("README.md"))[1]),
+        "redis-cli -p 7001 cluster nodes | grep ' 10923-16383$' | grep -v :7003");
 
     [Fact]
     public async Task The_sample_in_CSharp_works_as_it_is_printed()
@@ -124,7 +145,7 @@ public sealed partial class DocumentationTests : PageScene
     public void What_a_sentence_names_exists(string page)
     {
         string text = Read(page);
-        Assert.Equal([], Blocks(text).Select(b => b.Language).Where(l => l is not ("sh" or "csharp" or "text")));
+        Assert.Equal([], Blocks(text).Select(b => b.Language).Where(l => l is not ("sh" or "console" or "csharp" or "text")));
         foreach (Match inline in Inline().Matches(text))
         {
             string[] words = inline.Groups[1].Value.Split(' ');

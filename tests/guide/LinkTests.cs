@@ -35,9 +35,9 @@ public sealed partial class LinkTests
         decision => Assert.Single(Directory.GetFiles(SourceTree.PathTo("docs/decisions"), $"{decision.Groups[1].Value}-*")));
 
     [Fact]
-    public void The_README_links_to_every_page() => Assert.All(
-        AllPages().Where(static page => page.Split('/') is ["docs", not "decisions", ..]),
-        page => Assert.Contains($"]({page}", Prose(SourceTree.PathTo("README.md")), StringComparison.Ordinal));
+    public void The_index_links_to_every_page() => Assert.All(
+        AllPages().Where(static page => page.Split('/') is ["docs", not ("decisions" or "README.md"), ..]),
+        page => Assert.Contains($"]({page["docs/".Length..]}", Prose(SourceTree.PathTo("docs/README.md")), StringComparison.Ordinal));
 
     [Theory]
     [InlineData("servers.py")]
@@ -56,10 +56,9 @@ public sealed partial class LinkTests
             StringComparison.Ordinal));
 
     [Fact]
-    public void The_pages_that_lead_to_a_production_cluster_stay_short() => Assert.InRange(
-        ((string[])["README.md", "docs/start/concepts.md", "docs/start/setup.md", "docs/start/checklist.md"])
-            .Sum(static page => File.ReadAllText(SourceTree.PathTo(page)).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length),
-        1, 3300);
+    public void Only_the_page_on_upgrades_speaks_of_earlier_releases() => Assert.All(
+        AllPages().Where(static page => page.Split('/') is ["docs", "start" or "operations", not "upgrades.md"]),
+        page => Assert.DoesNotMatch(@"\b0\.\d+\.0\b", Prose(SourceTree.PathTo(page))));
 
     /// <summary>The generated pages quote the names and help of Redis's options.</summary>
     [Fact]

@@ -1,3 +1,4 @@
+using System.Linq;
 using Xunit;
 
 namespace Hexad.Guide;
@@ -6,17 +7,22 @@ namespace Hexad.Guide;
 [Trait("length", "long")]
 public sealed class MovingPagesTests : MachinesScene
 {
+    private const string ImportPage = "docs/start/migrate.md";
+
     [Fact]
     public void A_move_through_a_sentinel_with_its_own_password_is_rolled_back_as_the_page_says() => Run(
     [
         Refused, Await, .. ThreeMachines, """
         hexad cli flushall
-        printf '%s\n' 'port 6400' 'daemonize yes' 'pidfile old.pid' 'repl-diskless-sync-delay 0' 'save 3600 1' > old.conf
+        printf '%s\n' 'bind 127.0.0.9' 'daemonize yes' 'pidfile old.pid' 'repl-diskless-sync-delay 0' 'save 3600 1' > old.conf
         redis-server "$PWD/old.conf"
-        old() { hexad cli -h 127.0.0.1 -p 6400 --wait 60 "$@"; }
+        old() { hexad cli -h 127.0.0.9 -p 6379 --wait 60 "$@"; }
         old rpush payments 1 2 3
         old mset session:ann 1 stock 5
-        printf '%s\n' 'port 6401' 'requirepass guard' 'sentinel monitor old 127.0.0.1 6400 1' > sentinel.conf
+        """,
+        On('a', Sessions(Read(ImportPage))[0]), """
+        hexad import --cancel --yes
+        printf '%s\n' 'port 6401' 'requirepass guard' 'sentinel monitor old 127.0.0.9 6379 1' > sentinel.conf
         redis-server sentinel.conf --sentinel > sentinel.log &
         echo guard > sentinel-password
         hexad cli -h 127.0.0.1 -p 6401 -a guard --wait 60 ping
@@ -32,15 +38,14 @@ public sealed class MovingPagesTests : MachinesScene
         redis-server "$PWD/old.conf"
         old incr stock
         await sh -c 'hexad cli get stock | grep 7'
-
-        hexad import --cut-over --dry-run --dir b | grep 'would close 127.0.0.1:6400'
-        hexad import --cut-over
+        """,
+        On('b', Sessions(Read(ImportPage))[1]), On('a', Sessions(Read(ImportPage))[2]), """
         hexad cli lpop payments 3
         hexad cli del session:ann
         hexad cli incr stock
         old incr stock | grep NOREPLICAS
         """,
-        .. Commands(Section("docs/start/export.md", "Roll back after a cut-over")), """
+        .. Sessions(Section("docs/start/export.md", "Roll back after a cut-over")).Select(static block => On('a', block)), """
         old exists payments session:ann     # prints 0
         old shutdown
         redis-server "$PWD/old.conf"

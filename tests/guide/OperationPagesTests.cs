@@ -8,8 +8,8 @@ using Xunit;
 namespace Hexad.Guide;
 
 /// <summary>
-/// Plays all recipes of docs/operations on the cluster of docs/start/setup.md. Between them, it brings about the
-/// mishaps of which the pages speak, and checks what they promise.
+/// Plays all blocks of docs/operations on the cluster of docs/start/setup.md, each on the machine that its page names. Between them, it
+/// brings about the mishaps of which the pages speak, and checks what they promise.
 /// </summary>
 public sealed class OperationPagesTests : MachinesScene
 {
@@ -53,31 +53,63 @@ public sealed class OperationPagesTests : MachinesScene
 
     private static string Applications => SourceTree.PathTo("tests/tools/Applications");
 
+    private static string Python => SourceTree.PathTo(".servers/python-queues/bin");
+
     /// <summary>Each part begins with a new cluster, so that it can be repeated alone.</summary>
     private static Dictionary<string, string[]> Parts => new()
     {
-        ["upkeep"] = [.. Setup, .. Upkeep],
-        ["regions"] = [.. Setup, .. Users, .. SecondRegion, .. Switch, .. Recipes("disaster")],
-        ["theft"] = [.. Setup, .. Users, .. Recipes("second-region", "object-storage"), .. Theft],
+        ["upkeep"] = [.. Setup, .. Clients, .. Upkeep],
+        ["regions"] = [.. Setup, .. Users, .. SecondRegion, .. Switch, .. Disaster],
+        ["theft"] = [.. Setup, "hexad add-user web", .. Users, .. Standby, .. Recipes("object-storage"), .. Theft],
         ["losses"] = [.. Setup, .. Recipes("object-storage"), .. Losses, "hexad cli exists alice bob     # prints 2"],
     };
 
-    private static string[] Setup => [.. Commands(Read(SetupPage)), .. Commands(Read("docs/start/connect.md"))];
+    private static string[] Setup => Sessions(Read(SetupPage)) is [var create, var write, _, var status, var read]
+        ? ["export HEXAD_DIR=$PWD/a", On('a', create), On('a', write), Joins('a', "bc"), On('a', status), On('a', read)]
+        : throw new InvalidDataException($"{SetupPage} has other blocks.");
 
-    private static string[] Users => Recipes("security", "monitoring", "dashboard");
+    private static string[] Clients => Sessions(Read("docs/start/connect.md")) is [var user, .. var others] ?
+    [
+        On('a', user), $"cp a/ca.crt .; export HEXAD_PASSWORD=$(hexad add-user web --new-password); path=$PATH; PATH={Python}:$PATH",
+        .. others.Select(static block => On('a', block)), """
+        PATH=$path
+        redis-cli -u "redis://web:$HEXAD_PASSWORD@127.0.0.2:6378" get alice     # prints 100
+        hexad clients --plain off
+        """,
+    ] : [];
+
+    private static string[] Users =>
+    [
+        .. Recipes("security", "monitoring", "dashboard"), """
+        view() { curl -s --cacert a/ca.crt -u viewer:a-long-password -H 'X-Requested-With: curl' "https://127.0.0.1:9121/$1"; }
+        hexad cli mset shop:greeting hello secret 42
+        view keys.json | grep -o '"name":"[^"]*"'     # prints "name":"shop:greeting"
+        hexad cli ft.create cities schema name text
+        hexad cli hset shop:1 name Lisbon
+        view 'query.json?index=cities&query=lisbon' | grep -o shop:1     # prints shop:1
+        hexad cli ft.dropindex cities
+        """,
+    ];
 
     private static string[] Upkeep =>
-        [Import, .. Recipes("status"), .. Users, .. Recipes("upgrades", "repair"), .. Backups, .. DeletedData, .. MachinesAndSecrets];
+    [
+        Import, .. Recipes("status"), .. Users, On('b', Block("upgrades", 0)), On('b', Block("upgrades", 1)), .. Recipes("repair"),
+        .. Backups, .. DeletedData, .. MachinesAndSecrets,
+    ];
 
     private static string[] Losses =>
     [
-        .. TotalLoss, "grep 'single-shard yes' c/machine.conf",
-        .. LostMachines, .. Recipes("division"), .. Commands(Sections("docs/start/export.md")[0]),
+        .. TotalLoss, "grep 'single-shard yes' c/machine.conf", .. LostMachines, Joins('a', "hi"), "hexad status --wait",
+        .. Recipes("division"), "hexad cli get bob     # prints 0", On('a', Sessions(Read("docs/start/export.md"))[0]), """
+        redis-server --port 6400 --dbfilename dump.rdb --logfile log --daemonize yes
+        hexad cli -h 127.0.0.1 -p 6400 --wait 60 get bob     # prints 0
+        hexad cli -h 127.0.0.1 -p 6400 shutdown nosave
+        """,
     ];
 
     private static string[] Backups =>
     [
-        .. Recipes("backups"), """
+        "hexad cli set price 10", .. Recipes("backups"), """
         refused 'fewer than 3' hexad drain 127.0.0.2
         refused 'backup is written on' hexad drain 127.0.0.1
         refused 'must be outside' hexad backup a/inside
@@ -93,16 +125,15 @@ public sealed class OperationPagesTests : MachinesScene
         visitor=$!
         hexad cli set user:1 Ada
         hexad cli del user:1
-        id=$(hexad cli --changes --since oldest --pattern user:1 | sed -n '$s/.*"id":"\([0-9-]*\)".*/\1/p')
+        export ID=$(hexad cli --changes --since oldest --pattern user:1 | sed -n '$s/.*"id":"\([0-9-]*\)".*/\1/p')
         """,
-        .. Recipes("recovery")[..2],
-        "echo yes | " + Recipes("recovery")[2].Replace("1772370180123-9189000000001", "$id", StringComparison.Ordinal), """
+        On('a', Block("undoing", 2)), On('a', Block("undoing", 3)), """
         hexad cli get user:1     # prints Ada
         hexad cli flushall
         hexad cli set k1 newer
         refused 'needs a cluster without keys' hexad restore --before-flush
         """,
-        Recipes("recovery")[3], """
+        On('a', Block("undoing", 0)), On('a', Block("undoing", 1)), On('a', Block("undoing", 4)), """
         seq 30 | sed 's/.*/get k&/' | hexad cli | grep -cx v     # prints 29
         hexad cli get k1     # prints newer
         hexad cli get user:1     # prints Ada
@@ -113,7 +144,10 @@ public sealed class OperationPagesTests : MachinesScene
 
     private static string[] MachinesAndSecrets =>
     [
-        .. Recipes("growing", "machines"), """
+        .. Recipes("growing"), On('c', Block("machines", 0)), On('c', Block("machines", 1)), Joins('a', "d"), "hexad status --wait",
+        On('a', Block("machines", 2)), On('b', Block("machines", 3)), """
+        hexad address 127.0.0.2 --dir b
+        hexad status --wait 120     # prints OK
         await has_no_secrets d
         cp a/ca.crt old.crt
         hexad cli -p 6380 info server | grep run_id > run
@@ -135,9 +169,15 @@ public sealed class OperationPagesTests : MachinesScene
         """,
     ];
 
+    private static string[] Standby =>
+    [
+        On('a', Block("second-region", 0)), "export TOKEN=$(hexad token)", On('x', Block("second-region", 1)), Joins('x', "yz"),
+        On('x', Block("second-region", 2)), "HEXAD_DIR=x hexad cli get bob     # prints 0",
+    ];
+
     private static string[] SecondRegion =>
     [
-        .. Recipes("second-region"), """
+        .. Standby, """
         HEXAD_DIR=x hexad cli --user shop --pass shop-password get shop:greeting     # prints hello
         cp a/secrets/node-password before
         hexad rotate secrets --dir y
@@ -149,7 +189,7 @@ public sealed class OperationPagesTests : MachinesScene
     // Machine a has the balancer's usual address. The client writes once HAProxy offers exactly the machines of the expected region.
     private static string[] Switch =>
     [
-        Recipes("switch")[2], $$"""
+        On('a', Block("switch", 2)), $$"""
         sed -i 's/bind 127.0.0.1:6379/bind 127.0.0.1:7379/' haproxy.cfg
         printf '\nlisten stats\n mode http\n bind 127.0.0.1:7380\n stats uri /\n stats show-legends\n' >> haproxy.cfg
         {{HaProxy}} -db -f haproxy.cfg &
@@ -162,18 +202,30 @@ public sealed class OperationPagesTests : MachinesScene
         }
         balanced 0 first
         """,
-        Recipes("switch")[0], """
+        On('x', Block("switch", 0)), On('x', Block("switch", 1)), """
         balanced 1 second
         hexad service stop --dir x
         HEXAD_DIR=y hexad cli --wait 60 --wait-for OK set late followed
         hexad cli --wait 90 --wait-for followed get late
         hexad service start --dir x
         hexad status --wait 120 --dir x     # prints OK
-        """,
-        Recipes("switch")[1], """
+        hexad switch --yes
         balanced 0 back
         hexad cli exists first second back     # prints 3
         kill $balancer
+        """,
+    ];
+
+    private static string[] Disaster =>
+    [
+        "kill -9 $(cat a/pid) $(cat b/pid) $(cat c/pid)", On('x', Block("disaster", 0)), """
+        HEXAD_DIR=x hexad cli set hello again     # prints OK
+        for machine in a b c; do hexad service start --dir $machine; done
+        hexad cli --wait-for sealed cluster standby status
+        """,
+        On('a', Block("disaster", 1)), On('a', Block("disaster", 2)), """
+        hexad switch --yes
+        hexad cli get hello     # prints again
         """,
     ];
 
@@ -218,7 +270,7 @@ public sealed class OperationPagesTests : MachinesScene
         hexad join "$(hexad token)" --dir c --address 127.0.0.3
         for user in web shop prometheus viewer; do hexad add-user $user --new-password; done
         await refused '^1 problem' hexad status
-        grep "bucket's login from before the theft" said
+        grep "bucket's credentials from before the theft" said
         hexad cli flushall
         hexad backup --now
         refused 'not in the key file' hexad restore --before-flush --key-file copy/secrets/backup.key
@@ -251,7 +303,7 @@ public sealed class OperationPagesTests : MachinesScene
         for pid in $services $children; do await test ! -e /proc/$pid; done
         rm -r [abcxyz]
         """,
-        .. Recipes("total-loss"), """
+        On('a', Block("total-loss", 0)), On('a', Block("total-loss", 1)), Joins('a', "bc"), """
         node "$application" finish "$url" old-ca.crt     # prints 20 jobs, 20 letters
         await_job
         kill $running
@@ -259,15 +311,24 @@ public sealed class OperationPagesTests : MachinesScene
         hexad status --wait 120 > said
         grep 'hexad backup s3://backups/shop' said
         """,
+        On('a', Block("total-loss", 2)),
     ];
 
     private static string[] LostMachines =>
     [
-        "hexad backup s3://backups/shop", Recipes("lost-machines")[0], """
+        "kill -9 $(cat c/pid)", "await sh -c 'hexad status | grep 127.0.0.3.*down'", On('a', Block("lost-machines", 0)),
+        "export TOKEN=$(hexad token)", On('e', Block("lost-machines", 1)),
+        On('e', Block("lost-machines", 2)), """
         timeout 120 hexad service run --dir c
         has_no_secrets c
+        kill -9 $(cat b/pid) $(cat e/pid)
+        hexad cli -p 6380 --wait-for durability_state:stopped info durability
         """,
-        Recipes("lost-machines")[1],
+        On('a', Block("lost-machines", 3)), Joins('a', "fg"), """
+        hexad drain 127.0.0.2 --lost
+        hexad drain 127.0.0.5 --lost
+        hexad status --wait 120     # prints OK
+        """,
     ];
 
     [Fact, Trait("length", "long")]
@@ -286,7 +347,7 @@ public sealed class OperationPagesTests : MachinesScene
     [Fact, Trait("stage", "soak")]
     public void The_recipes_work_one_after_the_other_on_one_cluster() => RunWithBucket(
     [
-        .. Setup, .. Upkeep, .. SecondRegion, .. Recipes("object-storage"), .. Theft, .. Switch, .. Recipes("disaster"), .. Losses,
+        .. Setup, .. Clients, .. Upkeep, .. SecondRegion, .. Recipes("object-storage"), .. Theft, .. Switch, .. Disaster, .. Losses,
         "hexad cli exists alice bob price late hello news     # prints 6",
     ]);
 
@@ -310,15 +371,23 @@ public sealed class OperationPagesTests : MachinesScene
         [.. Pages(), "docs/start/migrate.md", "docs/start/export.md"],
         static page => Assert.DoesNotMatch(@"hexad (up|down|trib)\b|--cluster\b", Read(page)));
 
+    [Fact, Trait("stage", "smoke")]
+    public void The_pages_show_no_step_that_only_a_test_needs() => Assert.All(Pages(), static page =>
+        Assert.DoesNotMatch(@"kill -9|--yes|--dir|--address|127\.0\.\d", string.Concat(Sessions(Read(page)))));
+
     private static IEnumerable<string> Pages() => Directory.GetFiles(SourceTree.PathTo("docs/operations"), "*.md")
         .Select(static file => Path.GetRelativePath(SourceTree.Root, file));
 
+    private static string Block(string page, int index) => Sessions(Read($"docs/operations/{page}.md"))[index];
+
+    /// <summary>All blocks of these pages, on the first machine.</summary>
     private static string[] Recipes(params string[] pages) =>
-        [.. pages.SelectMany(static page => RecipeTests.RunnableBlocks(Read($"docs/operations/{page}.md"))).Select(Noted)];
+        [.. pages.SelectMany(static page => Sessions(Read($"docs/operations/{page}.md"))).Select(static block => On('a', block))];
 
     private void RunWithBucket(string[] commands)
     {
         Assert.SkipUnless(Directory.Exists($"{Applications}/node_modules/bullmq"), "There is no BullMQ here (run scripts/prepare test)");
+        Assert.SkipUnless(Directory.Exists(Python), "There is no current redis-py here (run scripts/prepare test, with micromamba)");
         Assert.SkipUnless(File.Exists(HaProxy), "HAProxy is not installed (run scripts/prepare test)");
         Run([Refused, Await, HasNoSecrets, ObjectStoragePageTests.StartBucket(), .. commands]);
     }

@@ -12,7 +12,8 @@ namespace Hexad.Guide;
 
 /// <summary>
 /// Runs a page of the documentation. All <c>sh</c> blocks run in one shell, one after the other, in a network namespace, so that the ports
-/// of the page are free. A line that ends with the comment <c># prints TEXT</c> must print that line.
+/// of the page are free. A line that ends with the comment <c># prints TEXT</c> must print that line. A <c>console</c> block
+/// shows commands with their output, and session.py plays it.
 /// </summary>
 public abstract partial class PageScene : IDisposable
 {
@@ -70,8 +71,16 @@ public abstract partial class PageScene : IDisposable
     /// <summary>The <c>sh</c> blocks.</summary>
     private protected static string[] Commands(string text) => [.. Blocks(text).Where(b => b.Language == "sh").Select(b => Noted(b.Text))];
 
+    /// <summary>The <c>console</c> blocks.</summary>
+    private protected static string[] Sessions(string text) => [.. Blocks(text).Where(b => b.Language == "console").Select(b => b.Text)];
+
+    /// <summary>The commands that play a <c>console</c> block, with these assignments of variables.</summary>
+    private protected static string Played(string block, string variables = "") =>
+        $"HEXAD_PROGRAM='{SourceTree.Hexad}' {variables} /usr/bin/python3 '{SourceTree.PathTo("tests/guide/session.py")}' <<'BLOCK'\n"
+        + $"{block}BLOCK\n{NoteOf(block)}";
+
     /// <summary>Gives a block a last line that notes for <see cref="RecipeTests"/> that it has run.</summary>
-    private protected static string Noted(string block) => $"{block}echo {HashOf(block)} >> \"${{{ExecutedVariable}:-/dev/null}}\"\n";
+    private protected static string Noted(string block) => block + NoteOf(block);
 
     private protected static string HashOf(string block) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(block)), 0, 8);
 
@@ -79,7 +88,9 @@ public abstract partial class PageScene : IDisposable
     private protected static IEnumerable<(string Language, string Text)> Blocks(string text) =>
         Block().Matches(text).Select(m => (m.Groups[1].Value, m.Groups[2].Value));
 
-    /// <summary>Creates out/hexad, and a "make" that checks the target and starts the demo without building.</summary>
+    private static string NoteOf(string block) => $"echo {HashOf(block)} >> \"${{{ExecutedVariable}:-/dev/null}}\"\n";
+
+    /// <summary>Creates out/hexad, and a "make" that checks the target and starts the demo or the trial without building.</summary>
     private void Prepare()
     {
         Directory.CreateDirectory(Path.Combine(Folder, "out"));
@@ -87,7 +98,9 @@ public abstract partial class PageScene : IDisposable
         Script("out/hexad", $"exec '{SourceTree.Hexad}' \"$@\"");
         Script("bin/make",
             $"/usr/bin/make -n -C '{SourceTree.Root}' \"$@\" >/dev/null\n"
-            + "if [ \"$1\" = demo ]; then out/hexad up --durable --key-groups --detach; fi");
+            + "if [ \"$1\" = demo ]; then out/hexad up --durable --key-groups --detach; fi\n"
+            + $"case $1 in try*) mkdir -p scripts; cp '{SourceTree.PathTo("scripts/try")}' scripts; "
+            + "scripts/try $(echo $1 | cut -s -d- -f2); esac");
     }
 
     private void Script(string name, string text)

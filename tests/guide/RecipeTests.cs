@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>Every <c>sh</c> block of the manual is run by a test, or follows a line <c>&lt;!-- not run: REASON --&gt;</c>.</summary>
+/// <summary>Every <c>sh</c> or <c>console</c> block is run by a test, or follows <c>&lt;!-- not run: REASON --&gt;</c>.</summary>
 public sealed partial class RecipeTests : PageScene
 {
     /// <summary>scripts/run-tests runs this after all other tests of the manual.</summary>
@@ -30,21 +30,21 @@ public sealed partial class RecipeTests : PageScene
     /// <summary>A block without an end would not be run.</summary>
     [Fact]
     public void Every_block_is_closed() => Assert.DoesNotContain(
-        Pages(), static page => Opening().Count(Read(page)) != Commands(Read(page)).Length);
+        Pages(), static page => Opening().Count(Read(page)) != Commands(Read(page)).Length + Sessions(Read(page)).Length);
 
     /// <summary>A recipe shows what a person types. Where it has to wait, the command does, as with <c>--wait</c>.</summary>
     [Fact]
     public void No_recipe_defines_a_function_or_waits_in_a_loop() => Assert.All(
         Pages().SelectMany(static page => Commands(Read(page))), static block => Assert.DoesNotMatch(FunctionOrWait(), block));
 
-    /// <summary>The <c>sh</c> blocks that give no reason why they are not run.</summary>
+    /// <summary>The blocks of commands that give no reason why they are not run.</summary>
     internal static IEnumerable<string> RunnableBlocks(string text) => Opening().Matches(text)
         .Where(static opening => !opening.Groups["reason"].Success).Select(opening => Blocks(text[opening.Index..]).First().Text);
 
     private static IEnumerable<string> Pages() => Directory.GetFiles(SourceTree.PathTo("docs"), "*.md", SearchOption.AllDirectories)
         .Select(static file => Path.GetRelativePath(SourceTree.Root, file)).Append("README.md");
 
-    [GeneratedRegex(@"(?<reason>^<!-- not run: .+ -->\n)?^```sh$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"(?<reason>^<!-- not run: .+ -->\n)?^```(sh|console)$", RegexOptions.Multiline)]
     private static partial Regex Opening();
 
     [GeneratedRegex(@"^\w+\(\) *\{|(^|;|\bdo) *(until|while|sleep) ", RegexOptions.Multiline)]
