@@ -46,6 +46,9 @@ backup:
   region: ""
   # If all volumes are empty and the bucket has a backup, the pods wait for "restore" or "ignore" here.
   existing: ""
+  # With "restore": which of several backups below the address, and the point in time. The first pod's log lists them if there is a choice.
+  restoreFrom: ""
+  restoreUntil: ""
 
 # Makes a new cluster the standby of another region, whose token is the Secret's entry standby-token.
 standby: false

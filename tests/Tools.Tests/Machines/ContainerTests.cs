@@ -143,6 +143,21 @@ public sealed class ContainerTests
         pods.StartAll();
         Assert.Equal("2", pods.Type(0, "cli -e incr key"));
         Assert.Contains($"Backup:   {Bucket}", AwaitStatus(pods));
+
+        // The bucket now has the backups of both clusters.
+        string newer = pods.Type(0, "backup --list").Split(' ')[0];
+        Ambient.Sleep(20_000);
+        long beforeMs = Ambient.UnixMs;
+        Ambient.Sleep(1000);
+        pods.Type(0, "cli -e incr key");
+        Ambient.Sleep(20_000);
+        pods.LoseVolume(0);
+        pods.Start(0);
+        pods.AwaitLog(0, "--restore-from");
+        pods.Deployment.Options.AddRange(["--restore-from", newer, "--restore-until", $"{beforeMs}"]);
+        Ambient.Sleep(1000);
+        pods.StartAll();
+        Assert.Equal("2", pods.Type(0, "cli get key"));
     });
 
     [Fact]

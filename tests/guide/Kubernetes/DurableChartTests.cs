@@ -17,7 +17,8 @@ public sealed class DurableChartTests
         "backup.endpoint=https://s3.example", "backup.region=r", "backup.existing=restore", "standby=true", "service.type=LoadBalancer",
         "service.annotations.a=b", "service.loadBalancerSourceRanges={10.0.0.0/8}", "serviceMonitor.enabled=true", "podLabels.team=x",
         "serviceMonitor.labels.release=p", "image.pullSecrets={r}", "podAnnotations.a=b", "nodeSelector.disk=ssd", "priorityClassName=high",
-        "tolerations[0].operator=Exists", "topologySpreadConstraints[0].topologyKey=rack",
+        "tolerations[0].operator=Exists", "topologySpreadConstraints[0].topologyKey=rack", "backup.restoreFrom=s3://b/p/1",
+        "backup.restoreUntil=15m",
     ];
 
     [Fact]

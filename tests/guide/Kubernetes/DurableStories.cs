@@ -166,11 +166,13 @@ public sealed class DurableStories
         });
         release.Step("all volumes are lost, and the backup has all writes", () => story.WithoutClients(() =>
         {
+            // The recovery has left a gap, so the restore needs a choice.
             release.Type(0, "hexad backup --now");
+            string end = release.Type(0, "hexad backup --list | grep '^ *from' | tail -n 1").Split(" to ")[1].Split(' ', ',', '\n')[0];
             release.LoseVolumes(All);
             tenant.Await(() => tenant.LogOf("hexad-0").Contains("--existing-backup restore"), "the first pod asks");
             Outcome helm = tenant.Helm("upgrade", "hexad", Chart.DurableFolder, "--reuse-values", "--no-hooks",
-                "--set=backup.existing=restore");
+                "--set=backup.existing=restore", $"--set=backup.restoreUntil={end}");
             Assert.True(helm.Code == 0, helm.ToString());
             release.Replace([0], () => tenant.Kubectl("delete pod hexad-0"));
         }));

@@ -72,7 +72,13 @@ internal sealed class Tenant
             pod.Status.Conditions?.Any(static state => state.Reason == "Unschedulable") == true), "the scheduler finds no machine");
     }
 
-    public void EndPending(int ordinal) => Kubectl($"label nodes --selector tenant={Name} {VolumeOf(ordinal)}-");
+    /// <summary>The scheduler takes the first machine that fits, so those without a pod come first.</summary>
+    public void EndPending(int ordinal)
+    {
+        HashSet<string> used = [.. Pods.Values.Select(static pod => pod.Definition.Spec.NodeName)];
+        IEnumerable<string> machines = Site.Core.ListNode(labelSelector: $"tenant={Name}").Items.Select(static node => node.Name());
+        Kubectl($"label nodes {string.Join(' ', machines.OrderBy(used.Contains))} {VolumeOf(ordinal)}-");
+    }
 
     /// <summary>Waits until all pods are of the latest revision and ready, and all jobs but the hooks have succeeded.</summary>
     public void AwaitRest() => Await(() =>

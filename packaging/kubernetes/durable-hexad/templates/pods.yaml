@@ -103,8 +103,10 @@ spec:
             {{- if .Values.cache }}
             - --cache
             {{- end }}
-            {{- with .Values.backup.existing }}
-            - --existing-backup={{ . }}
+            {{- range $flag, $value := dict "existing-backup" .Values.backup.existing "restore-from" .Values.backup.restoreFrom "restore-until" .Values.backup.restoreUntil }}
+            {{- with $value }}
+            - {{ printf "--%s=%s" $flag . | quote }}
+            {{- end }}
             {{- end }}
             {{- if .Values.standby }}
             - --standby-of=/etc/hexad/secrets/standby-token

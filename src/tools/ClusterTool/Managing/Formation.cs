@@ -39,7 +39,8 @@ public sealed class Formation(ClusterGoal goal, Credentials credentials, Cluster
             return new($"A cluster needs {ClusterGoal.FewestMachines} machines.");
         if (goal.Fault is { } fault) return new(fault);
         var store = new GoalStore(First, credentials, log.Commands);
-        if (store.Read(out _) is not null) return JoinSpares();
+        // A node without slots waits for seconds before it fails a committed read. One that is alone has all there is in its copy.
+        if (store.Read(out _, readsCopy: goal.AwaitsMachines) is not null) return JoinSpares();
         return CreateShards(logsChanges) ?? store.Change((present, _) => present ?? Goal) ?? JoinSpares();
     }
 

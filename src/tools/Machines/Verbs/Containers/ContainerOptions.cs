@@ -20,6 +20,11 @@ internal sealed class ContainerOptions
     public static readonly Flag ExistingBackup =
         new("--existing-backup", $"{Restore}|{Ignore}", "What a new cluster does if --backup has a backup already (default: it waits)");
 
+    public static readonly Flag RestoreFrom =
+        new("--restore-from", "URL", $"With {Restore}: which backup, if there are several (default: --backup)");
+
+    public static readonly Flag RestoreUntil = new("--restore-until", "TIME", $"With {Restore}: the point in time (default: latest)");
+
     public static readonly Flag StandbyOf = new("--standby-of", "FILE", "Makes a new cluster the standby of the one with this token");
 
     public static readonly Flag HostName =
@@ -48,8 +53,8 @@ internal sealed class ContainerOptions
 
     public static readonly Flag[] Flags =
     [
-        Name, Peers, Secrets, HostName, Address, Zone, RunsOn, .. Certificate, .. ClusterSettings.Flags, ExistingBackup, StandbyOf,
-        .. OfNewCluster, StopDelay,
+        Name, Peers, Secrets, HostName, Address, Zone, RunsOn, .. Certificate, .. ClusterSettings.Flags, ExistingBackup, RestoreFrom,
+        RestoreUntil, StandbyOf, .. OfNewCluster, StopDelay,
     ];
 
     private const int DefaultStopDelaySeconds = 3, MaxStopDelaySeconds = 600, MaxLabelLength = 253;

@@ -31,17 +31,22 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
     {
         if (line.Has("--cache") && options.Cluster.Target is not (null or BackupAssignment.Off))
             throw new MachineException("A cache keeps no change log, which a backup needs.");
-        string[] source = !_hasBackup ? line.ArgumentsOf(ContainerOptions.StandbyOf)
-            : options.Cluster.HasBucket
-                ? [$"{RebuildSource.FromBackup}={options.Cluster.Target}", $"--key-file={Secrets.PathOf(MountedSecrets.BackupKeyFile)}"]
-                : [$"{RebuildSource.FromBackup}={options.Cluster.Target}"];
+        string[] source = _hasBackup ? ArgumentsOfRestore() : line.ArgumentsOf(ContainerOptions.StandbyOf);
         string[] arguments =
         [
             .. options.OwnArguments(address), .. source,
             .. line.ArgumentsOf([.. ContainerOptions.OfNewCluster, ClusterSettings.NodeMemory]),
         ];
         var create = new CommandLine(RunCommand.VerbWith(InitCommand.CreateFlags), arguments, line.Console);
-        new InitCommand(create, Preset.Create) { Password = Secrets.Password }.SetUp();
+        try
+        {
+            new InitCommand(create, Preset.Create) { Password = Secrets.Password }.SetUp();
+        }
+        catch (MachineException e) when (_hasBackup)
+        {
+            throw new MachineException($"{e.Message}\nIn a container, choose the time with {ContainerOptions.RestoreUntil.Name}, and one "
+                + $"of several backups with {ContainerOptions.RestoreFrom.Name}.", e.Code);
+        }
     }
 
     public void Join(string token)
@@ -50,6 +55,13 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
         var join = new CommandLine(verb, [token, .. options.OwnArguments(address), Consent.Yes.Name], line.Console);
         new JoinCommand(join) { ChecksPortsOfOthers = false }.SetUp();
     }
+
+    private string[] ArgumentsOfRestore() =>
+    [
+        $"{RebuildSource.FromBackup}={line.Value(ContainerOptions.RestoreFrom.Name) ?? options.Cluster.Target}",
+        .. options.Cluster.HasBucket ? [$"--key-file={Secrets.PathOf(MountedSecrets.BackupKeyFile)}"] : (string[])[],
+        .. line.Values(ContainerOptions.RestoreUntil.Name).Select(static time => $"--until={time}"),
+    ];
 
     private string? Look(string target)
     {
