@@ -230,6 +230,8 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         if (needsVoters && plan.Nodes.Any(static node => node.Master is not null)) AwaitVoters();
         using ClusterMap? map = ClusterMap.Load(_nodes[0].Endpoint, log, request.Credentials);
         if (map is null || !new ClusterCheck(map, log, request).Run(quiet: false) || !GroupState.Show(map, log)) return false;
+        // A machine reports its single copy itself, with other advice.
+        if (request.AllowsSingleNode) return true;
         if (request.Durable)
         {
             if (map.Observe(log) is not { } cluster) return false;

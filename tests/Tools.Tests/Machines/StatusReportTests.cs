@@ -155,7 +155,7 @@ public sealed class StatusReportTests
 
     [Fact]
     public void A_backup_whose_report_is_lost_with_a_node_is_not_called_empty() =>
-        Assert.Contains("Backup:   s3://backups/shop, written by m2, has not reported what it restores", Report("1 gone").Overview());
+        Assert.Contains("Backup:   s3://backups/shop, written by m2, has not reported a restore point", Report("1 gone").Overview());
 
     [Fact]
     public void A_stopped_machine_does_not_advise_to_drain_itself() =>

@@ -132,9 +132,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         };
         List<Endpoint> source = Read(SetupMarks.SourceFile);
         DividedSettings.RequireShapeOfSource(machine, source);
-        // The tool would warn of the single copy, and advise commands that a machine does not need.
-        ClusterLog steps = settings.StartsAlone ? ClusterLog.Quiet(log.Commands) : log;
-        Require(new Formation(goal, machine.Login, steps).Run(logsChanges: !settings.IsCache && source.Count == 0));
+        Require(new Formation(goal, machine.Login, log).Run(logsChanges: !settings.IsCache && source.Count == 0));
         // The cluster stores it, so those of earlier releases keep their size, and their room for data.
         if (settings.IsSingleShard) _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{settings.BacklogBytes}");
         Preset.Apply(machine, _nodes);

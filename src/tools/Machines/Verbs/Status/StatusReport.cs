@@ -225,7 +225,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private string BackupText() => Backup is not { IsOn: true } ? HasSeparateBackup ? "by a separate service" : "none"
         : $"{Backup.Target}, written by {Backup.Machine}, "
             + (FailedCheck.Of(Backup, FailedCheckEntry) is not null ? "has failed its last check"
-                : Backup.RestorableUntilMs(Readers) is { } ms ? $"latest restore point {TimeText.Of(ms)}" : "has no restore point yet")
+                : Backup.RestorableUntilMs(Readers) is { } ms ? $"latest restore point {TimeText.Of(ms)}"
+                : "has not reported a restore point")
             + (IsStandby ? "; paused while this cluster is a standby" : "");
 
     private bool IsDown(ManagedMachine machine) => LivingNodes(machine) == 0 && !Services[machine.Name].Answers;
