@@ -133,13 +133,18 @@ public sealed class ContainerImageTests : IDisposable
         int number = running.Length;
         File.WriteAllText($"{_image.Folder}/etc/hosts",
             $"127.0.0.1 localhost\n{Address} hexad hexad-0\n10.45.0.2 hexad-1\n10.45.0.3 hexad-2\n");
-        string link = number == 0 ? "ip link add name eth0 address 02:00:00:00:00:01 type bridge" : $"""
+        // A bridge has a carrier only while one of its ports has.
+        string link = number == 0 ? """
+            ip link add name eth0 address 02:00:00:00:00:01 type bridge
+            ip link add name port up master eth0 type veth peer name plug; ip link set plug up
+            """ : $"""
             nsenter --net=/proc/{running[0].Id}/ns/net ip link add name peer{number} up master eth0 type veth peer name eth0 netns 1
             """;
         Process container = Shell.Start("unshare", ["--net", .. _image.Start(SourceTree.Hexad, $"""
             exec >>'{_folder}/log' 2>&1
             {link}
             ip link set lo up; ip address add 10.45.0.{number + 1}/24 dev eth0; ip link set eth0 up
+            until ip link show eth0 | grep -q 'state UP'; do sleep 0.05; done
             mkdir -p -m 1777 '{_folder}/data-{number}'; mount --bind '{_folder}/data-{number}' '{_image.Folder}/data'
             """, User, [.. variables, ImageRoot.Entrypoint, .. command])]);
         _containers.Add(container);

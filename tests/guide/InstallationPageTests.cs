@@ -31,11 +31,10 @@ public sealed partial class InstallationPageTests : PageScene
         string output = Run(
             StandIns, "machines 3", On(1, install, init),
             On(2, install, "hexad cli set old data", "hexad join --token-file token && exit 1", "systemctl stop hexad", join,
-                "hexad check-rdb /var/lib/hexad/dump.rdb", "hexad cli ping || true"),
-            On(3, install, join, "hexad cli mset alice 100 bob 0     # prints OK"),
+                "hexad check-rdb /var/lib/hexad/dump.rdb", "hexad cli exists old     # prints 0"),
+            On(3, install, join, "hexad status --wait", "hexad cli mset alice 100 bob 0     # prints OK"),
             On(1, install, "hexad cli get alice     # prints 100", @"printf 'client capa cluster\ncluster nodes\n' | hexad cli -p 6380"));
         Assert.Contains("runs a server that may be in use", output, StringComparison.Ordinal);
-        Assert.Contains("CLUSTERDOWN The cluster waits for 'hexad join' on 1 more machine.", output, StringComparison.Ordinal);
         Assert.Equal(2, ReplicaLine().Count(output));
 
         string On(int machine, params string[] commands) => $"""
