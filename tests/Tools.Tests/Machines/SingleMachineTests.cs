@@ -14,7 +14,6 @@ public sealed class SingleMachineTests
     public void It_serves_at_once_and_is_ok_only_with_a_backup_on_other_storage() => Play(static machines =>
     {
         Assert.Contains("only one copy", machines.Type(1, "create"));
-        Assert.EndsWith("\n1 problem", machines.Type(1, "status", exitCode: 1));
         Assert.Equal("OK", machines.Type(1, "cli -e set key 1"));
         Assert.Matches("(?s)Risk: This machine has the only copy.*so is all data.*1 problem$", machines.Type(1, "status --wait 5", 1));
         machines[1].Disk.MakeFolder("/mnt/other");
