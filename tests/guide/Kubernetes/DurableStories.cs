@@ -66,6 +66,13 @@ public sealed class DurableStories
     });
 
     [Fact(Explicit = true)]
+    public void Five_pods_reshard_their_single_shard() => DurableRelease.Run("reshard", static release =>
+    {
+        release.Change("install five pods", "pods=5");
+        release.Step("reshard", () => Assert.Contains("Shards: 2 of 2", release.Type(0, "hexad scale --shards 2 --yes")));
+    });
+
+    [Fact(Explicit = true)]
     public void Rendered_manifests_are_applied_twice() => DurableRelease.Run("rendered", static release =>
     {
         string Apply()
