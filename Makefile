@@ -41,7 +41,8 @@ export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 export INSTRUCTION_SET
 
-.PHONY: all install deb packages dist try try-stop demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos life soak fuzz clean
+.PHONY: all install deb packages dist try try-stop demo test test-rest test-all test-kubernetes test-arm64 test-packages
+.PHONY: lint format bench sim chaos life soak fuzz clean
 
 all:
 	@scripts/build

@@ -13,7 +13,8 @@ import termios
 
 QUESTION = re.compile(r"(.*'(?:yes|no)'.*: )(\S+)")
 FAILURE = re.compile(r"\d+ problems?")
-VARYING = [(r"\b(?=[a-f]*\d)[0-9a-f]{8,}\b", r"\w+"), (r"\d+(?:[.:]\d+)*", r"[\d.:]+"), (r"\b[KMG]B\b", "[KMG]?B"), (r" +", " +"), ("…", ".*")]
+VARYING = [(r"\b(?=[a-f]*\d)[0-9a-f]{8,}\b", r"\w+"), (r"\d+(?:[.:]\d+)*", r"[\d.:]+"), (r"\b[KMG]B\b", "[KMG]?B"),
+           (r" +", " +"), ("…", ".*")]
 
 # What the pages say, and what stands for it in a test.
 PATHS = {"/var/lib/hexad/machine": os.environ.get("HEXAD_DIR", ""), "/var/backups/hexad": f"{os.getcwd()}/history"}

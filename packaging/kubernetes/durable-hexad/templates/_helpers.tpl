@@ -26,7 +26,8 @@
 {{- define "durable.settings" -}}
 - --secrets=/etc/hexad/secrets
 - --node-memory={{ include "durable.maxmemory" . }}mb
-{{- range $flag, $value := dict "backup" .Values.backup.address "bucket-endpoint" .Values.backup.endpoint "bucket-region" .Values.backup.region }}
+{{- range $flag, $value := dict "backup" .Values.backup.address "bucket-endpoint" .Values.backup.endpoint
+      "bucket-region" .Values.backup.region }}
 {{- with $value }}
 - {{ printf "--%s=%s" $flag . | quote }}
 {{- end }}
@@ -34,7 +35,8 @@
 {{- if .Values.tls.required }}
 - --plain-port={{ ternary "on" "off" .Values.tls.plainPort }}
 {{- end }}
-{{- range $name, $role := merge (dict) (default dict .Values.users) (ternary (dict "monitor" "monitoring") dict .Values.serviceMonitor.enabled) }}
+{{- range $name, $role := merge (dict) (default dict .Values.users)
+      (ternary (dict "monitor" "monitoring") dict .Values.serviceMonitor.enabled) }}
 - --user={{ $name }}={{ $role }}
 {{- end }}
 {{- end -}}
@@ -55,7 +57,8 @@ securityContext:
 {{- define "durable.pod" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
-{{- range $field, $value := dict "securityContext" .Values.podSecurityContext "nodeSelector" .Values.nodeSelector "tolerations" .Values.tolerations "priorityClassName" .Values.priorityClassName }}
+{{- range $field, $value := dict "securityContext" .Values.podSecurityContext "nodeSelector" .Values.nodeSelector
+      "tolerations" .Values.tolerations "priorityClassName" .Values.priorityClassName }}
 {{- with $value }}
 {{ toYaml (dict $field .) }}
 {{- end }}

@@ -103,7 +103,8 @@ spec:
             {{- if .Values.cache }}
             - --cache
             {{- end }}
-            {{- range $flag, $value := dict "existing-backup" .Values.backup.existing "restore-from" .Values.backup.restoreFrom "restore-until" .Values.backup.restoreUntil }}
+            {{- range $flag, $value := dict "existing-backup" .Values.backup.existing "restore-from" .Values.backup.restoreFrom
+                  "restore-until" .Values.backup.restoreUntil }}
             {{- with $value }}
             - {{ printf "--%s=%s" $flag . | quote }}
             {{- end }}
