@@ -18,7 +18,8 @@ public sealed class LinuxAbiTests
     internal const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
 
     private const string Headers = "dirent errno fcntl glob grp linux/mman malloc netinet/in netinet/tcp poll sched signal spawn stddef "
-        + "stdio sys/epoll sys/eventfd sys/file sys/ioctl sys/mman sys/resource sys/socket sys/stat sys/syscall termios time unistd";
+        + "stdio sys/epoll sys/eventfd sys/file sys/ioctl sys/mman sys/resource sys/socket sys/stat sys/syscall "
+        + "sys/wait termios time unistd";
 
     // For each type, all its constants and what they are in C.
     private static readonly Dictionary<string, string> Constants = new()
@@ -55,7 +56,7 @@ public sealed class LinuxAbiTests
             """,
         ["Host.Native.LinuxBatchThread"] = "UsualPolicy=SCHED_OTHER BatchPolicy=SCHED_BATCH NiceIncrement>0 MaxNice=PRIO_MAX-1 SliceNs>0",
         ["Host.Process.Daemon"] = """
-            CloseOnExec=MFD_CLOEXEC NewSession=POSIX_SPAWN_SETSID
+            CloseOnExec=MFD_CLOEXEC NewSession=POSIX_SPAWN_SETSID WaitNoHang=WNOHANG
             AttributeBytes>sizeof(posix_spawnattr_t)+sizeof(posix_spawn_file_actions_t)
             """,
         ["Core.LinuxMemory"] = """

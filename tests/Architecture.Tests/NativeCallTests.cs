@@ -17,7 +17,7 @@ namespace Hexad.Architecture.Tests;
 public sealed partial class NativeCallTests
 {
     // Each is the name of a type and of its file.
-    private const string NativeType = @"Linux\w+|OpenSsl\w*|LibC|EpollSockets|Daemon|ArgumentArea|Terminal";
+    private const string NativeType = @"Linux\w+|OpenSsl\w*|LibC|EpollSockets|Daemon|DaemonStarter|ArgumentArea|Terminal";
 
     private static IEnumerable<(string File, string Text)> OtherSources =>
         from file in Repository.Files("*.cs", "src")

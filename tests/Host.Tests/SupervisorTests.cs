@@ -37,6 +37,25 @@ public sealed class SupervisorTests : IDisposable
     }
 
     [Fact]
+    public void A_service_manager_that_reads_late_gets_every_report()
+    {
+        string name = Path.Combine(_folder, "notify");
+        using var manager = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { ReceiveTimeout = 30_000 };
+        manager.Bind(new UnixDomainSocketEndPoint(name));
+        using var other = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { Blocking = false };
+        other.Connect(manager.LocalEndPoint!);
+        int queued = 0;
+        while (other.Send("x"u8, SocketFlags.None, out _) > 0) queued++;
+        using var server = new ServerUnderTest(
+            null, ("NOTIFY_SOCKET", name), "server", "--port", $"{_port}", "--bind", "127.0.0.1", "--dir", _folder, "--supervised", "auto");
+        System.Threading.Thread.Sleep(3000);
+        string[] reports = new string[queued + 1];
+        for (int i = 0; i < reports.Length; i++) reports[i] = Next(manager);
+        Assert.Contains("STATUS=Loading the data", reports);
+        Assert.EndsWith("READY=1", Next(manager), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Without_a_service_manager_the_option_says_that_it_has_no_effect()
     {
         using var server = new ServerUnderTest(null, "server", "--port", $"{_port}", "--bind", "127.0.0.1", "--dir", _folder,

@@ -106,7 +106,7 @@ public sealed partial class NodeOptions
     public partial int ClusterDurableScriptTimeoutMs { get; set; }
 
     [Option("cluster-durable-timeout", 2000, Live = true, Min = 100, Max = 3_600_000,
-        Help = "Hexad only. Milliseconds after which a durable shard replaces a silent primary, or goes on without a silent replica. "
+        Help = "Hexad only. Milliseconds after which a durable shard replaces an unresponsive primary, or drops such a replica. "
             + "Writes wait for that long. No value can lose a write.")]
     public partial int ClusterDurableTimeoutMs { get; set; }
 

@@ -5,7 +5,7 @@ namespace Hexad.Options;
 public sealed partial class NodeOptions
 {
     [Option("daemonize", false, Sample = "daemonize no",
-        Help = "Whether to run in the background, as a daemon.")]
+        Help = "Whether to run in the background, as a daemon. The command returns when the node is ready, or after 10 seconds.")]
     public partial bool Daemonize { get; set; }
 
     [Option("supervised", Supervision.No,

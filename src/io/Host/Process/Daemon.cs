@@ -15,20 +15,26 @@ namespace Hexad.Host.Process;
 internal static unsafe partial class Daemon
 {
     private const string Mark = "HEXAD_DAEMON";
-    private const int CloseOnExec = 1;
+    private const int CloseOnExec = 1, WaitNoHang = 1;
     private const short NewSession = 0x80;
     private const int AttributeBytes = 512; // glibc: posix_spawnattr_t has 336, posix_spawn_file_actions_t 80
 
     /// <summary>Whether this process is the one that was started to be the daemon.</summary>
     internal static bool IsDaemon => Environment.GetEnvironmentVariable(Mark) is not null;
 
+    /// <summary>The abstract socket on which the starter of this daemon awaits its reports; null if there is none.</summary>
+    internal static string? StarterSocket => Environment.GetEnvironmentVariable(Mark) is ['@', _, ..] name ? name : null;
+
+    /// <summary>Whether a daemon that this process has started has ended.</summary>
+    internal static bool HasEnded(int daemon) => WaitForChild(daemon, null, WaitNoHang) != 0;
+
     /// <summary>
     /// Starts the daemon, with <paramref name="input"/> as its standard input.
     /// </summary>
-    internal static bool TryStart(byte[] input, out string error)
+    internal static bool TryStart(byte[] input, string? starterSocket, out int daemon, out string error)
     {
         string[] arguments = Entries("/proc/self/cmdline");
-        string[] environment = [.. Entries("/proc/self/environ"), Mark + "=1"];
+        string[] environment = [.. Entries("/proc/self/environ"), $"{Mark}={starterSocket ?? "1"}"];
         int source = OpenInput(input);
         byte* attributes = stackalloc byte[AttributeBytes];
         byte* actions = stackalloc byte[AttributeBytes];
@@ -38,13 +44,14 @@ internal static unsafe partial class Daemon
             | AddOpen(actions, 2, "/dev/null", LibC.OpenWriteOnly, 0);
         byte** argumentBlock = CStrings.Block(arguments);
         byte** environmentBlock = CStrings.Block(environment);
-        int child;
+        int child = 0;
         if (failure == 0) failure = Spawn(&child, Environment.ProcessPath!, actions, attributes, argumentBlock, environmentBlock);
         CStrings.Free(argumentBlock);
         CStrings.Free(environmentBlock);
         _ = DestroyActions(actions);
         _ = DestroyAttributes(attributes);
         LibC.Close(source);
+        daemon = child;
         error = failure == 0 ? "" : ((SystemError)failure).Text();
         return failure == 0;
     }
@@ -64,6 +71,9 @@ internal static unsafe partial class Daemon
     [LibraryImport("libc", EntryPoint = "posix_spawn",
         StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     private static partial int Spawn(int* child, string path, byte* actions, byte* attributes, byte** arguments, byte** environment);
+
+    [LibraryImport("libc", EntryPoint = "waitpid")]
+    private static partial int WaitForChild(int child, int* status, int options);
 
     private static int CreateInMemory(string name, nint flags) => (int)Call(LinuxAbi.Current.MemoryFileCall, name, flags);
 

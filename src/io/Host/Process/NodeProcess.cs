@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 using System.Runtime.ExceptionServices;
 
 using Hexad.Core;
@@ -29,13 +30,16 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     // An epoll and two event counters.
     private const int DescriptorsOfThread = 3;
 
+    // The last warning of a failed start often only refers to those before it.
+    private const int KeptWarningCount = 3;
+
     private readonly NodeOptions _options;
     private readonly ServerLog _log;
     private readonly string _folder;
     private readonly long _fileLimit;
     private readonly NodeLoop _loop;
     private Node? _node;
-    private string _lastWarning = "";
+    private string[] _lastWarnings = [];
     private Exception? _crash;
     private volatile bool _hasBeenReady;
 
@@ -76,7 +80,11 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     internal bool HasBeenReady => _hasBeenReady;
 
     /// <summary>Why it has ended with a code other than 0.</summary>
-    internal string Failure => _crash is null ? _lastWarning : $"It has crashed: {_crash.Message}";
+    internal string Failure => _crash is null ? _lastWarnings.LastOrDefault("") : $"It has crashed: {_crash.Message}";
+
+    /// <summary>The same with its name, and with its log file or else the warnings before.</summary>
+    internal string FailureReport => $"{_options.ConfigFile ?? $"Port {_options.Port}"}: "
+        + (_log.File.Length > 0 ? $"{Failure} (log: {_log.File})" : string.Join(" / ", _lastWarnings));
 
     /// <summary>Descriptors that a node needs besides its clients': listeners, files, threads, and the bus of a small cluster.</summary>
     internal static int OtherDescriptors(NodeOptions options) =>
@@ -114,6 +122,8 @@ internal sealed class NodeProcess : ILogSink, IDisposable
             Greet();
             Bind(_options.ServerCpuList);
             if (isDaemon || _options.PidFile is not null) WritePidFile();
+            // Those about the machine explain no failure.
+            _lastWarnings = [];
             _node = new Node(_options, _loop, HostFacts.Entropy());
             ShowTitle(_node);
             WarmCollector();
@@ -154,8 +164,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     /// </summary>
     internal void ReportFailure()
     {
-        if (_log.File.Length > 0)
-            Console.Error.WriteLine($"{_options.ConfigFile ?? $"Port {_options.Port}"}: {_lastWarning} (log: {_log.File})");
+        if (_log.File.Length > 0) LogOutput.WriteError(FailureReport);
     }
 
     /// <summary>Asks the node to end in order; from any thread.</summary>
@@ -180,7 +189,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     {
         // The option has one level more than the lines have: nothing.
         if ((int)level >= (int)_options.LogLevel) _log.Write(level, role, text);
-        if (level == LogLevel.Warning) _lastWarning = text;
+        if (level == LogLevel.Warning) _lastWarnings = [.. _lastWarnings.TakeLast(KeptWarningCount - 1), text];
     }
 
     public void Dispose()

@@ -66,10 +66,10 @@ public static class ServerProgram
                 if (probe.Check() is { } refused) return Refuse(refused + "\n");
             }
 
-            return Daemon.TryStart(input.ForDaemon(), out string error) ? 0 : Refuse($"Can't start in the background: {error}\n");
+            return DaemonStarter.Run(input.ForDaemon());
         }
 
-        return RunNodes(programName, loaded, portable, background, Supervisor.Find(isSupervised, loaded.Count));
+        return RunNodes(programName, loaded, portable, background, isSupervised);
     }
 
     internal static ConfigLoader Load(string? file, ServerArguments parsed, ConfigInput input) => ConfigLoader.Load(new ConfigSources
@@ -119,15 +119,17 @@ public static class ServerProgram
         return new Signals(stop, Insist, Reload, Abort);
     }
 
-    private static int RunNodes(string programName, List<ConfigLoader> loaded, bool portable, bool isDaemon, Supervisor? supervisor)
+    private static int RunNodes(string programName, List<ConfigLoader> loaded, bool portable, bool isDaemon, bool isSupervised)
     {
+        Supervisor? supervisor = isDaemon && Platform.IsNative ? DaemonStarter.Find(loaded.Count)
+            : Supervisor.Find(isSupervised, loaded.Count);
         long wanted = loaded.Sum(one => NodeProcess.WantedDescriptors(one.Options));
         long share = HostFacts.RaiseFileLimit(wanted) / loaded.Count;
         PrepareProcess();
         ProcessTitle? title = loaded.Count == 1 && loaded[0].Options.SetProcessTitle ? new ProcessTitle(programName) : null;
         NodeProcess[] nodes =
         [
-            .. loaded.Select(one => new NodeProcess(one.Options, portable, isDaemon, share, supervisor is not null)
+            .. loaded.Select(one => new NodeProcess(one.Options, portable, isDaemon, share, isSupervised)
             {
                 Title = title,
                 WhenPhaseChanges = supervisor is null ? null : supervisor.Report,
@@ -138,7 +140,7 @@ public static class ServerProgram
         for (int i = 0; i < nodes.Length; i++)
         {
             foreach (string warning in loaded[i].Warnings) nodes[i].Warn(warning);
-            if (loaded[i].Options.Supervised is Supervision.Systemd or Supervision.Upstart && supervisor is null)
+            if (loaded[i].Options.Supervised is Supervision.Systemd or Supervision.Upstart && !isSupervised)
                 nodes[i].Warn(NoSupervisor);
         }
 
@@ -158,6 +160,7 @@ public static class ServerProgram
             if (nodes.Length > 1) node.Release();
             if (code == 0) return;
             node.ReportFailure();
+            supervisor?.ReportFailure(node.FailureReport);
             // They were started together: when one cannot go on, the operator wants to know, not to find out later.
             Interlocked.CompareExchange(ref worst, code, 0);
             Stop(StopReason.Terminate);

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Threading;
 
+using Hexad.Host.Log;
 using Hexad.Options;
 using Hexad.Serving.Seam;
 
@@ -12,12 +13,19 @@ namespace Hexad.Host.Process;
 /// <summary>
 /// Notifies systemd that the process is ready or stopping, as sd_notify(3) does: datagrams of lines <c>NAME=value</c> to the Unix socket
 /// that the environment variable NOTIFY_SOCKET names. A name that begins with <c>@</c> is an abstract one, without a file.
+/// A daemon notifies its <see cref="DaemonStarter"/> in the same way.
 /// </summary>
 internal sealed class Supervisor(string socket, int nodeCount)
 {
+    /// <summary>The end of the report that the process is ready, and the beginning of the report that a node has failed.</summary>
+    internal const string Ready = "\nREADY=1", Failed = "STATUS=Failed: ";
+
     private const string Variable = "NOTIFY_SOCKET";
     private int _ready;
     private int _stopping;
+
+    /// <summary>How long a report waits for room at the receiver. The default, 0, is no limit: systemd must get every report.</summary>
+    internal int PatienceMs { get; init; }
 
     /// <summary>Whether the option asks for systemd, and the process runs under it.</summary>
     internal static bool IsWanted(Supervision option) => option is Supervision.Systemd or Supervision.Auto && Address is not null;
@@ -48,20 +56,23 @@ internal sealed class Supervisor(string socket, int nodeCount)
     /// <summary>The start of the process is over.</summary>
     internal void ReportReady()
     {
-        if (Volatile.Read(ref _stopping) == 0) Send("STATUS=Ready to accept connections\nREADY=1");
+        if (Volatile.Read(ref _stopping) == 0) Send("STATUS=Ready to accept connections" + Ready);
     }
 
-    /// <summary>Sends lines. When nobody listens, the service manager is gone, and there is nothing to be done about it.</summary>
+    /// <summary>A node has ended with an error, and so will the process.</summary>
+    internal void ReportFailure(string cause) => Send(Failed + cause.ReplaceLineEndings(" "));
+
+    /// <summary>Sends lines. The nodes go on if that fails: the receiver may be gone or stopped, or no descriptor may be free.</summary>
     internal void Send(string lines)
     {
-        using var datagrams = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         try
         {
+            using var datagrams = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { SendTimeout = PatienceMs };
             datagrams.SendTo(Encoding.UTF8.GetBytes(lines), new UnixDomainSocketEndPoint(socket[0] == '@' ? "\0" + socket[1..] : socket));
         }
         catch (Exception e) when (e is SocketException or IOException or ArgumentException)
         {
-            Console.Error.WriteLine($"Can't notify systemd at {Variable}={socket}: {e.Message}");
+            LogOutput.WriteError($"Can't notify systemd at {Variable}={socket}: {e.Message}");
         }
     }
 }
