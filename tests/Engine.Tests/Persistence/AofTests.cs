@@ -262,6 +262,27 @@ public sealed class AofTests
     }
 
     [Fact]
+    public void A_node_sleeps_while_a_full_disk_keeps_it_from_the_sync_of_each_second()
+    {
+        NetHost node = Logging();
+        _family.Run(node, "CONFIG SET appendfsync everysec");
+        _family.Net.Run(3000);
+        _family.Run(node, "SET synced 1");
+        _family.Run(node, "SET unsynced 1");
+        node.WriteFault = "No space left on device";
+        node.Connect().Run("SET refused 1");
+        _family.Net.Run(3000);
+        Assert.True(node.Node.NextWake >= _family.Net.Time.Monotonic);
+
+        node.WriteFault = null;
+        _family.Net.Run(3000);
+        Assert.Equal("+OK\r\n", _family.Run(node, "SET later 1"));
+        _family.Net.Run(3000);
+        _family.Reboot(node, orderly: false);
+        Assert.Equal(":3\r\n", _family.Run(node, "EXISTS synced unsynced later"));
+    }
+
+    [Fact]
     public void A_replica_writes_a_file_too_and_waits_tell_who_has_what()
     {
         NetHost primary = Logging();

@@ -147,8 +147,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public bool IsShortOfSpace => Space.IsShort;
 
     /// <summary>When <see cref="Tick"/> has something to do.</summary>
-    public MonotonicMs NextWake =>
-        _flushAt.Value > 0 ? _flushAt : IsOpen && Written > Synced && SyncsEachSecond ? _syncDue : new MonotonicMs(long.MaxValue);
+    public MonotonicMs NextWake => _flushAt.Value > 0 ? _flushAt : AwaitsPeriodicSync ? _syncDue : new MonotonicMs(long.MaxValue);
 
     /// <summary>The most bytes that a replica lets wait for a disk that has failed or stalled.</summary>
     public int MaxWaitingBytes { get; set; } = 64 << 20;
@@ -169,6 +168,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     internal IncrementSpace Space => field ??= new IncrementSpace(node, this, whenSafer, Report);
 
     private bool IsInTransaction => _transaction != OpenTransaction.None;
+
+    private bool AwaitsPeriodicSync => IsOpen && !HasFailed && Written > Synced && SyncsEachSecond;
 
     private bool IsWaiting => End > Safe && !HasFailed && (IsOpen || _appends + PendingSyncs > 0);
 
@@ -319,7 +320,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>Does the sync of each second.</summary>
     public void Tick()
     {
-        if (!IsOpen || HasFailed || Written <= Synced || !SyncsEachSecond || node.Now.Monotonic < _syncDue) return;
+        if (!AwaitsPeriodicSync || node.Now.Monotonic < _syncDue) return;
         _syncDue = node.Now.Monotonic + SyncEveryMs;
         if (node.Options.NoFsyncOnRewrite && storage.Persistence.IsSnapshotting) return;
         if (PendingSyncs > 0) DelayedSyncs++;
