@@ -7,6 +7,7 @@ namespace Hexad.Tools.Tests;
 
 public sealed class JoiningTests
 {
+    private const string OfHexad = "hexad_version:0.8.0\r\n";
     private const string A = "a 10.0.0.1:7000@17000 ", B = "b 10.0.0.2:7000@17000 ", Master = "master - 0 0 1 connected ";
     private const string Self = "myself," + Master;
 
@@ -37,12 +38,21 @@ public sealed class JoiningTests
         Assert.NotNull(Missing(B + Master + "6-9", A + Master + "0-5", secondAnswers: false));
 
     [Theory]
-    [InlineData(6, 10_000)]
-    [InlineData(100, 100_000)]
-    public void The_gossip_of_a_large_cluster_may_pause_for_longer(int count, int timeoutMs)
+    [InlineData(6, OfHexad, 10_000)]
+    [InlineData(6, "", 45_000)]
+    [InlineData(100, OfHexad, 100_000)]
+    [InlineData(100, "", 100_000)]
+    public void The_gossip_of_a_large_cluster_or_of_Redis_may_pause_for_longer(int count, string info, int timeoutMs)
     {
-        Step step = Joining.OfNewCluster([.. Enumerable.Range(1, count).Select(n => ObservedNode.Of($"10.0.0.{n}:7000", "", A + Self)!)]);
+        Step step = Joining.OfNewCluster([.. Enumerable.Range(1, count).Select(n => ObservedNode.Of($"10.0.0.{n}:7000", info, A + Self)!)]);
         Assert.Equal(timeoutMs, step.Orders[^1].TimeoutMs);
+    }
+
+    [Fact]
+    public void A_node_waits_for_the_gossip_of_Redis_although_it_meets_one_of_Hexad()
+    {
+        ObservedNode hexad = ObservedNode.Of("10.0.0.1:7000", OfHexad, A + Self)!, redis = ObservedNode.Of("10.0.0.2:7000", "", B + Self)!;
+        Assert.Equal(45_000, Joining.Of(hexad, [hexad, redis]).Orders[^1].TimeoutMs);
     }
 
     private static Wait? Missing(string knownToFirst, string knownToSecond, bool secondAnswers = true) => Joining.Missing(new(

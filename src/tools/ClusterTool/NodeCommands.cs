@@ -65,7 +65,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         }
 
         CopyConfigCommand.WarnOfDifference(node, map.Nodes[0], log);
-        Step join = Joining.Of(joining, cluster.Nodes[0]);
+        Step join = Joining.Of(joining, cluster.Nodes);
         var functions = new PlanStep("copy-functions", $"Copy the functions from {cluster.Any} to {node.Address}",
             () => CopyFunctions(map.Nodes[0], node));
         List<Step> steps = master is null ? [functions, join]

@@ -12,20 +12,26 @@ public static class Joining
     /// <summary>Redis pings one random node a second, so news of slots can pause for longer in a larger cluster.</summary>
     private const int TimeoutMsPerNode = 1000;
 
+    /// <summary>
+    /// Redis also names only three random nodes in a packet. In about one join of a hundred, no other node hears of the new one for ten
+    /// seconds.
+    /// </summary>
+    private const int ForeignTimeoutMs = 45_000;
+
     /// <summary>The nodes of a new cluster. One that already has a config epoch refuses another, which does no harm.</summary>
     public static Step OfNewCluster(IReadOnlyList<ObservedNode> nodes) => new("join", $"Join {nodes.Count} nodes",
     [
         Order.Say(">>> Nodes configuration updated"), Order.Say(">>> Assign a different config epoch to each node"),
         .. nodes.Select(static (node, i) =>
             new Order(node.Address, ["CLUSTER", "SET-CONFIG-EPOCH", $"{i + 1}"]) { IsHarmless = _ => true }),
-        Order.Say(">>> Sending CLUSTER MEET messages to join the cluster"), .. MeetAndAwait([.. nodes.Skip(1)], nodes[0]),
+        Order.Say(">>> Sending CLUSTER MEET messages to join the cluster"), .. MeetAndAwait([.. nodes.Skip(1)], [nodes[0]]),
     ]);
 
-    /// <summary>A node that keeps its id.</summary>
-    public static Step Of(ObservedNode node, ObservedNode member) => NodeSteps.On(node, new Intent.Join(node.Address),
+    /// <summary>A node that keeps its id. It meets the first of the members.</summary>
+    public static Step Of(ObservedNode node, IReadOnlyList<ObservedNode> members) => NodeSteps.On(node, new Intent.Join(node.Address),
     [
         new Order(node.Address, []) { Kind = OrderKind.Readmit },
-        Order.Say($">>> Send CLUSTER MEET to node {node.Address} to make it join the cluster."), .. MeetAndAwait([node], member),
+        Order.Say($">>> Send CLUSTER MEET to node {node.Address} to make it join the cluster."), .. MeetAndAwait([node], members),
     ]);
 
     /// <summary>The cluster ignores the id of a node that it has removed, and may hold records about it.</summary>
@@ -84,11 +90,15 @@ public static class Joining
         };
     }
 
-    private static Order[] MeetAndAwait(ObservedNode[] nodes, ObservedNode member) =>
+    private static Order[] MeetAndAwait(ObservedNode[] nodes, IReadOnlyList<ObservedNode> members) =>
     [
-        .. nodes.Select(node => Meet(node, member)), Order.Say("Waiting for the cluster to join"),
-        Order.Await(null, Missing, Math.Max(TimeoutMs, (nodes.Length + member.Views.Count) * TimeoutMsPerNode)) with { PrintsDots = true },
+        .. nodes.Select(node => Meet(node, members[0])), Order.Say("Waiting for the cluster to join"),
+        Order.Await(null, Missing, GossipTimeoutMs(nodes, members)) with { PrintsDots = true },
     ];
+
+    private static int GossipTimeoutMs(ObservedNode[] nodes, IReadOnlyList<ObservedNode> members) => Math.Max(
+        nodes.Concat(members).All(static node => node.Server == ServerKind.Hexad) ? TimeoutMs : ForeignTimeoutMs,
+        (nodes.Length + members[0].Views.Count) * TimeoutMsPerNode);
 
     private static Order Meet(ObservedNode node, ObservedNode member) => new(node.Address, [member.Address]) { Kind = OrderKind.Meet };
 
