@@ -29,6 +29,7 @@ public sealed class RestoreTests : IDisposable
     public void The_maxmemory_of_a_backup_returns_only_if_the_data_fits()
     {
         Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        Assert.Equal(0, Tool("durability", Address, "on").Code);
         Assert.Equal(0, Tool("shared-settings", Address, "on").Code);
         Assert.Equal("OK", Ask(0, "CONFIG", "SET", "maxmemory", "30mb", "maxmemory-policy", "allkeys-lru"));
         string backup = Path.Combine(_folder, "backup");

@@ -201,6 +201,9 @@ public sealed record ClusterRequest
     /// <summary>Whether restore also keeps the backup's version of such a key under another name, if it differs.</summary>
     public bool KeepConflicts { get; init; }
 
+    /// <summary>Whether a restore stops before the cluster would evict keys for it, since those may be newer than the backup.</summary>
+    public bool MergesWithoutEviction => KeepConflicts && !AllowEviction;
+
     /// <summary>The end of a conflicting list that gets its old elements back: <c>head</c>, <c>tail</c>, or null for none.</summary>
     public string? PutBack { get; init; }
 

@@ -60,12 +60,18 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         Write(machines, count: 1);
         Assert.InRange(SpoolBytes(machines) / ValueBytes, 1, 3);
         Assert.Matches("(?s)The backup is paused.*ServiceUnavailable", machines.Type(2, "status", exitCode: 1));
-        disk.CapacityBytes += 3 << 20;
+        // Room for one rewrite, but less than the nodes' reserve.
+        disk.CapacityBytes += 4 << 20;
         // The spool may have kept three values, and a log of 1 MB keeps the last three. Together they must not have all.
         Write(machines, count: 2);
-        machines.Type(1, "cli --cluster call 10.1.0.1:6380 bgrewriteaof");
-        // The nodes keep a replaced file for 30 seconds, whatever its size.
-        Ambient.Sleep(35_000);
+        // The replica's log would fill the gap.
+        machines.Type(2, "cli -p 6381 bgrewriteaof");
+        machines.Type(1, "cli -p 6380 bgrewriteaof");
+        machines.Type(1, "cli -p 6380 --wait-for aof_rewrite_in_progress:0 info persistence");
+        // The nodes keep a replaced file for 30 seconds. The spool would take the changes meanwhile, in the room that the rewrite frees.
+        for (long endMs = Ambient.NowMs + 35_000; Ambient.NowMs < endMs; Ambient.Sleep(50))
+            if (hasGap) disk.CapacityBytes = disk.UsedBytes + 100_000;
+        Assert.Contains("aof_last_bgrewrite_status:ok", machines.Type(1, "cli -p 6380 info persistence"));
 
         (bucket.Fault, disk.CapacityBytes) = (BucketFault.None, long.MaxValue);
         Ambient.Sleep(2 * UploadMs);

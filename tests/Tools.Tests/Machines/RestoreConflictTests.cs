@@ -217,6 +217,35 @@ public sealed class RestoreConflictTests
         Assert.Equal($"{Count}", scene.Call($"exists {string.Join(' ', Enumerable.Range(0, Count).Select(static i => $"old:{i}"))}"));
 
         static string Fill(string prefix) => string.Join('|', Enumerable.Range(0, Count).Select(i => $"setrange {prefix}:{i} {Bytes} x"));
+    }, seed: 4731913);
+
+    // Of 128 MB, the nodes keep 8 MB for clients.
+    [Fact]
+    public void A_merge_evicts_nothing_from_a_node_that_keeps_room_for_clients() => Play(static machines =>
+    {
+        const int Count = 40, Bytes = 200_000, LimitBytes = 128 << 20;
+        var scene = new RestoreScene(machines, isBucket: false);
+        CallAll(scene, string.Join('|', Enumerable.Range(0, Count).Select(static i => $"setrange old:{i} {Bytes} x")) + "|flushall");
+        scene.Call($"config set maxmemory {LimitBytes} maxmemory-policy allkeys-lru maxmemory-clients 25%");
+        for (int i = 0; InfoText.Number(scene.Call("info memory"), "used_memory") < LimitBytes - (14 << 20); i++)
+            scene.Call($"setrange new:{i} 2000000 x");
+        Assert.Contains("Raise maxmemory", machines.Type(1, Merge, exitCode: 1));
+        Assert.Equal(0, InfoText.Number(scene.Call("info stats"), "evicted_keys"));
+    });
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --pattern old:* --yes")]
+    public void A_merge_stops_before_the_reserve_of_a_cluster_that_evicts(string option) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        CallAll(scene, "set old:1 old|flushall|set new new");
+        long usedBytes = InfoText.Number(scene.Call("info memory"), "used_memory");
+        scene.Call($"config set maxmemory {usedBytes + (3 << 19)} maxmemory-policy allkeys-lru");
+        Assert.Matches("(?s)would evict keys that may be newer.*Raise maxmemory", machines.Type(1, Merge + option, exitCode: 1));
+        scene.Call($"config set maxmemory {usedBytes + (8 << 20)}");
+        machines.Type(1, Merge + option);
+        Assert.Equal("old new", CallAll(scene, "get old:1|get new"));
     });
 
     [Theory, Trait("stage", "soak")]
@@ -231,7 +260,8 @@ public sealed class RestoreConflictTests
         var scene = new RestoreScene(machines, isBucket: false);
         CallAll(scene, $"config set rdbcompression no|{Fill("old", "old")}|flushall|{Fill(areConflicts ? "old" : "new", "new")}");
         long usedBytes = InfoText.Number(scene.Call("info memory"), "used_memory");
-        scene.Call($"config set maxmemory {usedBytes + (3 * bytes)} maxmemory-policy {policy}");
+        int reserveBytes = policy == "noeviction" ? 0 : 2 << 20;
+        scene.Call($"config set maxmemory {usedBytes + (3 * bytes) + reserveBytes} maxmemory-policy {policy}");
         string printed = machines.Type(1, Merge, exitCode: 1);
         Assert.Equal(0, InfoText.Number(scene.Call("info stats"), "evicted_keys"));
         Assert.Contains("Raise maxmemory", printed);

@@ -265,11 +265,14 @@ public sealed class RestoreOperationTests
         Assert.Empty(scene.FindingsOn(2));
     });
 
-    [Fact]
-    public void Restored_settings_never_lower_the_memory() => Play(static machines =>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100_000_000)]
+    [InlineData(900_000_000)]
+    public void Restored_settings_never_change_the_memory(int savedBytes) => Play(machines =>
     {
         TheftTests.FormSingleShard(machines);
-        machines.Type(1, "cli -e config set maxmemory 1");
+        machines.Type(1, $"cli -e config set maxmemory {savedBytes}");
         machines[1].Disk.MakeFolder("/dump");
         machines.Type(1, "cli --cluster backup 10.1.0.1:6380 /dump --cluster-with-settings");
         machines.Type(1, "cli -e config set maxmemory 500000000");
@@ -280,8 +283,9 @@ public sealed class RestoreOperationTests
         };
 
         machines.Type(1, "restore /dump --only-definitions --with-settings");
+        machines.Type(1, "restore /dump --only-definitions --with-settings --in-terminal");
         machines.Type(1, "cli --cluster restore 10.1.0.1:6380 /dump --cluster-only-definitions --cluster-with-settings");
-        Assert.Equal([true, true], imported.Select(static text => text.Contains("500000000")));
+        Assert.Equal([true, true, true], imported.Select(static text => text.Contains("500000000")));
         Assert.EndsWith("500000000", machines.Type(2, "cli config get maxmemory"));
     });
 

@@ -29,6 +29,21 @@ public sealed class RestoredLoginTests
     });
 
     [Fact]
+    public void A_default_user_that_was_switched_off_returns_only_after_a_question_or_a_warning() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(1, $"backup {Folder}");
+        string restore = RestoreOfPresent(machines);
+        Assert.DoesNotContain("revoked on purpose", machines.Type(1, restore));
+        machines.Type(1, "cli -e acl setuser default off");
+
+        Assert.Contains("Nothing was changed", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", restore)));
+        Assert.Contains("user default off", machines.Type(1, "cli acl list"));
+        Assert.Contains("revoked on purpose: default (#", machines.Type(1, restore));
+        Assert.Contains("user default on", machines.Type(1, "cli acl list"));
+    });
+
+    [Fact]
     [Trait("length", "long")]
     public void Nothing_that_was_struck_or_stolen_returns() => Play(static machines =>
     {

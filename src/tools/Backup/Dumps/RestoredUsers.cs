@@ -26,9 +26,9 @@ public sealed record RestoredUsers(byte[] Settings, IReadOnlyList<string> Kept, 
         {
             if (line.Split(' ') is not [_, var name, var state, .. var rules]) continue;
             string[] all = document[$"user:{name}"]?.Split(' ') ?? [];
-            if (all.Length > 0 && machineUsers.Contains(name) && Array.FindAll(rules, IsPassword) is [_, ..] own)
+            if (all.Length > 0 && machineUsers.Contains(name))
             {
-                all = [all[0], .. WithPasswords([.. all[1..].Where(static rule => !IsPassword(rule) && rule != "nopass")], own)];
+                all = WithOwnPasswords(all, rules);
                 changes[$"user:{name}"] = string.Join(' ', all);
             }
 
@@ -50,6 +50,13 @@ public sealed record RestoredUsers(byte[] Settings, IReadOnlyList<string> Kept, 
 
         return new RestoredUsers(document.With(changes).Encode(), kept, lockedOut);
     }
+
+    /// <summary>The saved rules of a user of the machines, as they are restored. It keeps its passwords, if it has any.</summary>
+    internal static string[] WithOwnPasswords(string[] saved, string[] present) => Array.FindAll(present, IsPassword) is [_, ..] own
+        ? [saved[0], .. WithPasswords([.. saved[1..].Where(static rule => !IsLogin(rule))], own)] : saved;
+
+    /// <summary>Whether a rule of ACL LIST lets somebody log in.</summary>
+    internal static bool IsLogin(string rule) => IsPassword(rule) || rule == "nopass";
 
     private static bool IsPassword(string rule) => rule.StartsWith('#');
 

@@ -34,7 +34,7 @@ internal static class SavedSettings
         new("settings", "Replace the users and the shared options with those of the backup", () =>
         {
             ClusterNode node = map.Nodes[0];
-            if (MemorySettings.Fit(saved, map, isOnMachine: request.Credentials.Machine is not null, log) is not { } settings) return false;
+            if (MemorySettings.Fit(saved, map, log) is not { } settings) return false;
             if (!node.Ask(out Reply users, "ACL", "LIST") || !node.Ask(out Reply own, "ACL", "WHOAMI")
                 || !node.Ask(out Reply option, "CONFIG", "GET", "masteruser")) return false;
             string ofNodes = option.Elements is [_, { Bytes.Length: > 0 } name] ? TextOf(name) : "default";

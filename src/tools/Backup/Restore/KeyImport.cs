@@ -16,6 +16,12 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 {
     private const int ExampleCount = 10;
 
+    // Other connections take memory meanwhile, such as that of the backup, which reads the restored values.
+    private const int ReserveBytes = 2 << 20;
+
+    // A node keeps up to this part of its maxmemory free for maxmemory-clients, and evicts keys for that.
+    private const int ClientRoomDivisor = 16;
+
     // MIGRATE host port "" database timeout
     private const int MigrateOptionsAt = 6;
     private static readonly byte[] Dump = "DUMP"u8.ToArray(), Restore = "RESTORE"u8.ToArray(), Forever = "0"u8.ToArray();
@@ -182,7 +188,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         long usedBytes = InfoText.Number(memory.Text, "used_memory") - InfoText.Number(memory.Text, "mem_not_counted_for_evict");
         if (limitBytes == 0 || InfoText.Field(memory.Text, "maxmemory_policy") == "noeviction") return _neverEvicting.Add(target);
         // For a moment, the node has both the requests and their values.
-        return usedBytes + (2 * bytes) <= limitBytes;
+        return usedBytes + (2 * bytes) + ReserveBytes <= limitBytes - (limitBytes / ClientRoomDivisor);
     }
 
     // Returns false after an error, which is printed.

@@ -25,7 +25,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
     {
         KeepsExisting = Resumes || request.OnlyMissing || request.OnlyRegrouped,
         IsOfDump = true,
-        AvoidsEviction = request is { KeepConflicts: true, AllowEviction: false },
+        AvoidsEviction = request.MergesWithoutEviction,
         BeforeBatch = () => attempt.Enter(RestoreStage.Keys),
     };
 

@@ -28,9 +28,9 @@ public static class MemorySettings
     }
 
     /// <summary>Machines keep their sizes, and other clusters if their data needs that. Null after an error, which is printed.</summary>
-    internal static byte[]? Fit(byte[] saved, ClusterMap map, bool isOnMachine, ClusterLog log)
+    internal static byte[]? Fit(byte[] saved, ClusterMap map, ClusterLog log)
     {
-        if (!isOnMachine)
+        if (!log.Commands.IsOnMachine)
         {
             long savedBytes = CNumber.Integer(SharedDocument.Decode(saved)?[Limit] ?? "0");
             if (savedBytes <= 0) return saved;

@@ -47,6 +47,7 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     {
         KeepsExisting = true,
         IsOfDump = true,
+        AvoidsEviction = request.MergesWithoutEviction,
         BeforeBatch = () => attempt.Enter(RestoreStage.Keys),
     };
 
@@ -60,8 +61,7 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     public RestoreResult Conclude(bool areStepsDone)
     {
         (long copiedCount, long deletedCount) = (attempt.Progress.WrittenCount, attempt.Planned?.Deletions.HashCount ?? _deletionCount);
-        if (!areStepsDone)
-            return new(RestoreOutcome.Partial, log.Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}."));
+        if (!areStepsDone) return ReportPart(copiedCount);
         if (attempt.CountEvictions() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
         if (_sparedCount > 0) log.Line($"{_sparedCount} matching keys have been created since the plan was shown, and stay.");
         if (_changedSinceCount > 0) log.Line($"{_changedSinceCount} matching keys have changed since the plan was shown, and stay so.");
@@ -72,6 +72,14 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
     }
 
     public void Dispose() => _folder?.Dispose();
+
+    private RestoreResult ReportPart(long copiedCount)
+    {
+        bool isFull = Import.IsOutOfMemory || Conflicts?.IsOutOfMemory == true;
+        if (isFull) Conflicts?.WarnOfMemory();
+        string remedy = isFull ? $" {Import.MemoryAdvice}." : "";
+        return new(RestoreOutcome.Partial, log.Fail($"{copiedCount} keys have been restored.{remedy} To finish, run {log.Repetition}."));
+    }
 
     private T? WithTemporaryFiles<T>(Func<T> work)
     {

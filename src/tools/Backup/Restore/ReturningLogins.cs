@@ -28,7 +28,8 @@ internal sealed class ReturningLogins(ClusterRequest request, ClusterLog log)
         foreach ((string name, string saved) in document.Under(UserPrefix))
         {
             string[] rules = saved.Split(' '), own = present.GetValueOrDefault(name, []);
-            if (request.MachineUsers.Contains(name) && Array.Exists(own, IsPassword)) continue;
+            // Such a user keeps its own passwords, but the backup can switch it on.
+            if (request.MachineUsers.Contains(name)) rules = RestoredUsers.WithOwnPasswords(rules, own);
             string shown = QuotedText.Escape(Encoding.Latin1.GetBytes(name));
             string[] stolen = [.. rules.Except(LoginsIn(own)).Where(rule => request.Theft?.IsStolenPassword(rule) == true)];
             if (stolen.Length > 0)
@@ -47,10 +48,7 @@ internal sealed class ReturningLogins(ClusterRequest request, ClusterLog log)
         return changes.Count == 0 ? settings : document.With(changes).Encode();
     }
 
-    private static bool IsPassword(string rule) => rule.StartsWith('#');
-
-    private static string[] LoginsIn(string[] rules) =>
-        rules is ["on", ..] ? Array.FindAll(rules, static rule => IsPassword(rule) || rule == "nopass") : [];
+    private static string[] LoginsIn(string[] rules) => rules is ["on", ..] ? Array.FindAll(rules, RestoredUsers.IsLogin) : [];
 
     private bool Confirm(List<string> returning)
     {

@@ -10,7 +10,7 @@ public static class LogProbe
     /// <summary>Why a backup could not read all shards through a node; null if it could.</summary>
     public static string? FaultOf(Endpoint node, Credentials login)
     {
-        using var source = new ChangeSource(node, login, CommandText.Plain) { BackupName = ContinuousBackup.NamePrefix + "probe" };
+        using var source = new ChangeSource(node, login, CommandText.Verbs) { BackupName = ContinuousBackup.NamePrefix + "probe" };
         try
         {
             source.AskForNow(source.AskForEra());

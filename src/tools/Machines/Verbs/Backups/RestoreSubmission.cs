@@ -128,8 +128,8 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private void ConfirmRepetition(RestoreOrder order)
     {
         if (!options.KeepConflicts || node.KnownOperations().FindLast(HasSameKeys) is not { } earlier) return;
-        string warning = $"The {earlier.Title} has restored this data already. Jobs that have run since can come back, and run again. "
-            + $"To deal with its conflicts only: {line.Typed("conflicts")}";
+        string warning = $"The {earlier.Title} has restored this data already, or a part of it. Jobs that have run since can come back, "
+            + $"and run again. To deal with its conflicts only: {line.Typed("conflicts")}";
         if (line.Has("--dry-run")) line.Warn(warning);
         else Consent.Require(line, [warning]);
 
