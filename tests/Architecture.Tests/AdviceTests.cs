@@ -91,6 +91,7 @@ public sealed partial class AdviceTests
         ["tools/Machines/Verbs/Scaling/SizeFindings.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/Machines/Verbs/Scaling/SizeRefusals.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["protocols/Control/Health/MachineRemedies.cs"] = (2, "At_the_limit_of_memory_keys_can_be_deleted"),
+        ["tools/Machines/Verbs/Containers/ContainerFindings.cs"] = (1, "A_new_cluster_waits_for_a_choice_if_its_bucket_has_a_backup"),
         ["tools/Machines/Records/Draining/Retirement.cs"] = (1, "Two_lost_machines_stop_when_they_are_reached"),
         ["tools/Machines/Verbs/Identity/AddressCommand.cs"] = (1, "A_new_address_needs_a_new_certificate_of_the_operator"),
         ["tools/Machines/Verbs/Import/ImportStatus.cs"] = (1, "A_source_that_returns_empty_replaces_the_copy_only_with_consent"),

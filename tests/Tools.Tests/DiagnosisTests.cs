@@ -234,7 +234,7 @@ public sealed class DiagnosisTests
         List<ObservedNode> nodes = Nodes(Sound);
         NodeView lost = nodes[0].Views[1] with { Id = "x", Port = 9 };
         Assert.Contains("nobody serves its slots", Find(nodes, [lost])[1].Reason, StringComparison.Ordinal);
-        Assert.Equal("Its shard has a replica less.", Find(nodes, [lost with { Slots = new SlotSet() }])[0].Reason);
+        Assert.Equal("Its shard has one replica fewer.", Find(nodes, [lost with { Slots = new SlotSet() }])[0].Reason);
         Assert.Contains("may have taken its place", Find(nodes, [lost with { Slots = new SlotSet(), Host = "", Port = 0 }])[0].Reason,
             StringComparison.Ordinal);
     }

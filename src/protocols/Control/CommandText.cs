@@ -83,12 +83,15 @@ public sealed record CommandText(CommandLineForm Form)
         new(CommandProgram.Node, verb, arguments) { Frame = NodeFrame(host, port), NeedsPassword = HasPassword };
 
     /// <summary>The restore that overwrites no key: of some slots, or of all.</summary>
-    public AdvisedCommand ForMissingKeys(string address, Argument source, string? slots = null)
+    public AdvisedCommand ForMissingKeys(string address, Argument source, string? slots = null, bool canPause = true)
     {
-        Argument keeping = IsOnMachine ? "--merge" : Option("only-missing");
+        Argument keeping = IsOnMachine ? MergeOption(canPause) : Option("only-missing");
         Argument[] arguments = [source, .. slots is null ? [] : (Argument[])[RestoreOption("only-slots"), slots], keeping];
         return IsOnMachine ? ForMachine("restore", arguments) : ForCluster("restore", [address, .. arguments]);
     }
+
+    /// <summary>The option of the verb that keeps both versions of a key. Only a cluster that records operations can pause.</summary>
+    public static string MergeOption(bool canPause) => canPause ? "--merge" : "--keep-conflicts";
 
     /// <summary>An option of that command.</summary>
     public string RestoreOption(string name) => IsOnMachine ? $"--{name}" : Option(name);

@@ -7,6 +7,7 @@ using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Life;
 using Hexad.Machines;
+using Hexad.Simulator.Virtual;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 
@@ -17,7 +18,7 @@ namespace Hexad.Tools.Tests;
 public sealed class CatchUpTests
 {
     private const string Recover = "recover --catch-up --yes", SingleShard = "", Sharded = " --sharded";
-    private const int Survivor = 3, West = 4, KeyCount = 30, UploadMs = 25_000;
+    private const int Survivor = 3, West = 4, Spare = 4, KeyCount = 30, UploadMs = 25_000;
 
     private static string[] Keys => [.. Enumerable.Range(0, KeyCount).Select(static i => $"key:{i}")];
 
@@ -34,6 +35,114 @@ public sealed class CatchUpTests
         AssertNewer(machines, Survivor);
         Assert.DoesNotMatch("operation-failed|clients-paused", machines.Type(Survivor, "status --json", exitCode: 1));
         Assert.Equal("", machines.Type(Survivor, "cli -p 6380 cluster facts get manager-lost-keys"));
+    });
+
+    [Fact]
+    public void A_spare_that_outlives_all_copies_advises_a_new_cluster() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        AddSpareAndKey(machines);
+        StopAllCopies(machines);
+        Assert.Matches("(?s)Way 2: .*hexad create --from-backup.*without durability", machines.Type(Spare, "recover --dry-run"));
+        Assert.Matches("(?s)stop the clients first.*sets their data aside", machines.Type(Spare, "recover --yes"));
+    });
+
+    [Fact]
+    public void A_spare_that_has_taken_the_slots_says_how_it_gets_the_keys_and_when_it_does_not_serve() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        AddSpareAndKey(machines);
+        StopAllCopies(machines);
+        string printed = machines.Type(Spare, "recover --yes");
+        string restore = Regex.Match(printed, "hexad (restore --only-slots .*)").Groups[1].Value;
+        Assert.Contains("To add the newer keys", printed);
+        Assert.DoesNotContain("--merge", printed);
+        Assert.Contains("--keep-conflicts in place of --merge", machines.Type(Spare, "restore --merge", exitCode: 1));
+        machines.Type(Spare, restore);
+        Assert.Equal("new", machines.Type(Spare, "cli -e get added"));
+
+        machines.Reboot(Spare);
+        machines.Type(Spare, "service start");
+        Assert.DoesNotContain("[OK]", machines.Type(Spare, "recover --yes", exitCode: 1));
+    });
+
+    [Fact]
+    public void A_spare_that_outlives_all_copies_refuses_a_catch_up_and_changes_nothing() => Play(static machines =>
+    {
+        const string Folder = "/history";
+        FormRegion(machines, 1, "create");
+        WriteOlder(machines);
+        machines.Type(1, $"backup {Folder}");
+        AddSpareAndKey(machines);
+        Copy(machines[1].Disk, machines[Spare].Disk, Folder);
+        StopAllCopies(machines);
+        Assert.DoesNotContain("Without --catch-up", machines.Type(Spare, "recover --dry-run"));
+        Assert.Contains("Spares alone cannot catch up", machines.Type(Spare, Recover, exitCode: 1));
+
+        for (int number = 1; number < Spare; number++) machines.Type(number, "service start");
+        machines.Type(1, "status --wait 120");
+        Assert.Equal("new", machines.Type(Spare, "cli -e get added"));
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Recover_takes_those_of_a_directory_that_was_brought_from_a_lost_machine(bool catchesUp) => Play(machines =>
+    {
+        const string Folder = "/history";
+        FormRegion(machines, 1, "create");
+        WriteOlder(machines);
+        machines.Type(1, $"backup {Folder}");
+        LoseTheNewerCopies(machines);
+        // The Debian package creates the directory on every machine.
+        machines[Survivor].Disk.MakeFolder(Folder);
+        Assert.Contains($"mount or copy it to {Folder} on this machine", machines.Type(Survivor, "recover --dry-run"));
+        Copy(machines[1].Disk, machines[Survivor].Disk, Folder);
+        if (!catchesUp)
+        {
+            string advice = Regex.Match(machines.Type(Survivor, "recover --yes"), "hexad (restore .* --merge)").Groups[1].Value;
+            machines.Type(Survivor, $"{advice} --yes");
+            Assert.Equal("new", machines.Type(Survivor, "cli -e get added"));
+            return;
+        }
+
+        Assert.Contains($"caught up with the backup {Folder}", machines.Type(Survivor, Recover));
+        AssertNewer(machines, Survivor);
+    });
+
+    [Theory]
+    [InlineData("--single-shard", West)]
+    [InlineData("--single-shard", Survivor, Traits = ["stage", "soak"])]
+    [InlineData("--nodes 3", West, Traits = ["stage", "soak"])]
+    public void After_the_loss_of_its_address_status_says_that_a_standby_needs_a_new_copy(string shape, int advised) => Play(machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, shape);
+        WriteOlder(machines);
+        LoseTheNewerCopies(machines);
+        machines.Type(Survivor, Recover);
+        Ambient.Sleep(20_000);
+        string status = machines.Type(advised, "status", exitCode: 1);
+        Assert.DoesNotContain("promote", status);
+        machines.Type(advised, $"{Regex.Match(status, "copy again: hexad (standby west --of east --replace)").Groups[1]} --yes");
+        machines.Type(Survivor, "cli -e set late 1");
+        Ambient.Sleep(20_000);
+        Assert.Equal("1", machines.Type(West, "cli -e get late"));
+        Assert.DoesNotContain("copy again", machines.Type(Survivor, "status", exitCode: 1));
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false, Traits = ["stage", "soak"])]
+    public void Status_does_not_advise_to_delete_the_standby_of_an_unfinished_catch_up(bool hasRecord) => Play(machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        WriteOlder(machines);
+        if (hasRecord) Call(machines, "config set min-replicas-to-write 1");
+        LoseTheNewerCopies(machines);
+        if (hasRecord) machines.Type(Survivor, Recover, exitCode: 1);
+        else KillRecoverBefore(machines, "AMEND");
+        Ambient.Sleep(20_000);
+        foreach (int number in (int[])[Survivor, West]) Assert.DoesNotContain("--replace", machines.Type(number, "status", exitCode: 1));
     });
 
     [Theory, Trait("stage", "soak")]
@@ -373,6 +482,20 @@ public sealed class CatchUpTests
         foreach (string command in commands) machines.Type(1, $"cli -e {command}");
     }
 
+    private static void AddSpareAndKey(SimulatedMachines machines)
+    {
+        machines.Type(Spare, $"join {machines.Type(1, "token")}");
+        machines.Type(1, "cli -e set added new");
+        machines.Type(1, "status --wait 120");
+        Ambient.Sleep(20_000);
+    }
+
+    private static void StopAllCopies(SimulatedMachines machines)
+    {
+        for (int number = 1; number < Spare; number++) machines.Reboot(number);
+        Ambient.Sleep(20_000);
+    }
+
     private static void WriteOlder(SimulatedMachines machines) => Call(machines,
         $"mset {string.Join(" old ", Keys)} old deleted old expired old count 1", "acl setuser former on >former",
         "acl setuser shop on >shop ~* +@all", "ft.create dropped schema name text");
@@ -412,5 +535,12 @@ public sealed class CatchUpTests
         Assert.Equal("3", Ask("--no-auth-warning --user shop --pass shop incr count"));
 
         string Ask(string command) => machines.Type(number, $"cli -e {command}");
+    }
+
+    private static void Copy(Disk from, Disk to, string folder)
+    {
+        to.MakeFolder(folder);
+        foreach (string name in from.List(folder)) to.Place($"{folder}/{name}", from.Peek($"{folder}/{name}"));
+        foreach (string name in from.ListFolders(folder)) Copy(from, to, $"{folder}/{name}");
     }
 }

@@ -84,9 +84,11 @@ public sealed class RecoveryLimitTests
         machines[4].Disk.MakeFolder("/keys");
         machines[4].Disk.Place("/keys/backup.key", Encoding.UTF8.GetBytes(machines.FileOn(1, "secrets/backup.key")!));
         Lose(machines, 1, 2, 3);
-        machines.Type(4, $"create --from-backup {bucket} --key-file /keys/backup.key --node-memory 100mb");
+        string created = machines.Type(4, $"create --from-backup {bucket} --key-file /keys/backup.key --node-memory 100mb");
         machines.Type(5, $"join {machines.Type(4, "token")}");
-        output = machines.Type(6, $"join {machines.Type(4, "token")}");
+        string joined = machines.Type(6, $"join {machines.Type(4, "token")}");
+        // A single shard is rebuilt on its first machine.
+        output = create == Single ? created : joined;
         Assert.All([Refused, "min-replicas-to-write", "Backup: none"], text => Assert.Contains(text, output));
         Assert.Equal("10", machines.Type(4, "cli -e get price"));
         Assert.Contains("min-replicas-to-write", machines.Type(4, "status", exitCode: 1));

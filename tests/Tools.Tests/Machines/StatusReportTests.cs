@@ -135,6 +135,10 @@ public sealed class StatusReportTests
             Report($"123456 maxmemory:{21 << 20}", $"123 used_memory:{usedMegabytes << 20}").Overview());
 
     [Fact]
+    public void The_size_of_the_data_is_unknown_without_a_primary() =>
+        Assert.Contains("Data:     unknown while a primary does not respond", Report("2 gone").Overview());
+
+    [Fact]
     public void It_says_when_the_spares_are_used_up()
     {
         StatusReport report = Report();

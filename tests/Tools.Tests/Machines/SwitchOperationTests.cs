@@ -51,7 +51,10 @@ public sealed class SwitchOperationTests
             else machines[number].PowerFailure();
             paused.AwaitEnd(machines, number + 1, () => Assert.False(IsOpen(machines, standby) && IsOpen(machines, source)));
 
-            if (loss == Loss.Terminal || stage is not ("FOLLOW" or "SEAL")) (source, standby) = (standby, source);
+            // Before the first order, either outcome is right. The checks below are the same for both.
+            bool isFinished = loss == Loss.Terminal
+                || (stage == "region-roles" ? !IsOpen(machines, source) : stage is not ("FOLLOW" or "SEAL"));
+            if (isFinished) (source, standby) = (standby, source);
             // A node that was sealed within five minutes sends writers away until gossip tells it of the promotion.
             Assert.True(Polling.Until(() => IsOpen(machines, source), 2000));
             Assert.Equal($"{++count}", machines.Type(source + 1, "cli incr count"));

@@ -54,7 +54,7 @@ internal sealed class AbsenceFindings(ObservedCluster cluster, CommandText comma
                 $"Machine {first.Host} does not respond: {string.Join(", ", nodes.Select(static node => node.Address))}.",
                 "Its shards have fewer replicas.")
             : hasAddress ? (FindingCode.NodeAbsent, first.Address, $"Node {first.Address} does not respond.",
-                "Its shard has a replica less.")
+                "Its shard has one replica fewer.")
             : (FindingCode.NodeAbsent, first.Id, $"Nobody knows the address of node {first.Id}.",
                 "Another node has answered at its last one, as a node does that has lost its files. That may have taken its place.");
         // While a slot is not served, an absent node may have the only copy of some keys.

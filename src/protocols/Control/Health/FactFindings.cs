@@ -10,7 +10,7 @@ public static class FactFindings
 
     public static IEnumerable<Finding> Of(IReadOnlyList<ObservedNode> nodes, CommandText commands)
     {
-        foreach (ObservedNode node in nodes.Where(static node => node.Info["facts_admits_clients"] == "0"))
+        foreach (ObservedNode node in nodes.Where(static node => !node.AdmitsClients))
         {
             yield return Finding.Fault(FindingCode.AwaitsFacts, node.Address,
                 $"{node.Address} has yet to compare its users with those of the cluster.", "It admits no clients.",

@@ -26,7 +26,7 @@ public static class OptionComparison
 
     /// <summary>Whether the value of an option must not be printed.</summary>
     public static bool IsSecret(string name) => name.Contains("pass", StringComparison.Ordinal)
-        || name.Contains("auth", StringComparison.Ordinal) || name.Contains("secret", StringComparison.Ordinal);
+        || name.EndsWith("auth", StringComparison.Ordinal) || name.Contains("secret", StringComparison.Ordinal);
 
     /// <summary>A finding for each option that differs, unless every node has the default of its server.</summary>
     public static IEnumerable<Finding> Findings(IReadOnlyList<ObservedNode> nodes, CommandText commands)

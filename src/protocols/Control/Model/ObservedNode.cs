@@ -111,6 +111,9 @@ public sealed record ObservedNode
     /// <summary>Whether it refuses commands because of the state of the cluster.</summary>
     public bool IsDown => Info["cluster_state"] == "fail";
 
+    /// <summary>False until a node with shared settings has compared its users with those of the cluster.</summary>
+    public bool AdmitsClients => Info["facts_admits_clients"] != "0";
+
     /// <summary>Whether it receives the stream of its primary; null for a primary.</summary>
     public bool? IsLinkUp => Info["master_link_status"] is { } status ? status == "up" : null;
 

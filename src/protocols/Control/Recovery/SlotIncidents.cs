@@ -16,15 +16,16 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         "If you will restore the keys, stop the clients first: a key that they write anew, such as a counter, is not restored.";
 
     /// <summary>The command that brings back the keys of some slots, and overwrites none.</summary>
-    public static string Restore(CommandText commands, string address, string source, string slots) =>
-        commands.ForMissingKeys(address, source, slots).Text;
+    public static string Restore(CommandText commands, string address, string source, string slots, bool canPause = true) =>
+        commands.ForMissingKeys(address, source, slots, canPause).Text;
 
     /// <summary>The commands that bring back the keys which these slots had before their shard stopped.</summary>
-    public string Restores(string slots)
+    public string Restores(string slots, bool canPause = true)
     {
-        string restore = Restore(commands, cluster.Any, "BACKUP", slots);
+        string restore = Restore(commands, cluster.Any, "BACKUP", slots, canPause);
         if (BackupPosition() is not { } position) return restore;
-        string continuous = commands.IsOnMachine ? commands.ForMachine("restore", "--only-slots", slots, "--merge").Text
+        string continuous = commands.IsOnMachine
+            ? commands.ForMachine("restore", "--only-slots", slots, CommandText.MergeOption(canPause)).Text
             : Restore(commands, cluster.Any, "FOLDER", slots);
         return $"{restore}\nFrom the continuous backup:\n{continuous} {commands.RestoreOption("until")} {KeyLoss.EndOf}{position}";
     }
@@ -100,23 +101,48 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     {
         SlotSet lost = Lost();
         if (lost.Count == 0) return null;
-        string slots = Layout.Text(lost, brackets: false);
         string[] absent = cluster.AbsentOfShard([], lost);
-        List<ObservedNode> heirs = Heirs();
-        if (absent.Length == 0 && !cluster.Nodes.Any(static node => node.IsMember))
+        bool hasMember = cluster.Nodes.Any(static node => node.IsMember);
+        if (absent.Length == 0 && !hasMember) return Unassigned(lost);
+        // Several members are gone, so this is no lone machine that starts anew.
+        bool lacksSpares = commands.UsesVerbs && !hasMember && absent.Length > 1 && cluster.Nodes.Count < ClusterGoal.FewestMachines;
+        Incident incident = Abandoned(lost, absent, isLast, canPause: !lacksSpares);
+        return lacksSpares ? WithTooFewSpares(incident) : incident with { Afterwards = [.. incident.Afterwards, .. Removals(absent)] };
+    }
+
+    // The first way is to start the lost members, and the new cluster is the next best.
+    private static Incident WithTooFewSpares(Incident incident)
+    {
+        const string Rebuild = "hexad create --from-backup BACKUP";
+        const string Steps = "First stop the spares with 'hexad service stop', and then use a new machine or an empty "
+            + "directory. A bucket also needs --key-file. In containers, empty the volumes of the spares too, and use "
+            + "--existing-backup restore --restore-from BACKUP instead. Writes since the backup are lost.";
+        const string Limits = "Only spares are left, too few for a durable shard. With the slots, they serve without "
+            + "durability, and the cluster cannot change its machines.";
+        var rebuild = new WayOut($"Set up a new cluster, as after the loss of all machines: {Rebuild}", Steps);
+        return incident with
         {
-            if (commands.UsesVerbs)
-            {
-                return new Incident(IncidentKind.LostShard, $"Slots {slots} have no owner.",
-                    [new WayOut($"Let the set-up finish: {commands.ForMachine("status", "--wait")}", "No key is deleted.")]);
-            }
+            Ways = [incident.Ways[0], rebuild, .. incident.Ways.Where(static way => way.Orders.Count > 0)],
+            Warnings = [$"{Limits} A new cluster has neither limit.", .. incident.Warnings],
+            WhyNoCatchUp = "Spares alone cannot catch up, since that needs a durable shard. Start the lost machines, promote a standby, "
+                + $"or set up a new cluster: {Rebuild}",
+            Afterwards = [.. incident.Afterwards, $"{Limits} Set up a new one instead: {Rebuild}\n{Steps}"],
+        };
+    }
 
-            string command = lost.Count == Layout.SlotCount ? "create HOST:PORT HOST:PORT HOST:PORT" : $"fix {cluster.Any}";
-            return new Incident(IncidentKind.LostShard, $"Slots {slots} have no owner.",
-                [new WayOut($"Assign them: {commands.Tool(command)}", "No key is deleted.")]);
-        }
+    private Incident Unassigned(SlotSet lost)
+    {
+        string command = lost.Count == Layout.SlotCount ? "create HOST:PORT HOST:PORT HOST:PORT" : $"fix {cluster.Any}";
+        string action = commands.UsesVerbs ? $"Let the set-up finish: {commands.ForMachine("status", "--wait")}"
+            : $"Assign them: {commands.Tool(command)}";
+        return new Incident(IncidentKind.LostShard, $"Slots {Layout.Text(lost, brackets: false)} have no owner.",
+            [new WayOut(action, "No key is deleted.")]);
+    }
 
-        string restore = Restores(slots);
+    private Incident Abandoned(SlotSet lost, string[] absent, bool isLast, bool canPause)
+    {
+        string slots = Layout.Text(lost, brackets: false), restore = Restores(slots, canPause);
+        List<ObservedNode> heirs = Heirs();
         List<WayOut> ways = absent.Length == 0 ? [] : [new WayOut($"Start {cluster.Names(absent)}.", "This keeps what their files have.")];
         ways.Add(heirs.Count == 0
             ? new WayOut("Create a new cluster, and restore a backup into it.", "Writes since the backup are lost.")
@@ -135,19 +161,14 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
                 static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump."),
                 StopClientsFirst],
             Losses = LossesOf(lost),
-            Afterwards =
-            [
-                $"To get the keys back from a backup, or from one RDB file:\n{restore}",
-                .. RestoreOfSetAside(slots),
-                .. Removals(absent),
-            ],
+            Afterwards = [$"To get the keys back from a backup, or from one RDB file:\n{restore}", .. RestoreOfSetAside(slots, canPause)],
         };
     }
 
-    private string[] RestoreOfSetAside(string slots) => !commands.IsOnMachine ? [] :
+    private string[] RestoreOfSetAside(string slots, bool canPause) => !commands.IsOnMachine ? [] :
     [
         "If only the records of its nodes are damaged, the service now sets their data aside, and 'hexad status' names the directories. "
-        + $"Before you discard them, run on such a machine:\n{Restore(commands, cluster.Any, "DIRECTORY", slots)}",
+        + $"Before you discard them, run on such a machine:\n{Restore(commands, cluster.Any, "DIRECTORY", slots, canPause)}",
     ];
 
     private string[] Removals(string[] absent) => absent.Length == 0 ? [] : cluster.Manager is not null || commands.UsesVerbs ?

@@ -217,6 +217,13 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
                 + log.Commands.Tool($"doctor {_poll.Nodes[0].Address}"));
         }
 
+        // The members of a durable shard compare their users with each other. Other primaries can wait for ever.
+        if (_poll.Nodes.FirstOrDefault(static node => node is { Serves: true, IsMember: false, AdmitsClients: false }) is { } closed)
+        {
+            return log.Fail($"{closed.Address} admits no clients until it has compared its users with those of the cluster. Start the "
+                + "other nodes. If they are lost, log in on its Unix socket, and send CLUSTER SETTINGS ADMIT.");
+        }
+
         if (_plan.MayStop) log.Warn("[WARNING] Most voters of a shard do not answer here. If it stops, run this command again.");
         if (_plan.WithStaleRoutes.Count > 0)
             log.Warn($"[WARNING] These nodes still send clients to a former owner: {string.Join(", ", _plan.WithStaleRoutes)}.");

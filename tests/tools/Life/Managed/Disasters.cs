@@ -23,9 +23,13 @@ internal static class Disasters
         Region region = life.Source;
         while (region.Members.Length > ClusterGoal.FewestMachines) MachineChanges.Drain(life, region.Any);
         Prepare(life);
-        Server survivor = region.Members.Except([region.Leader]).First(server => server.Address != region.Backup!.Machine);
+        Server leader = region.Leader;
+        // A machine without any copy cannot go on alone. That is the loss of all copies, which needs a new cluster.
+        (Server survivor, SlotSet uncopied) = region.Members
+            .OrderBy(server => server.Address == region.Backup!.Machine).ThenBy(server => server == leader)
+            .Select(static server => (Server: server, Uncopied: SlotsWithoutCopyOn(server)))
+            .First(static candidate => candidate.Uncopied.Count < Layout.SlotCount);
         Server[] lost = [.. region.Members.Except([survivor])];
-        SlotSet uncopied = SlotsWithoutCopyOn(survivor);
         bool isBehind = region.IsSingleShard;
         long savedMs, copiedMs;
         using (isBehind ? survivor.Isolate() : null)
@@ -74,6 +78,7 @@ internal static class Disasters
             : "the fence does not reach the former source");
         RenewStandby(life);
         if (life.Has(Features.Backup)) life.RequireRefused(standby.Members, RevokedUser, RevokedUser);
+        else foreach (Region region in life.Regions) life.Insist(region.Balancer, "ACL", "DELUSER", RevokedUser);
     }
 
     /// <summary>After the source has begun a new history, readers start anew, and a standby needs a new copy.</summary>

@@ -84,7 +84,11 @@ internal sealed partial class ManagedOperator(ManagedLife life)
         if (life.Episode.HasFaults) Ambient.Sleep(1000);
         for (int pauseMs = 1000; ; pauseMs = Math.Min(pauseMs * 3 / 2, LongestPauseMs))
         {
-            if (Examine(region, followsAdvice: Ambient.NowMs - startMs > AdviceAfterMs) is not [var first, ..]) break;
+            bool followsAdvice = Ambient.NowMs - startMs > AdviceAfterMs;
+            if (Examine(region, followsAdvice) is not [var first, ..]) break;
+            // Such a machine "catches up when it runs". Only the status of its own region says how to start it.
+            if (followsAdvice && first.Code == FindingCode.SecretsUnconfirmed)
+                foreach (Region other in life.Regions.Except([region])) Examine(other, followsAdvice);
             ClusterLife.Require(Ambient.NowMs - startMs < MendMs, Rule.NoDeadEnd, $"status keeps finding {first.Code}: {first.Problem}");
             Ambient.Sleep(pauseMs);
         }

@@ -52,12 +52,17 @@ internal static class Rebuilds
         Require(life, servers[1], join);
         VirtualTool last = life.Operator.Begin(servers[2], join.Split(' '));
         ClusterLife.Eventually(Rule.NoDeadEnd, JoinMs, () => servers[0].Read("founding") == "" ? "the cluster is not formed" : null);
-        last.WaitForExit(life.Dice.Between(1, 8000));
+        bool hasEnded = last.WaitForExit(life.Dice.Between(1, 8000));
         Server[] struck = life.Dice.OneIn(3) ? servers : [life.Dice.Of(servers)];
         life.Tell($"the power fails on {string.Join(' ', struck.AsEnumerable())}; the last join has said: {last.Output}");
         List<IDisposable> outages = [.. struck.Select(static server => server.CutPower())];
         Ambient.Sleep(life.Dice.Between(100, 8000));
         outages.ForEach(static outage => outage.Dispose());
+        // A cluster of "create" is formed before its joins, so the last one may have lost its machine, or that of its token, before it
+        // has stored anything.
+        bool hasFailed = !hasEnded && (struck.Contains(servers[2]) || last.WaitForExit(JoinMs));
+        if (hasFailed && servers[2].Read("machine.conf") is null)
+            ClusterLife.Eventually(Rule.NoDeadEnd, JoinMs, () => life.Operator.Type(servers[2], join).IsOk ? null : "the join fails");
         Array.ForEach(servers, static server => server.Standing = Standing.Member);
         ClusterLife.Eventually(Rule.NoDeadEnd, JoinMs,
             () => Array.TrueForAll(servers, static server => server.TakesClients) ? null : "the cluster from the backup does not serve");

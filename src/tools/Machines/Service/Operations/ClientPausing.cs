@@ -19,7 +19,8 @@ internal static class ClientPausing
         if (!context.IsRecorded)
         {
             throw new MachineException(nodes.WhyUnable()
-                ?? "Applications cannot be paused, because the cluster cannot record this operation. See 'hexad status'.");
+                ?? "Applications cannot be paused, because the cluster cannot record this operation. See 'hexad status'. "
+                + "To restore without a pause, stop the applications, use --keep-conflicts in place of --merge, and decline the pause.");
         }
 
         if (context.Operation.Pause != PauseStage.All)

@@ -27,12 +27,16 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
     private bool? _isAccepted = line.Has(Flag.Name) ? true : null;
     private CatchUpOrder? _passedOver;
 
+    // What keeps a cluster from catching up also keeps it from pausing applications.
+    private string? _obstacle;
+
     private bool IsDryRun => line.Has(ToolCall.DryRun.Name);
 
     public DataSourceObserver NewObserver() => new(line, Access);
 
     /// <summary>Prints what is new in a comparison, and asks at most once. Returns the accepted order, or null.</summary>
-    public CatchUpOrder? Compare(IReadOnlyList<CopyPosition> copies, IReadOnlyList<SourceReach> sources)
+    /// <exception cref="MachineException">A catch-up is wanted, and there is an <paramref name="obstacle"/>.</exception>
+    public CatchUpOrder? Compare(IReadOnlyList<CopyPosition> copies, IReadOnlyList<SourceReach> sources, string? obstacle = null)
     {
         if (copies is [] || sources is []) return null;
         var comparison = new DataComparison(copies, sources, line.Commands);
@@ -40,6 +44,13 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         foreach (string text in comparison.Lines()) ShowOnce(text, _log.Line);
         foreach (string text in comparison.Warnings()) ShowOnce($"*** {text}", _log.Warn);
         if (comparison.OrderFor(kind) is not { } order) return null;
+        if ((_obstacle = obstacle) is not null)
+        {
+            if (_isAccepted == true) throw new MachineException($"{obstacle}\nNothing was changed.");
+            ShowOnce($"*** {obstacle}", _log.Warn);
+            _passedOver = order;
+            return null;
+        }
 
         _isAccepted ??= !IsDryRun && Consent.Asks(line)
             && Consent.Accepts(line, $"Catch up from {order.Newest.Title}, while clients wait?");
@@ -63,8 +74,8 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         if (_isAccepted ?? (pending is not null && Consent.Asks(line) && Consent.Accepts(line, "Finish the interrupted catch-up?")))
             return Submit(pending);
         if (pending is not null) PendingCatchUp.End(line.Machine, NodeSession.AllNodesOf(line.Machine));
-        if ((pending ?? _passedOver) is { } order)
-            _log.Warn($"*** The cluster lacks the newer data in {order.Newest.Title}. {order.LateAdvice(line.Commands)}");
+        if ((pending ?? _passedOver) is not { } order) return 0;
+        _log.Warn($"*** The cluster lacks the newer data in {order.Newest.Title}. {order.LateAdvice(line.Commands, _obstacle is null)}");
         return 0;
     }
 

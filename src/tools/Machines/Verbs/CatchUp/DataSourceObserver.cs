@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
+using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -29,16 +31,24 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
     // A promotion waits this long for a source that is lost.
     private const int StoppedSourceMs = 1500;
 
+    private const string On = " on ";
+
     private readonly List<(DataSource Source, Task<SourceReach> Reach)> _asked = [];
 
     /// <summary>Takes a <see cref="BackupAssignment.Place"/>, and the id of the cluster that has written there.</summary>
     public void AddBackup(string place, string cluster)
     {
-        string here = $" on {line.Machine.Settings.Address}";
-        bool isHere = place.EndsWith(here, StringComparison.Ordinal);
-        var source = new DataSource(SourceKind.Backup, isHere ? place[..^here.Length] : place, cluster);
-        Add(source, () => isHere || source.IsBucket ? new(source, source.ReadBackup(access, line.Commands, static backup => backup.Ends))
-            : throw new MachineException("Only a command on that machine can read it."));
+        var source = new DataSource(SourceKind.Backup, place, cluster);
+        int end = source.IsBucket ? -1 : place.LastIndexOf(On, StringComparison.Ordinal);
+        DataSource local = end < 0 ? source : source with { Name = place[..end] };
+        bool isElsewhere = end >= 0 && place[(end + On.Length)..] != line.Machine.Settings.Address;
+        // The disk may be shared, or have been moved here. But the directory can also be from a time when this machine wrote the backup.
+        bool isReadable = !isElsewhere || MayHaveBackup(local.Name);
+        if (isReadable) Add(local, () => new(local, local.ReadBackup(access, line.Commands, static backup => backup.Ends)));
+        if (!isElsewhere) return;
+        string advice = $"this command there, or mount or copy it to {local.Name} on this machine first, with the same owner.";
+        Add(source, () => throw new MachineException(!isReadable ? $"Run {advice}"
+            : $"Only this machine's directory of that name is compared. Unless it is the same disk or a current copy, run {advice}"));
     }
 
     public void AddRegion(KnownRegion region)
@@ -81,6 +91,19 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
         List<SourceReach> reaches = _asked.ConvertAll(static it => it.Reach.IsCompleted ? Ambient.ResultOf(it.Reach)
             : new SourceReach(it.Source, []) { Fault = $"It has not answered within {TimeoutMs / 1000} seconds." });
         return reaches.FindAll(static it => it is not { Source.Kind: SourceKind.Region, Ends: [], Fault: null });
+    }
+
+    private static bool MayHaveBackup(string folder)
+    {
+        try
+        {
+            return new HistoryFolder(folder).Exists;
+        }
+        catch (IOException)
+        {
+            // Reading the backup fails in the same way, and reports that as the fault of this one source.
+            return true;
+        }
     }
 
     private void Add(DataSource source, Func<SourceReach> ask) => _asked.Add((source, Ambient.Start(() =>

@@ -22,7 +22,7 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
     {
         if (_era is null) AdoptPending(nodes);
         _era ??= nodes.Max(static node => StandbyStatus.EraOf(node.Info["changes_stream"])) ?? 0;
-        Compare(CopiesIn(plan.Incidents, nodes), nodes);
+        Compare(CopiesIn(plan.Incidents, nodes), plan, nodes);
     }
 
     /// <summary>Precedes the orders of a round.</summary>
@@ -31,7 +31,7 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
         if (PendingCatchUp.On(line.Machine) is { } pending && !StillHolds(pending, plan, nodes)) GiveUp(pending, nodes);
         // Lost slots get their orders last, when the era that has their keys has ended.
         _taken = CopiesIn(plan.Incidents, nodes);
-        if (Compare(_taken, nodes) is { } order) PendingCatchUp.Begin(line.Machine, order, EndpointsOf(nodes));
+        if (Compare(_taken, plan, nodes) is { } order) PendingCatchUp.Begin(line.Machine, order, EndpointsOf(nodes));
     }
 
     private static Endpoint[] EndpointsOf(IEnumerable<ObservedNode> nodes) =>
@@ -67,9 +67,10 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
     }
 
     // A standby gets what it lacks from its source.
-    private CatchUpOrder? Compare(List<CopyPosition> copies, IReadOnlyList<ObservedNode> nodes) =>
+    private CatchUpOrder? Compare(List<CopyPosition> copies, RecoveryPlan plan, IReadOnlyList<ObservedNode> nodes) =>
         copies is [] || nodes.Any(static node => node.Info["facts_role"] is not (null or "none" or "promoted")) ? null
-        : offer.Compare(copies, _sources ??= ObserveSources(nodes));
+        : offer.Compare(copies, _sources ??= ObserveSources(nodes),
+            plan.Incidents.Select(static incident => incident.WhyNoCatchUp).OfType<string>().FirstOrDefault());
 
     private List<SourceReach> ObserveSources(IReadOnlyList<ObservedNode> nodes)
     {

@@ -45,6 +45,23 @@ internal sealed class RegionObservation
     public List<Finding> FindingsBeside(StatusReport report) =>
         [.. Findings(report.Commands, report.IsStandby).Where(found => report.Findings.All(other => other.Code != found.Code))];
 
+    /// <summary>A standby learns that its source was recovered only if the one address that it has of it still answers.</summary>
+    public Finding Explain(Finding found, CommandText commands)
+    {
+        if (found.Code != FindingCode.StandbyBehind) return found;
+        List<KnownRegion> standbys = TakesWrites(Own) ? StandbysOf(Own)
+            : [.. ViewsOf(Own).Take(1).Select(view => Own with { Reader = view.Profile.Reader })];
+        if (standbys.Find(FollowsEndedStream) is not { } standby) return found;
+        KnownRegion source = SourceOf(standby)!;
+        AdvisedCommand copy = commands.ForMachine(MachineVerbs.Standby, LabelOf(standby), MachineVerbs.Of, LabelOf(source), "--replace");
+        return found with
+        {
+            Problem = $"The standby {standby.Name} cannot follow {source.Name}, whose history was broken by a recovery or a restore.",
+            Remedy = "It may have the only copy of some writes, so save its data first, with 'hexad export FILE.rdb' there. Then delete "
+                + "its keys and copy again: " + copy.If(Precondition.DataUnneeded, standby.Name),
+        };
+    }
+
     /// <summary>Null if the cluster knows no other region.</summary>
     public static RegionObservation? IfAny(MachineDirectory machine, NodeSession node) =>
         KnownRegion.AllIn(node.Facts).Count == 0 ? null : new RegionObservation(machine, node);
@@ -83,8 +100,8 @@ internal sealed class RegionObservation
 
         Dictionary<Endpoint, Reply[]> AskWith(string action, params string[][] more) => QuickCalls.Ask(machine, nodes, TimeoutMs,
         [
-            ["CLUSTER", "FACTS", action, KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"], ["CLUSTER", "NODES"],
-            .. more,
+            ["CLUSTER", "FACTS", action, KnownRegion.AllEntries], ["INFO", "facts", "memory", "standby"],
+            ["CLUSTER", "INFO"], ["CLUSTER", "NODES"], .. more,
         ]);
     }
 
@@ -115,6 +132,22 @@ internal sealed class RegionObservation
          where reader.Id == standby.Reader
          orderby reader.IdleMs
          select source).FirstOrDefault();
+
+    // A recovery keeps the identity of the data and the readers, and begins a later stream. Any doubt counts against a deletion.
+    private bool FollowsEndedStream(KnownRegion standby)
+    {
+        if (SourceOf(standby) is not { } source || Witnesses(source).FirstOrDefault(IsAtRest)?.Info is not { } present) return false;
+        string? stream = RegisteredReader.AllOf(present).FirstOrDefault(reader => reader.Id == standby.Reader)?.Stream;
+        return StandbyStatus.EraOf(stream) < StandbyStatus.EraOf(present["facts_stream"]) && Answers(standby)
+            && Witnesses(standby).All(view => view.Info["standby_state"] == "following" && view.Info["standby_source_stream"] == stream
+                && view.Info["standby_source_identity"] == present["facts_identity"]);
+
+        // An unfinished catch-up may still need the standby's keys.
+        static bool IsAtRest(RegionView view) => view.Info["cluster_state"] == "ok" && view.Info[OperationStatus.PauseField] != "1"
+            && view.Operations?.TrueForAll(static it => it.HasEnded || it.Kind is OperationKind.Join or OperationKind.Drain) == true;
+    }
+
+    private string LabelOf(KnownRegion region) => All.Count(other => other.Name == region.Name) == 1 ? region.Name : region.Id;
 
     private string? RefusingRole(KnownRegion region) =>
         Witnesses(region).Select(static view => view.Role).FirstOrDefault(static role => role is not ("none" or "promoted"));

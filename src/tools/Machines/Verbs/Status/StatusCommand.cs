@@ -86,6 +86,7 @@ internal static class StatusCommand
             List<Finding> ofRegions = regions?.FindingsBeside(report) ?? [];
             Finding[] ofSecrets = [.. UnconfirmedSecrets.OfCluster(machine, node, report, commands), .. OpenRotations(commands, machine)];
             IEnumerable<Finding> ofCluster = report.Problems().Select(found => StandbyUserFindings.InTermsOfRegions(found, node));
+            if (regions is not null) ofCluster = ofCluster.Select(found => regions.Explain(found, commands));
             if (report.Backup is null && Origin.Of(machine) is { } origin) ofCluster = ofCluster.Select(it => origin.Explain(it, commands));
             ofCluster = ofCluster.Concat(SavedSecrets.Findings(machine, report.Backup, commands));
             ofCluster = ofCluster.Select(size.WithNextStep).Concat(size.All());
@@ -171,6 +172,7 @@ internal static class StatusCommand
             OwnAddress = machine.Settings.Address,
             FailedCheckEntry = node.Known(FailedCheck.Entry),
             IsStrict = line.Has("--strict"),
+            AcceptsRollout = line.Has("--wait"),
         };
     }
 

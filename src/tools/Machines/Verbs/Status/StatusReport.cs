@@ -26,6 +26,9 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// <summary>Whether weaker or differing options, a slow member and the lack of a backup are risks.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>Whether the caller waits for the next restart, and so accepts options that only further restarts make equal.</summary>
+    public bool AcceptsRollout { get; init; }
+
     /// <summary>Has the names of containers.</summary>
     public Roster Roster { get; init; } = new([]);
 
@@ -57,6 +60,10 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     // The cluster's own backup stays registered for a while after it is switched off.
     private bool HasSeparateBackup => Readers.Except(Backup?.ReplacedIn(Readers) ?? []).Any(static reader => reader.IsBackup);
 
+    private string DataText => Primaries.Any(primary => Cluster.Find(primary.Id) is null) ? "unknown while a primary does not respond"
+        : SizeText.Of(State.DataBytes) + (State.IsFull ? ", which fills the cluster"
+            : State.CapacityBytes > 0 ? $" of the {SizeText.Of(State.CapacityBytes)} that fit" : ", without a limit");
+
     private string ManagerText => State.Status.Phase == ManagerPhase.Idle && (HasStoppedShard || Primaries.Any(LacksCopies))
         ? "its last report is out of date" : State.Status.Text;
 
@@ -85,16 +92,15 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         .. Table([["MACHINE", "STATE", "PRIMARIES", "REPLICAS", "SPARES", "VERSION", HasContainers ? "CONTAINER" : ""],
             .. State.Goal.Machines.Select(RowOf)]), "",
         .. Table([ShardRow("PRIMARY", "REPLICAS", "SLOTS", "KEYS", "MEMORY"), .. Primaries.Select(RowOf)]), "",
-        $"Data:     {SizeText.Of(State.DataBytes)}"
-            + (State.IsFull ? ", which fills the cluster"
-                : State.CapacityBytes > 0 ? $" of the {SizeText.Of(State.CapacityBytes)} that fit" : ", without a limit"),
+        $"Data:     {DataText}",
         .. StandbyStatus.Of(Cluster) is { IsWritable: false } role
             ? [$"Writes:   refused ({$"{role.State}".ToLowerInvariant()}{(role.IsStandby ? $", standby of {role.Source}" : "")})"]
             : (string[])[],
         .. CommitFindings.GuaranteeOf(Cluster) is { } guarantee ? [$"Commits:  {guarantee}"] : (string[])[],
         .. StandbyLag(),
         .. DivisionStatus.Lines(State),
-        .. RestartOrder() is [_, _, ..] order ? [$"Restarts: one at a time, best in the order {string.Join(", ", order)}"] : (string[])[],
+        .. !HasStoppedShard && RestartOrder() is [_, _, ..] order
+            ? [$"Restarts: one at a time, best in the order {string.Join(", ", order)}"] : (string[])[],
         $"Backup:   {BackupText()}",
         $"Manager:  {ManagerText}",
     ];
@@ -159,7 +165,14 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         IsStrict && found.Code is FindingCode.WeakSetting or FindingCode.NoBackup or FindingCode.SlowMember or FindingCode.OptionDiffers
             ? found with { Severity = Severity.Risk } : found;
 
-    private Finding ProblemOf(Finding found) => found with { Severity = SeverityOf(found), Remedy = "To fix it: " + found.Remedy };
+    private Finding ProblemOf(Finding found) => found with
+    {
+        Severity = SeverityOf(found),
+        Remedy = found.Code == FindingCode.OptionDiffers && IsChangedByRestarts(found.Subject)
+            ? "To fix it: Give it the same value in common.conf of all machines, and in any node.conf that has it. "
+                + "Restart them one at a time."
+            : "To fix it: " + found.Remedy,
+    };
 
     private Severity SeverityOf(Finding found) => found.Code switch
     {
@@ -170,7 +183,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         FindingCode.ManagerWorks or FindingCode.ManagerWaits or FindingCode.ManagerPaused => Severity.Risk,
         // That is usual with key groups. A shard that fills up has a finding of its own.
         FindingCode.UnevenKeys => Severity.Note,
-        FindingCode.OptionDiffers when IsChangedByRestarts(found.Subject) => Severity.Note,
+        FindingCode.OptionDiffers when AcceptsRollout && IsChangedByRestarts(found.Subject) => Severity.Note,
         _ => found.Severity,
     };
 
