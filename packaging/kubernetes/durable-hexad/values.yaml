@@ -47,6 +47,7 @@ backup:
   # If all volumes are empty and the bucket has a backup, the pods wait for "restore" or "ignore" here.
   existing: ""
   # With "restore": which of several backups below the address, and the point in time. The first pod's log lists them if there is a choice.
+  # Clear all three after the restore, or the next loss of all volumes restores the same old data.
   restoreFrom: ""
   restoreUntil: ""
 

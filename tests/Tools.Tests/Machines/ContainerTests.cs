@@ -1,6 +1,9 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
+using Hexad.Backup;
 using Hexad.Client;
 using Hexad.Life;
 using Xunit;
@@ -13,6 +16,7 @@ namespace Hexad.Tools.Tests;
 public sealed class ContainerTests
 {
     private const string Bucket = "s3://backups/shop";
+    private const string Folder = "/history", Index = $"{Folder}/history.txt";
 
     [Fact]
     public void Three_admit_clients_only_together_and_no_log_has_a_secret() => Play(3, static pods =>
@@ -130,12 +134,7 @@ public sealed class ContainerTests
     [Fact]
     public void A_new_cluster_waits_for_a_choice_if_its_bucket_has_a_backup() => Play(1, static pods =>
     {
-        GiveBucket(pods);
-        pods.StartAll();
-        pods.Type(0, "cli -e set key 1");
-        AwaitStatus(pods);
-        Ambient.Sleep(20_000);
-        pods.LoseVolume(0);
+        BackUpAKeyAndLoseTheVolume(pods);
         pods.Start(0);
         pods.AwaitLog(0, "--existing-backup restore");
         pods.Stop(0);
@@ -158,6 +157,135 @@ public sealed class ContainerTests
         Ambient.Sleep(1000);
         pods.StartAll();
         Assert.Equal("2", pods.Type(0, "cli get key"));
+        Assert.Contains("still has --restore-from", AwaitStatus(pods));
+
+        pods.Stop(0);
+        List<string> options = pods.Deployment.Options;
+        options.RemoveRange(options.IndexOf("--existing-backup"), count: 6);
+        pods.StartAll();
+        Assert.DoesNotContain("still has", AwaitStatus(pods));
+        Assert.Equal("2", pods.Type(0, "cli get key"));
+    });
+
+    [Fact]
+    public void A_cluster_that_begins_without_data_says_so_and_names_an_option_that_would_do_it_again() => Play(1, static pods =>
+    {
+        GiveBucket(pods);
+        List<string> options = pods.Deployment.Options;
+        options.AddRange(["--existing-backup", "restore"]);
+        pods.StartAll();
+        pods.AwaitLog(0, "no backup to restore");
+        pods.Type(0, "cli -e set key 1");
+        pods.Stop(0);
+        options[^1] = "ignore";
+        pods.StartAll();
+        Assert.Contains("still has --existing-backup ignore", AwaitStatus(pods));
+        pods.Stop(0);
+        options.RemoveRange(options.Count - 2, count: 2);
+        pods.StartAll();
+        Assert.DoesNotContain("still has", AwaitStatus(pods));
+        Assert.Equal("1", pods.Type(0, "cli get key"));
+    });
+
+    [Theory]
+    [InlineData("--existing-backup restore")]
+    [InlineData("--restore-until 1")]
+    public void A_standby_that_is_told_to_restore_waits_for_a_choice(string option) => Play(1, pods =>
+    {
+        pods.Deployment.Options.AddRange([.. option.Split(' '), "--standby-of", "/run/secrets/standby-token"]);
+        pods.Start(0);
+        pods.AwaitLog(0, $"either {option.Split(' ')[0]} or --standby-of");
+    });
+
+    [Fact]
+    public void A_promoted_standby_that_loses_all_volumes_offers_its_backup() => Play(1, static pods =>
+    {
+        BackUpAKeyAndLoseTheVolume(pods);
+        List<string> options = pods.Deployment.Options;
+        options.AddRange(["--standby-of", "token-of-a-lost-region"]);
+        pods.Start(0);
+        pods.AwaitLog(0, "--existing-backup restore, and without --standby-of");
+        pods.Stop(0);
+        (options[^2], options[^1]) = ("--existing-backup", "restore");
+        pods.StartAll();
+        Assert.Equal("1", pods.Type(0, "cli get key"));
+    });
+
+    [Theory]
+    [InlineData("--standby-of no-token", "not a whole token")]
+    [InlineData("--existing-backup restore", "no backup to restore")]
+    public void A_backup_directory_with_only_an_id_has_no_backup(string option, string expected) => Play(1, pods =>
+    {
+        pods[0].Disk.MakeFolder(Folder);
+        pods[0].Disk.Place(Index, Encoding.UTF8.GetBytes($"{new HistoryIndex([]) { Id = "0123456789abcdef" }}"));
+        pods.Deployment.Options.AddRange(["--backup", Folder, .. option.Split(' ')]);
+        pods.Start(0);
+        pods.AwaitLog(0, expected);
+    });
+
+    [Fact]
+    public void A_snapshot_alone_is_not_passed_over() => Play(1, static pods =>
+    {
+        pods[0].Disk.MakeFolder($"{Folder}/snapshot-00000001");
+        pods[0].Disk.Place($"{Folder}/snapshot-00000001/nodes.json", "[]"u8.ToArray());
+        pods.Deployment.Options.AddRange(["--backup", Folder]);
+        pods.Start(0);
+        pods.AwaitLog(0, $"{Folder} has a backup");
+    });
+
+    [Theory]
+    [InlineData("--standby-of no-token", 0)]
+    [InlineData("--standby-of no-token", 20)]
+    [InlineData("--zone a", 0)]
+    public void A_backup_directory_that_has_lost_its_files_is_not_passed_over(string option, int cutBytes) => Play(1, pods =>
+    {
+        pods.Deployment.Options.AddRange(["--backup", Folder]);
+        pods.StartAll();
+        Ambient.Sleep(20_000);
+        byte[] index = pods[0].Disk.Peek(Index)!;
+        pods.LoseVolume(0);
+        pods[0].Disk.MakeFolder(Folder);
+        pods[0].Disk.Place(Index, index.AsSpan(..^cutBytes));
+        pods.Deployment.Options.AddRange(option.Split(' '));
+        pods.Start(0);
+        pods.AwaitLog(0, $"{Folder} has a backup");
+    });
+
+    [Fact]
+    public void The_advice_for_a_spare_that_outlives_all_copies_restores_a_backup_that_no_option_names() => Play(3, static pods =>
+    {
+        GiveBucket(pods);
+        pods.StartAll();
+        pods.Type(0, "cli -e set key 1");
+        AwaitStatus(pods);
+        List<string> options = pods.Deployment.Options;
+        options.RemoveRange(options.Count - 2, count: 2);
+        pods.Deployment.Size = 4;
+        pods.StartAll();
+        Ambient.Sleep(20_000);
+        for (int ordinal = 0; ordinal < 3; ordinal++) pods.LoseVolume(ordinal);
+        Ambient.Sleep(20_000);
+        string advice = Regex.Match(pods.Type(3, "recover --dry-run"), @"use\s+(--existing-backup[^.]*?)\s+instead").Groups[1].Value;
+        pods.LoseVolume(3);
+        options.AddRange(Regex.Split(advice.Replace("BACKUP", Bucket), @"\s+"));
+        pods.StartAll();
+        Assert.Equal("1", pods.Type(0, "cli get key"));
+    });
+
+    [Theory]
+    [InlineData("--backup s3://backups/new")]
+    [InlineData("--backup off")]
+    [InlineData("--existing-backup ignore")]
+    public void A_backup_that_is_named_for_a_restore_is_never_passed_over(string otherOption) => Play(1, pods =>
+    {
+        BackUpAKeyAndLoseTheVolume(pods);
+        pods.Deployment.Options.AddRange([.. otherOption.Split(' '), "--restore-from", Bucket]);
+        pods.Start(0);
+        pods.AwaitLog(0, "--existing-backup restore");
+        pods.Stop(0);
+        pods.Deployment.Options.AddRange(["--existing-backup", "restore"]);
+        pods.StartAll();
+        Assert.Equal("1", pods.Type(0, "cli get key"));
     });
 
     [Fact]
@@ -375,6 +503,16 @@ public sealed class ContainerTests
         SimulatedMachines.AssertExit(exitCode, pods.Deployment.StartHook(options));
 
     private static string AwaitStatus(SimulatedContainers pods) => pods.Type(0, "status --wait");
+
+    private static void BackUpAKeyAndLoseTheVolume(SimulatedContainers pods)
+    {
+        GiveBucket(pods);
+        pods.StartAll();
+        pods.Type(0, "cli -e set key 1");
+        AwaitStatus(pods);
+        Ambient.Sleep(20_000);
+        pods.LoseVolume(0);
+    }
 
     private static void GiveBucket(SimulatedContainers pods)
     {

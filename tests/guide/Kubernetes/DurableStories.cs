@@ -25,6 +25,8 @@ public sealed class DurableStories
         (Story story, Tenant tenant) = (release.Story, release.Tenant);
         release.Change("install");
         RunJobs(release);
+        const string Pings = "hexad cli -h hexad --no-auth-warning -a $(cat /etc/hexad/secrets/password) ping";
+        Assert.All(All, pod => Assert.Equal("PONG\n", release.Type(pod, $"for i in 1 2 3 4 5 6; do {Pings}; done | uniq")));
         Assert.Equal(3, All.Select(pod => release.Type(pod, "hexad cli -p 6380 config get availability-zone")).Distinct().Count());
         release.Change("update to more memory", "memory=2Gi");
         Assert.Contains($"{1536L << 20}", release.Type(1, "hexad cli config get maxmemory"));

@@ -9,6 +9,7 @@ namespace Hexad.Guide.Kubernetes;
 /// <summary>
 /// What a container runtime gives to pods: a network namespace on a bridge, an address, and the files of the image, of which only the
 /// volumes can be written. Packets to a pod that has ended get no answer. The control plane and the clients are at the hub.
+/// It forwards a pod's packets for a Service, also back to the same pod.
 /// </summary>
 internal sealed class PodNetwork
 {
@@ -35,6 +36,7 @@ internal sealed class PodNetwork
             ip address add {Subnet(1)} dev hub
             ip link set hub up
             ip route add {Services} dev hub
+            echo 1 >/proc/sys/net/ipv4/ip_forward
             ip netns add first
             """, Resolver("127.0.0.1", "clients"));
     }
@@ -75,6 +77,7 @@ internal sealed class PodNetwork
             netns add pod{sandbox}
             link add name pod{sandbox} type veth peer name eth0 address 02:00:00:01:{sandbox / 256:x2}:{sandbox % 256:x2} netns pod{sandbox}
             link set pod{sandbox} master hub up
+            link set pod{sandbox} type bridge_slave hairpin on
             END
             nsenter --net=/run/netns/pod{sandbox} ip -batch - <<END
             link set lo up

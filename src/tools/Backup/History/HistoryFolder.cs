@@ -33,6 +33,10 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     /// <summary>Whether this is such a directory, whole or not. Others may have a history.txt or a snapshot-20260301, too.</summary>
     public bool Exists => Parts.Any() || BeginsAsIndex();
 
+    /// <summary>Whether it has data, or may have lost some. The folder of a standby that was never promoted has only an id.</summary>
+    public bool HasHistory => Parts.Any() || Named.Any(part => Storage.Has(new BackupFolder(part.Path, Storage).Manifest))
+        || (BeginsAsIndex() && MayNameSpans());
+
     /// <summary>Whether it has no name that a writer would replace or delete.</summary>
     public bool IsUnused => !Storage.Has(IndexFile) && !Named.Any();
 
@@ -263,6 +267,19 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     }
 
     private long LengthOf(string file, long presumedBytes) => Spool?.IsPresumedInBucket(file) == true ? presumedBytes : LengthOf(file);
+
+    private bool MayNameSpans()
+    {
+        try
+        {
+            return ReadIndex().Spans.Count > 0;
+        }
+        catch (Exception e) when (IsFault(e))
+        {
+            // A restore names the reason.
+            return true;
+        }
+    }
 
     private bool BeginsAsIndex()
     {

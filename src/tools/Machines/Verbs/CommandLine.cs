@@ -50,6 +50,13 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
 
     public ProgramHelp Help => new(Name, Argument, Summary, AllFlags, Example) { Choices = Choices };
 
+    /// <summary>Runs this verb as a step of another, for the same machine, and throws if it fails.</summary>
+    public void RunWithin(CommandLine line, params string[] arguments)
+    {
+        if (Body(new CommandLine(this, [.. arguments, $"--dir={line.Directory.Root}"], line.Console)) != 0)
+            throw new MachineException($"'hexad {Name}' has failed.");
+    }
+
     public int Run(string[] arguments, ToolConsole console) => VerbRun.Run(this, arguments, console);
 }
 

@@ -84,6 +84,8 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
     public List<NodeView> Views() => NodeView.TryParse(Call("CLUSTER", "NODES").Text, out List<NodeView> views)
         ? views : throw new MachineException($"{Node} has sent an invalid list of nodes.");
 
+    public bool HasUser(string name) => Call("ACL", "USERS").Elements.Any(user => user.Text == name);
+
     public bool IsStandby() => StandbyGuard.IsStandby(KnownInfo("standby", "facts"));
 
     public RegisteredReader[] Readers() => [.. RegisteredReader.AllOf(new InfoFields(Call("INFO", "facts").Text))];

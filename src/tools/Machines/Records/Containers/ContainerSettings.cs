@@ -19,6 +19,12 @@ internal sealed record ContainerSettings(string Name, string PeerSource, string 
     /// <summary>The options that describe the whole cluster, as arguments of <c>hexad apply</c>.</summary>
     public string[] ClusterArguments { get; init; } = [];
 
+    /// <summary>The options that choose a backup and a time for a new cluster.</summary>
+    public string[] RestoreArguments { get; init; } = [];
+
+    /// <summary>What a new cluster does with a backup that it finds; empty if it waits for a choice.</summary>
+    public string ExistingBackup { get; init; } = "";
+
     /// <summary>The names of all containers, this one included. A mounted file may change at any time.</summary>
     public string[] Peers => PeerList.Read(PeerSource);
 
@@ -36,6 +42,8 @@ internal sealed record ContainerSettings(string Name, string PeerSource, string 
             RunsOn = Value("runs-on"),
             Bind = Value("bind"),
             ClusterArguments = [.. lines["argument"]],
+            RestoreArguments = [.. lines["restore"]],
+            ExistingBackup = Value("existing-backup"),
         };
     }
 
@@ -44,7 +52,9 @@ internal sealed record ContainerSettings(string Name, string PeerSource, string 
         (string Name, string Value)[] lines =
         [
             ("name", Name), ("peers", PeerSource), ("secrets", SecretsFolder), ("runs-on", RunsOn), ("bind", Bind),
+            ("existing-backup", ExistingBackup),
             .. ClusterArguments.Select(static argument => ("argument", argument)),
+            .. RestoreArguments.Select(static argument => ("restore", argument)),
         ];
         GeneratedFile.Write(new ContainerFolder(machine).SettingsFile,
             string.Concat(lines.Select(static line => $"{line.Name} {Uri.EscapeDataString(line.Value)}\n")));

@@ -55,6 +55,10 @@ internal sealed record MachineFacts(ClusterGoal Goal, Roster Roster, string? Bac
         return new MachineFacts(Goal with { Machines = [.. listed] }, roster, backup);
     }
 
+    /// <summary>The machines of the goal for those members of the roster that match.</summary>
+    public IEnumerable<ManagedMachine> MachinesOf(Func<KnownMachine, bool> matches) =>
+        Roster.Members.Where(matches).Select(member => Goal.Find(member.Address)).OfType<ManagedMachine>();
+
     public bool IsSameAs(MachineFacts other) => Roster.Encode() == other.Roster.Encode() && Goal.Encode() == other.Goal.Encode();
 
     /// <summary>Replaces the entries that were read; false if another change has come first.</summary>

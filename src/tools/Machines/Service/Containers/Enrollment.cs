@@ -44,11 +44,7 @@ internal sealed class Enrollment(MachineDirectory machine, Membership membership
         using var node = new NodeSession(machine, machine.Nodes);
         Dictionary<string, string> entries = ReadCommitted(node);
         MachineFacts facts = MachineFacts.Of(entries) ?? throw new MachineException("The cluster is not managed. See 'hexad status'.");
-        ManagedMachine[] predecessors =
-        [
-            .. facts.Roster.Members.Where(member => member.Name == name).Select(member => facts.Goal.Find(member.Address))
-                .OfType<ManagedMachine>(),
-        ];
+        ManagedMachine[] predecessors = [.. facts.MachinesOf(member => member.Name == name)];
         if (!Array.Exists(predecessors, static it => it.Stays) && IdleNames.In(entries.GetValueOrDefault(IdleNames.Entry)).Contains(name))
             throw new MachineException($"{name} was drained, and stays idle. To let it join again, run 'hexad apply' on a member.");
         if (predecessors is []) RequireListed(name);

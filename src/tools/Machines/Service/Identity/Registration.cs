@@ -58,7 +58,7 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
     }
 
     private static ClusterGoal WithLost(MachineFacts facts, Func<KnownMachine, bool> isLost) =>
-        facts.Roster.Members.Where(isLost).Select(member => facts.Goal.Find(member.Address)).OfType<ManagedMachine>()
+        facts.MachinesOf(isLost)
             .Aggregate(facts.Goal, static (goal, predecessor) => goal.With(predecessor with { State = MachineState.Lost }));
 
     private void Maintain(DutyContext context)

@@ -43,7 +43,7 @@ internal static class UserCommand
     /// <summary>Creates a user with this password. One that exists keeps its rights, and for now its other passwords.</summary>
     public static void Provide(CommandLine line, NodeSession node, string name, UserRole role, string password)
     {
-        bool exists = node.Call("ACL", "USERS").Elements.Any(user => user.Text == name);
+        bool exists = node.HasUser(name);
         if (role.ReadsOptions) RequireHiddenSecrets(node);
         node.Call(["ACL", "SETUSER", name, .. exists ? [] : role.Rules.Prepend("on"), $"#{UserPasswords.HashOf(password)}"]);
         AuditLog.Write(line.Machine, exists ? $"added a password to the user {name}" : $"added the user {name}");
@@ -73,7 +73,7 @@ internal static class UserCommand
         node.RequireCluster();
         if (InfoText.Number(node.Call("INFO", "facts").Text, "facts_shared_settings") != 1)
             throw new MachineException($"Shared settings are off, so only one node would get the user. See '{line.Typed("status")}'.");
-        bool exists = node.Call("ACL", "USERS").Elements.Any(user => user.Text == name);
+        bool exists = node.HasUser(name);
         if (!isNew && !exists) throw new MachineException($"There is no user {name}. To create it: {line.Typed("add-user NAME")}");
         if (isNew && exists)
         {

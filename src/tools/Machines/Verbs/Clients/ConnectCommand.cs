@@ -75,6 +75,7 @@ internal sealed class ConnectCommand(CommandLine line)
         if (target.User == "default" && kind is not { Route: Route.Balancer }) Remark(UserCommand.Advice(line));
         if (kind is null) PrintOverview(Shown(target));
         else PrintSettings(kind, target);
+        if (kind is { Route: not Route.Balancer } && HintAtService(target) is { } hint) Remark(hint);
         line.Report.Results.Add(target.View.ToResult());
         line.Report.Add("login", ("user", target.User), ("ca_file", Machine.TrustFile),
             ("password", kind is { Route: Route.Balancer } ? null : target.Password));
@@ -97,7 +98,7 @@ internal sealed class ConnectCommand(CommandLine line)
                 + $"--show-password out, or make a new one with '{line.Typed("rotate password")}'.");
         }
 
-        if (user != "default" && !node.Call("ACL", "USERS").Elements.Any(known => known.Text == user))
+        if (user != "default" && !node.HasUser(user))
             throw new MachineException($"The cluster has no user '{user}'. Create it first: {line.Typed("add-user NAME")}");
         string? balancer = line.Value("--balancer");
         if (balancer?.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or ':') == false)
@@ -120,6 +121,10 @@ internal sealed class ConnectCommand(CommandLine line)
             : throw new MachineException($"This cluster knows no other region. See '{line.Typed("regions")}'.");
     }
 
+    private string? HintAtService(ClientTarget target) =>
+        ContainerSettings.Of(Machine) is { } container && ClientAccess.HostOf(Machine) is var host && host != container.Name
+            ? $"Behind a Service or another load balancer, one address is enough: {host}:{target.Ports.PreferredPort}" : null;
+
     private void PrintOverview(ClientTarget target)
     {
         line.Print($"""
@@ -131,8 +136,7 @@ internal sealed class ConnectCommand(CommandLine line)
             '{line.Typed("connect CLIENT")}' prints settings that survive the loss of a machine, for:
               {Names}
             """);
-        if (ContainerSettings.Of(Machine) is { } container && ClientAccess.HostOf(Machine) is var host && host != container.Name)
-            line.Print($"Behind a Service or another load balancer, one address is enough: {host}:{target.Ports.PreferredPort}");
+        if (HintAtService(target) is { } hint) line.Print(hint);
         if (CertificateCommand.NoticeForClients(Machine) is { } notice) line.Print(notice);
         foreach (string warning in StrayPorts.Warnings(line, target.View)) line.Warn(warning);
         if (!target.Ports.HasSentinel) line.Print($"The libraries need the sentinel port. To open it: {FailoverCommand}");

@@ -62,7 +62,7 @@ internal static class ApplyCommand
         ContainerSettings container = ContainerSettings.Of(line.Machine) ?? throw NoContainer();
         bool IsGiven(string argument) => line.Has(argument.Split('=')[0]);
         bool hasOtherPeers = line.IsTyped(ContainerOptions.Peers.Name);
-        ClusterSettings.Run(line, WithoutVariables,
+        WithoutVariables.RunWithin(line,
         [
             $"{ContainerOptions.Peers.Name}={ContainerOptions.SourceOfPeers(line) ?? container.PeerSource}",
             // Its own list may be from before the cluster has grown. Another list is given to shrink, and not for its other options.
@@ -143,13 +143,13 @@ internal static class ApplyCommand
     private static string? WhyNeeded(string name, MachineFacts facts, MachineDirectory machine, NodeSession node)
     {
         ObservedCluster cluster = ClusterObserver.StateAt(node, machine, CommandText.Verbs).Cluster;
-        return facts.Roster.Members.Where(member => member.Name == name).Select(member => facts.Goal.Find(member.Address))
-            .OfType<ManagedMachine>().Where(listed => cluster.Nodes.Any(it => listed.Addresses.Contains(it.Address)))
+        return facts.MachinesOf(member => member.Name == name)
+            .Where(listed => cluster.Nodes.Any(it => listed.Addresses.Contains(it.Address)))
             .Select(listed => new DepartureCheck(cluster, listed).WhyNeeded()).FirstOrDefault(static reason => reason is not null);
     }
 
     private static void Drain(CommandLine line, KnownMachine member, string option) =>
-        ClusterSettings.Run(line, DrainCommand.Command, member.Address, option);
+        DrainCommand.Command.RunWithin(line, member.Address, option);
 
     private static int AskMember(CommandLine line)
     {

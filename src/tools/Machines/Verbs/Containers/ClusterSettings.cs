@@ -53,7 +53,12 @@ internal sealed class ClusterSettings
     public void RequireSecrets(MountedSecrets secrets)
     {
         foreach ((string name, _) in _users) PasswordOf(name, secrets);
-        if (!HasBucket) return;
+        if (HasBucket) UseBucketSecrets(secrets);
+    }
+
+    /// <summary>The part of <see cref="RequireSecrets"/> for a bucket.</summary>
+    public void UseBucketSecrets(MountedSecrets secrets)
+    {
         // A key that only the volumes have would be lost with them.
         secrets.Require(MountedSecrets.BackupKeyFile, "A backup in a bucket");
         KeyRing.Read(secrets.PathOf(MountedSecrets.BackupKeyFile));
@@ -72,7 +77,7 @@ internal sealed class ClusterSettings
         if (_nodeBytes is { } bytes && bytes != presentBytes)
         {
             yield return new Difference($"maxmemory is {SizeText.Of(presentBytes)}, and not {SizeText.Of(bytes)}",
-                line => Run(line, ScaleVerb.Command, $"{NodeMemory.Name}={bytes}", Consent.Yes.Name))
+                line => ScaleVerb.Command.RunWithin(line, $"{NodeMemory.Name}={bytes}", Consent.Yes.Name))
             {
                 PrecedesUpdate = bytes < presentBytes,
             };
@@ -85,13 +90,13 @@ internal sealed class ClusterSettings
         if (_plainPort is not null && ClientView.Read(machine, node).Ports.HasPlain != (_plainPort == "on"))
         {
             yield return new Difference($"the port without TLS is not {_plainPort}",
-                line => Run(line, ClientsCommand.Command, $"--{ClientPorts.Plain}={_plainPort}"));
+                line => ClientsCommand.Command.RunWithin(line, $"--{ClientPorts.Plain}={_plainPort}"));
         }
 
         if (Target is not null && WhyBackupDiffers(node, machine, secrets) is { } reason)
         {
             string[] key = HasBucket ? [$"--key-file={secrets.PathOf(MountedSecrets.BackupKeyFile)}"] : [];
-            yield return new Difference(reason, line => Run(line, BackupCommands.Backup, [Target, .. key, Consent.Yes.Name]));
+            yield return new Difference(reason, line => BackupCommands.Backup.RunWithin(line, [Target, .. key, Consent.Yes.Name]));
         }
     }
 
@@ -106,17 +111,10 @@ internal sealed class ClusterSettings
         }
     }
 
-    /// <summary>Runs another verb for the same machine, and throws if that fails.</summary>
-    public static void Run(CommandLine line, MachineCommand verb, params string[] arguments)
-    {
-        if (verb.Body(new CommandLine(verb, [.. arguments, $"--dir={line.Directory.Root}"], line.Console)) != 0)
-            throw new MachineException($"'hexad {verb.Name}' has failed.");
-    }
-
     private static IEnumerable<Difference> OfUser(NodeSession node, string name, UserRole? role, MountedSecrets secrets)
     {
         string password = PasswordOf(name, secrets), hash = UserPasswords.HashOf(password);
-        bool exists = node.Call("ACL", "USERS").Elements.Any(user => user.Text == name);
+        bool exists = node.HasUser(name);
         var provided = ProvidedUser.Of(node, name);
         if (exists && role is not null && role.Name != provided.Role)
         {

@@ -38,13 +38,7 @@ internal sealed class ContainerOptions
     ];
 
     /// <summary>Those that count only when the cluster is formed, and that <c>create</c> has under the same names.</summary>
-    public static readonly Flag[] OfNewCluster =
-    [
-        Port,
-        new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below"),
-        new("--cache", "", "Evicts keys when memory is full, and keeps no change log"),
-        new("--lost-after", "DURATION", "How long a machine may be down before its copies are rebuilt (default: 10m)"),
-    ];
+    public static readonly Flag[] OfNewCluster = [Port, InitCommand.NoClientTls, InitCommand.Cache, InitCommand.LostAfter];
 
     private static readonly Flag Address = new("--address", "IP", "Its address, if it has several; it then listens on no other");
     private static readonly Flag Zone = new("--zone", "NAME|FILE", "The availability zone, or the file of 'hexad kubernetes-zone'");
@@ -76,6 +70,8 @@ internal sealed class ContainerOptions
             RunsOn = runsOn,
             Bind = address is null ? "* -::*" : IPAddress.IsLoopback(IPAddress.Parse(address)) ? address : $"{address} 127.0.0.1",
             ClusterArguments = line.ArgumentsOf(ClusterSettings.Flags),
+            RestoreArguments = line.ArgumentsOf(RestoreFrom, RestoreUntil),
+            ExistingBackup = line.Value(ExistingBackup.Name) ?? "",
         };
         string[] peers = Settings.Peers;
         // A mounted file may still be that of a smaller cluster.

@@ -18,12 +18,18 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
     // One thread loads a shard, and a new copy is sent as a whole.
     internal const long MaxAdvisedShardBytes = 25L << 30;
 
+    public static readonly Flag NoClientTls = new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below");
+    public static readonly Flag Cache = new("--cache", "", "Evicts keys when memory is full, and keeps no change log");
+
+    public static readonly Flag LostAfter =
+        new("--lost-after", "DURATION", "How long a machine may be down before its copies are rebuilt (default: 10m)");
+
     private static readonly Flag[] ClusterFlags =
     [
         new("--cacert", "FILE", "The private CA of your own certificates, which the nodes then trust too"),
-        new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below"),
+        NoClientTls,
         new("--port", "PORT", "The port for clients, with which all others move (default: 6379)"),
-        new("--cache", "", "Evicts keys when memory is full, and keeps no change log"),
+        Cache,
         new("--backup", "DIRECTORY|URL", "Keeps a continuous backup there, or in s3://BUCKET/PREFIX"),
         .. RebuildSource.Flags,
         new("--standby-of", "TOKEN|FILE", "Makes this cluster the standby of the one that has printed the token"),
@@ -31,7 +37,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory; a single shard: 77 %)"),
         new("--replicas", "1|2", "Replicas of each shard (default: 1)"),
         new("--no-spares", "", "Uses all nodes for data, so that lost copies wait for a new machine"),
-        new("--lost-after", "DURATION", "How long a machine may be down before its copies are rebuilt (default: 10m)"),
+        LostAfter,
     ];
 
     public static readonly Flag[] InitFlags =
