@@ -1,4 +1,4 @@
-# Alert rules for the log of changes (docs/applications/changes.md). Each node reports the whole cluster, so each rule fires once for a job.
+# Alert rules for the change log (docs/applications/changes.md). Each node reports the whole cluster, so each rule fires once for a job.
 groups:
   - name: hexad-changes
     rules:
@@ -16,7 +16,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "No continuous backup reads the log of changes, so recent times cannot be restored."
+          summary: "No continuous backup reads the change log, so recent times cannot be restored."
       # The backup of a standby waits for a promotion.
       - alert: HexadBackupBehind
         expr: >-

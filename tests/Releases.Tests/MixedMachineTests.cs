@@ -113,6 +113,8 @@ public sealed class MixedMachineTests
         terminal.Require("hexad service restart --dir b && hexad status --dir b --wait 120");
 
         // The tools of each release call the services of the other.
+        terminal.Require($"echo damaged >b/secrets/password && hexad mend secrets --dir b --token \"$('{release}' token --dir a)\"");
+        terminal.Require("cmp a/secrets/password b/secrets/password && hexad status --dir b --wait 120");
         terminal.Require($"'{release}' rotate secrets --dir a");
         terminal.Require("hexad rotate secrets --dir b && hexad status --dir b --wait 120");
         terminal.Require("hexad service restart --dir a && hexad status --wait 120");

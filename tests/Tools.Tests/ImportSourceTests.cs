@@ -58,7 +58,9 @@ public sealed class ImportSourceTests
             Assert.Contains("is not at rest", Run(scene, scan with { DryRun = true }, exitCode: 1));
             Assert.Contains("is not at rest", Run(scene, scan, exitCode: 1));
         });
-        WhileWriting(scene, ["SET a 1", "SAVE"], () => Assert.Contains("has run SET", Run(scene, scan, exitCode: 1)));
+        // A whole copy fits into one SAVE, so the writer must not wait for that. Every run must fail, and one must meet a save.
+        WhileWriting(scene, ["SET a 1"], () => WhileWriting(scene, ["SAVE"], () => Assert.Contains(
+            Enumerable.Range(0, 20).Select(_ => Run(scene, scan, exitCode: 1)), static said => said.Contains("has run SET"))));
         Assert.StartsWith("READONLY", Ask(scene.Cluster, "SET k v"));
 
         scene.Write("FLUSHALL", "FUNCTION FLUSH");

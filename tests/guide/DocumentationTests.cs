@@ -88,6 +88,9 @@ public sealed partial class DocumentationTests : PageScene
         make try-stop
         make try > printed
         $(hint 'Read the key') # prints 100
+        hexad service stop --dir hexad-trial/1 && rm -r hexad-trial/1
+        make try > printed
+        hexad cli --wait 10 -h 127.0.2.1 get alice # prints 100
         """);
 
     [Fact, Trait("stage", "smoke")]

@@ -49,6 +49,16 @@ public sealed class HelpTests : IDisposable
         Assert.Equal(help, Run($"\"$0\" {verb} --help"));
     }
 
+    [Fact]
+    public void The_help_and_the_dashboard_use_the_terms_of_the_manual()
+    {
+        string scripts = string.Join('\n', Directory.GetFiles(SourceTree.PathTo("src/node/Web/dashboard")).SelectMany(File.ReadLines)
+            .Where(static line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal)));
+        string help = Shell.Run(SourceTree.Hexad, ["cli", "--cluster", "help"]).Output + Run("\"$0\" help");
+        Assert.Contains("change log", help);
+        Assert.All([scripts, help], static text => Assert.DoesNotMatch("(?i)log of changes|restorable until|to mend|be silent", text));
+    }
+
     [Theory]
     [InlineData("stauts", "hexad status'?")]
     [InlineData("restart", "hexad service restart'?")]

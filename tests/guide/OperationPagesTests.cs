@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Hexad.Processes;
 using Xunit;
 
@@ -117,10 +118,12 @@ public sealed class OperationPagesTests : MachinesScene
     ];
 
     // A client keeps writing. In an idle cluster, each restore would wait ten seconds for the backup to reach the present.
+    // Its counter starts high, since it is a conflict only if it exists after the flush and has not reached its earlier value again.
     private static string[] DeletedData =>
     [
         """
         seq 30 | sed 's/.*/set k& v/' | hexad cli | grep -c OK     # prints 30
+        hexad cli set visits 1000000
         hexad cli -r -1 -i 0.2 incr visits > /dev/null &
         visitor=$!
         hexad cli set user:1 Ada
@@ -130,7 +133,7 @@ public sealed class OperationPagesTests : MachinesScene
         On('a', Block("undoing", 2)), On('a', Block("undoing", 3)), """
         hexad cli get user:1     # prints Ada
         hexad cli flushall
-        hexad cli set k1 newer
+        hexad cli mset k1 newer visits 0
         refused 'needs a cluster without keys' hexad restore --before-flush
         """,
         On('a', Block("undoing", 0)), On('a', Block("undoing", 1)), On('a', Block("undoing", 4)), """
@@ -354,8 +357,8 @@ public sealed class OperationPagesTests : MachinesScene
     [Fact, Trait("stage", "soak")]
     public void Several_shards_also_come_back_from_a_flush_and_from_the_loss_of_all_machines() => RunWithBucket(
     [
-        .. ThreeShardedMachines, "hexad backup history", .. DeletedData, "hexad backup s3://backups/shop", .. TotalLoss,
-        "grep 'single-shard no' c/machine.conf",
+        .. ThreeShardedMachines, "hexad backup history", .. DeletedData.Select(WithoutOutput), "hexad backup s3://backups/shop",
+        .. TotalLoss.Select(WithoutOutput), "grep 'single-shard no' c/machine.conf",
     ]);
 
     [Fact, Trait("stage", "smoke")]
@@ -377,6 +380,10 @@ public sealed class OperationPagesTests : MachinesScene
 
     private static IEnumerable<string> Pages() => Directory.GetFiles(SourceTree.PathTo("docs/operations"), "*.md")
         .Select(static file => Path.GetRelativePath(SourceTree.Root, file));
+
+    /// <summary>Keeps only the commands and the questions of a played block, since the pages show the output of a single shard.</summary>
+    private static string WithoutOutput(string commands) => Regex.Replace(commands, @"(?ms)(?<=<<'BLOCK'\n).*?(?=^BLOCK$)",
+        static block => Regex.Replace(block.Value, @"(?m)^(?!\$ |.*'yes').*\n", ""));
 
     private static string Block(string page, int index) => Sessions(Read($"docs/operations/{page}.md"))[index];
 

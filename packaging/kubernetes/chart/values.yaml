@@ -20,10 +20,10 @@ manager:
   enabled: false
   # More pods, which have no data until one is needed.
   spares: 1
-  # How long a pod may be silent before a spare takes its place.
+  # How long a pod may be unresponsive before a spare takes its place.
   delay: 10m
 
-# The log of changes, which needs durable. Only "hexad cli --cluster changes HOST:PORT off" switches it off.
+# The change log, which needs durable. Only "hexad cli --cluster changes HOST:PORT off" switches it off.
 changes:
   enabled: false
   # For how long each node keeps it, and how much of it. That takes space in storage.size.

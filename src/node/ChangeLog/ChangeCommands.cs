@@ -18,7 +18,7 @@ public static class ChangeCommands
 
     [Command("CLUSTER|CHANGES", arity: -3, Usual, Group.Cluster, since: "8.4.0",
         syntax: "action:(ON on:{era:integer max-age-ms:integer max-bytes:integer} | OFF | PURGE unix-time-ms:integer)",
-        Summary = "Switches the log of changes on or off for this shard, or deletes its history before a time.", Complexity = "O(1)")]
+        Summary = "Switches the change log on or off for this shard, or deletes its history before a time.", Complexity = "O(1)")]
     public static void Switch(
         ref CommandContext call, Session session, ServingModule serving, ClusterModule? cluster, ChangesModule? changes)
     {

@@ -137,7 +137,9 @@ public sealed record MachineSettings
             IsDivided = lines.Find("divided") is not null && lines.Flag("divided"),
             StartsAlone = lines.Find("starts-alone") is not null && lines.Flag("starts-alone"),
         };
-        if (accepted is not null && Array.Find(FixedLines, name => settings.ValueOf(name) != accepted.ValueOf(name)) is { } changed)
+        // Release 0.7.0 drops this line from the accepted settings.
+        MachineSettings? former = accepted is null ? null : accepted with { StartsAlone = accepted.StartsAlone || settings.StartsAlone };
+        if (former is not null && Array.Find(FixedLines, name => settings.ValueOf(name) != former.ValueOf(name)) is { } changed)
             throw lines.Invalid(changed, "cannot change after the set-up");
         return settings;
     }

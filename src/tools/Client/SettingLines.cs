@@ -38,7 +38,8 @@ public sealed class SettingLines(string text, string source, MachineSettings? ac
     {
         string place = Find(name) is { } line ? $"{source}, line {line.Number}" : source;
         string way = accepted is null ? "Correct the file. The other machines have one like it."
-            : $"To go on as before, write: {name} {accepted.ValueOf(name)}".TrimEnd();
+            : accepted.ValueOf(name) is { } value ? $"To go on as before, write: {name} {value}".TrimEnd()
+            : "To go on as before, remove the line.";
         return new IOException($"{place}: the line '{name}' {fault}. {way}");
     }
 

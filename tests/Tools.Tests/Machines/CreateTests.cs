@@ -1,9 +1,12 @@
 using System;
+using System.IO;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Life;
+using Hexad.Machines;
+using Hexad.Processes;
 using Hexad.Simulator.Virtual;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -47,6 +50,14 @@ public sealed class CreateTests
         Assert.Equal("OK", machines.Type(2, string.Join(' ', note.Commands.Single().Fill(static _ => null)!)));
         Assert.DoesNotContain("semaphore", machines.Type(2, "status"));
     });
+
+    [Fact]
+    public void The_manuals_command_for_the_defaults_has_each_option()
+    {
+        string[] page = File.ReadAllLines(SourceTree.PathTo("docs/operations/shared-settings.md"));
+        string ofCreate = string.Concat(page.Where(static line => line.Contains("# as create", StringComparison.Ordinal)));
+        Assert.All(Preset.Create.Options, option => Assert.Contains($"{option.Name} {option.Quoted}", ofCreate));
+    }
 
     [Fact]
     public void The_shape_is_chosen_once_and_neither_verb_passes_for_the_other() => Play(static machines =>

@@ -157,6 +157,8 @@ public sealed class DivisionTests
         string snapshot = $"{Folder}/{disk.ListFolders(Folder).Where(static name => name.Contains("snapshot-")).Max()}";
         string[] dumps = [.. disk.List(snapshot).Where(static name => name.EndsWith(".rdb", StringComparison.Ordinal))];
         Assert.Equal(2, dumps.Length);
+        // This waits until the backup has that time. Once it notices the damage, it begins anew.
+        machines.Type(1, $"restore --until {untilMs} --only-missing --dry-run");
         foreach (string dump in dumps.Select(name => $"{snapshot}/{name}"))
         {
             byte[] bytes = disk.Peek(dump)!;

@@ -134,6 +134,7 @@ public sealed class LeavingTests
     [InlineData("tcp-backlog 1024")]
     [InlineData("enable-debug-command local")]
     [InlineData("tls-session-cache-size 100")]
+    [InlineData("tls-auth-clients optional")]
     public void Status_is_ok_between_the_restarts_that_change_an_option(string line) => Play(machines =>
     {
         machines.Form();
@@ -142,7 +143,8 @@ public sealed class LeavingTests
             Append(machines[number].Disk, "common.conf", line);
             machines.Type(number, "service restart");
             Assert.Equal(number < 3, machines.Type(number, "status --wait").Contains($"Note: The option {line.Split(' ')[0]}"));
-            if (number == 1) Assert.Contains($"Risk: The option {line.Split(' ')[0]}", machines.Type(1, "status --strict", exitCode: 1));
+            foreach (string check in number == 1 ? (string[])["status", "status --wait 1 --strict"] : [])
+                Assert.Matches($"Risk: The option {line.Split(' ')[0]} is .*\n.*common.conf", machines.Type(1, check, exitCode: 1));
         }
     });
 

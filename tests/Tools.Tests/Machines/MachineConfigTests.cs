@@ -169,6 +169,24 @@ public sealed class MachineConfigTests
     });
 
     [Fact]
+    public void A_machine_of_create_starts_after_an_earlier_release_has_dropped_its_line() => Play(static () =>
+    {
+        const string Line = "starts-alone yes\n";
+        Files.WriteAllText(Machine.SettingsFile, Files.ReadAllText(Machine.SettingsFile) + Line);
+        Start();
+        GeneratedFile.Write(Machine.AcceptedSettingsFile, GeneratedFile.Read(Machine.AcceptedSettingsFile)!.Replace(Line, ""));
+        Start();
+        Assert.True(Machine.AcceptedSettings!.StartsAlone);
+
+        Edit(Settings, Line, "");
+        Assert.Contains("write: starts-alone yes", Assert.Throws<MachineException>(Start).Message);
+        Files.WriteAllText(Machine.SettingsFile, Files.ReadAllText(Machine.SettingsFile) + Line + "divided yes\n");
+        Assert.Contains("remove the line", Assert.Throws<MachineException>(Start).Message);
+        Edit(Settings, "divided yes\n", "");
+        Start();
+    });
+
+    [Fact]
     public void A_node_does_not_start_from_an_outdated_copy_of_its_directory() => Play(static () =>
     {
         Start();

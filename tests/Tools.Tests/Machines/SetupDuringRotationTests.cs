@@ -17,12 +17,15 @@ public sealed class SetupDuringRotationTests
     // The service key is new by then, and the nodes' password is not.
     private const int RoundsOfServiceKey = 3;
 
+    // Unlike with "create", the standby has no cluster before its third machine.
+    private const string WaitingForJoins = "init --single-shard";
+
     [Fact]
     public void A_standby_catches_up_with_the_rounds_that_it_has_missed() => Play(static machines =>
     {
         OperationFaults.Form(machines, "create");
         PausedWorker paused = RotationOperationTests.BeginUntil(machines, Rotate, RoundsOfServiceKey);
-        machines.Type(4, $"create --standby-of {machines.Type(2, "token")}");
+        machines.Type(4, $"{WaitingForJoins} --standby-of {machines.Type(2, "token")}");
         paused.Resume();
         AssertExit(0, paused.Terminal);
         Assert.NotEqual(machines.FileOn(1, "secrets/node-password"), machines.FileOn(4, "secrets/node-password"));
@@ -35,10 +38,21 @@ public sealed class SetupDuringRotationTests
     });
 
     [Fact]
-    public void A_standby_from_before_the_rotation_is_told_to_begin_again() => Play(static machines =>
+    public void A_standby_that_has_formed_on_its_first_machine_takes_part_in_the_rotation() => Play(static machines =>
     {
         OperationFaults.Form(machines, "create");
         machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
+        machines.Type(1, Rotate);
+        foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
+        foreach (int number in (int[])[4, 1]) machines.Type(number, "status --wait 120");
+        Assert.Equal(machines.FileOn(1, "secrets/node-password"), machines.FileOn(6, "secrets/node-password"));
+    });
+
+    [Fact]
+    public void A_standby_from_before_the_rotation_is_told_to_begin_again() => Play(static machines =>
+    {
+        OperationFaults.Form(machines, "create");
+        machines.Type(4, $"{WaitingForJoins} --standby-of {machines.Type(1, "token")}");
         machines.Type(1, Rotate);
         machines.Type(5, $"join {machines.Type(4, "token")}");
         Assert.Contains(Advice, machines.Type(6, $"join {machines.Type(4, "token")}", exitCode: 1));

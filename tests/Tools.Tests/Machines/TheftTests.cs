@@ -211,7 +211,7 @@ public sealed class TheftTests
         machines.Join(3);
         machines.AssertOkWithThreeKeys(3);
         Assert.Contains("has joined", machines.Join(3));
-    });
+    }, seed: 4731913);
 
     [Theory]
     [Trait("length", "long")]

@@ -11,7 +11,7 @@ export const lacksBackup = log => (log.changes_warnings ?? '').split(',').includ
 
 export const isBackupBehind = () => cluster.findings.some(found => ['backup-behind', 'backup-not-uploaded'].includes(found.code));
 
-export const reachOf = stamp => Number(stamp) > 1 ? `restorable until ${timeOfStamp(stamp)}` : 'nothing to restore';
+export const reachOf = stamp => Number(stamp) > 1 ? `latest restore point ${timeOfStamp(stamp)}` : 'nothing to restore';
 
 // A backup of release 0.5.0 does not report what can be restored.
 export function backupText(log) {

@@ -57,7 +57,7 @@ function showNode(row, node, namesShard) {
 function roleOf(node) {
   if (!isSpare(node)) return node.role;
   // A primary that a failover has replaced looks like a spare until it returns.
-  return isMissing(node) ? 'no slots' : 'spare';
+  return isMissing(node) ? 'no role' : 'spare';
 }
 
 function zoneOf(node) {

@@ -24,7 +24,7 @@ export function showTrouble() {
     show(summary.lastChild, detail, 'detail');
     summary.className = each.level;
     show(reason, each.reason, 'reason');
-    sentence(remedy, ['To mend it: ', ...each.remedy]);
+    sentence(remedy, ['To fix it: ', ...each.remedy]);
   }, 'details');
   byId('doctor').hidden = !cluster.isCluster;
   show(byId('more-findings'), found.length > maxShown ? `And ${counted(found.length - maxShown, 'other problem')}.` : '');

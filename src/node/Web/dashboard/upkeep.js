@@ -34,7 +34,7 @@ function operations({ facts_operations: text }) {
 }
 
 function backup(log) {
-  const bucket = Number(log.facts_backup_uploaded_at_ms) > 0 ? `; its bucket is ${reachOf(log.facts_backup_uploaded_at_ms)}` : '';
+  const bucket = Number(log.facts_backup_uploaded_at_ms) > 0 ? `; in its bucket: ${reachOf(log.facts_backup_uploaded_at_ms)}` : '';
   const state = lacksBackup(log) ? 'Not running' : isBackupBehind() ? 'Behind' : 'Running', reach = backupText(log);
   return [reach === 'none' ? state : `${state}: ${reach}${bucket}`, state === 'Running' ? '' : 'warn'];
 }

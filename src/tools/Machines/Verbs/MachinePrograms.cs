@@ -195,6 +195,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
         line.ShowProgress("Waiting until the nodes have caught up");
         bool haveCaughtUp = control.AwaitNodes();
         checks.NameIgnoredEdits();
+        if (haveCaughtUp && line.Argument == "restart") line.Print("The service has restarted, and its nodes have caught up.");
         return haveCaughtUp ? 0 : throw new MachineException(
             $"The service runs, but its nodes have not caught up. Stop no other machine, and see '{line.Typed("status")}'.");
     }

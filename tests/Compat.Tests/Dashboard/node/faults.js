@@ -88,7 +88,7 @@ async function machines(browser) {
   const page = await browser.newPage({ httpCredentials: { username: 'default', password } });
   page.on('pageerror', error => assert.fail(error));
   await page.goto('http://127.0.0.1:9121/');
-  await page.locator('#upkeep', { hasText: /Running: restorable until.*Nothing to do/s }).waitFor({ timeout: patienceMs });
+  await page.locator('#upkeep', { hasText: /Running: latest restore point.*Nothing to do/s }).waitFor({ timeout: patienceMs });
   assert.deepEqual(await page.locator('.machine').allTextContents(), [1, 2, 3].map(n => `Machine 127.0.0.${n}3 nodes`));
   assert.equal(await page.locator('#node-rows td').getByText('spare', { exact: true }).count(), 3);
   await page.screenshot({ path: 'machines.png', fullPage: true });

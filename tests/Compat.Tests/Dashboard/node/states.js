@@ -155,10 +155,10 @@ exports.states = async (browser, { open, address, picture }) => {
   assert.equal(await page.locator('#repair').textContent(), 'Working: Copy <b>shard 1');
   assert.equal(await page.locator('#long-operations').textContent(),
     'restore <b>1 (failed); key move (running). For the next step, run: hexad status');
-  assert.match(await page.locator('#backup').textContent(), /^Running: restorable until .*; its bucket is restorable until /);
+  assert.match(await page.locator('#backup').textContent(), /^Running: latest restore point .*; in its bucket: latest restore point /);
   await picture(page, 'repair');
   nodes[4].health = 'failed';
-  assert.match(await page.locator('#node-rows tr', { hasText: /^10.0.0.1:6380.*failed/ }).textContent(), /no slots, failed/);
+  assert.match(await page.locator('#node-rows tr', { hasText: /^10.0.0.1:6380.*failed/ }).textContent(), /no role, failed/);
   findings = [{ ...findings[0], code: 'no-primary', severity: 'fault' }];
   await page.locator('#state.quiet', { hasText: 'A shard changes its primary' }).waitFor();
   at += 5000;

@@ -23,14 +23,16 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
     public long NodeMemoryBytes { get => field > 0 ? field : Settings.NodeMemoryBytes; init; }
 
     /// <summary>Asks the token's machines in turn. The token is sent only to one that has a certificate of the token's authority.</summary>
-    public static Invitation Fetch(JoinToken token)
+    /// <param name="token">That of <c>hexad token</c>.</param>
+    /// <param name="isForMember">Whether this machine is set up already. During an upgrade, its version may differ.</param>
+    public static Invitation Fetch(JoinToken token, bool isForMember = false)
     {
         List<string> refusals = [], silences = [];
         foreach (Endpoint service in token.Services)
         {
             try
             {
-                return Fetch(token, service);
+                return Fetch(token, service, Greet(token, service, isForMember));
             }
             catch (ConnectionException e)
             {
@@ -46,7 +48,7 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
             + $"Check that its service runs, and that port {token.Services[0].Port} is open.");
     }
 
-    private static Invitation Fetch(JoinToken token, Endpoint service) => Peers.Trusting(Greet(token, service), tls =>
+    private static Invitation Fetch(JoinToken token, Endpoint service, string authorities) => Peers.Trusting(authorities, tls =>
     {
         if (Peers.Send(service, tls, "JOIN", $"{token}") is not [var settings, var services, .. var secrets]) throw Strange(service);
         Dictionary<string, string> named = [];
@@ -62,7 +64,7 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
     });
 
     // The clocks are compared before any certificate is verified, since a wrong one would make that fail with a misleading error.
-    private static string Greet(JoinToken token, Endpoint service)
+    private static string Greet(JoinToken token, Endpoint service, bool isForMember)
     {
         long before = Ambient.UnixMs;
         string[] hello = Peers.Send(service, new ClientTls(new TlsContextOptions { VerifiesServer = false }, null), "HELLO");
@@ -73,7 +75,7 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
                 + JoinToken.Advice);
         }
 
-        if (version != Versions.Hexad)
+        if (version != Versions.Hexad && !isForMember)
             throw new MachineException($"{service.Host} runs Hexad {version}, and this is {Versions.Hexad}. Install the same version.");
         long skewMs = Math.Max(before - unixMs, unixMs - Ambient.UnixMs);
         return skewMs <= MaxClockSkewMs ? authorities : throw new MachineException($"The clock of this machine is {skewMs / 1000} s "

@@ -62,6 +62,7 @@ internal static class ConfigStart
             HostNames = next.HostNames,
             Zone = next.Zone,
             RequiresClientTls = next.RequiresClientTls,
+            StartsAlone = next.StartsAlone,
         };
     }
 }

@@ -52,5 +52,5 @@ internal sealed class DutyPause(MachineDirectory machine)
     private static bool IsHeld(string file) => LockFile.Excludes(file, FileShare.Read);
 
     private static Stream Hold(string file) => LockFile.Acquire(file, FileMode.OpenOrCreate, FileShare.None)
-        ?? throw new MachineException("Another command is restarting this machine, or mending its secrets.");
+        ?? throw new MachineException("Another command is restarting this machine, or repairing its secrets.");
 }

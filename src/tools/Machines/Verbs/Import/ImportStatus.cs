@@ -69,7 +69,7 @@ internal sealed class ImportStatus(ImportObservation observation, CommandText co
             observation.IsOpening ? remedy : remedy + GivingUp);
 
         if (goal.Stage == ImportStage.Unknown) return Stuck("Its goal is damaged, or of a later release", "Upgrade this machine.");
-        if (goal.Stage == ImportStage.Stopped) return Stuck(goal.Outcome, "When that is mended, copy again: " + Chosen());
+        if (goal.Stage == ImportStage.Stopped) return Stuck(goal.Outcome, "When that is fixed, copy again: " + Chosen());
         if (goal.Home is { } home && (!goal.CanRunOn(goal.Machine) || IsSilent))
         {
             return Stuck($"Only {home} can read that source, and its service does not report",

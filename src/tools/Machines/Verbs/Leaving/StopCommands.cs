@@ -13,6 +13,8 @@ internal sealed class StopCommands(CommandLine line)
 {
     public static readonly Flag Yes = new("--yes", "", "Stops without asking, even if the cluster needs this machine");
 
+    private const string NoStart = "This machine would not start again.";
+
     private MachineDirectory Machine => line.Machine;
 
     /// <summary>Returns the exit code: 0 if the machine may restart now.</summary>
@@ -20,7 +22,7 @@ internal sealed class StopCommands(CommandLine line)
     {
         var check = StopCheck.Of(Machine, line.Commands);
         bool isDowngrade = line.Has(DowngradeCheck.Flag.Name);
-        if (isDowngrade) check = check with { Obstacles = [.. check.Obstacles, .. new DowngradeCheck(Machine, line.Commands).Obstacles()] };
+        if (isDowngrade) check = check with { Obstacles = [.. check.Obstacles, .. ObstaclesToDowngrade()] };
         string release = isDowngrade ? $", also with release {RecentOptions.LastRelease}" : "";
         line.Report.Findings = [.. FindingsOf(check)];
         string[] objections = [.. Objections(check)];
@@ -108,9 +110,11 @@ internal sealed class StopCommands(CommandLine line)
         line.Warn("The service runs, but no node can start with a file that has an error. Correct it, and run this command again.");
     }
 
+    private IEnumerable<string> ObstaclesToDowngrade() => new DowngradeCheck(Machine, line.Commands).Obstacles()
+        .Select(static obstacle => $"That applies only to release {RecentOptions.LastRelease}. {obstacle}");
+
     private static IEnumerable<string> Objections(StopCheck check) =>
-        check.Obstacles.Select(static obstacle => $"This machine would not start again. {obstacle}").Prepend(check.WhyNeeded)
-            .OfType<string>();
+        check.Obstacles.Select(static obstacle => $"{NoStart} {obstacle}").Prepend(check.WhyNeeded).OfType<string>();
 
     private static string DisturbanceOf(OperationStatus status) => $"{status.Warning} A stop can interrupt it.";
 
@@ -120,7 +124,7 @@ internal sealed class StopCommands(CommandLine line)
         if (check.WhyNeeded is { } reason)
             yield return Finding.Risk(FindingCode.MachineNeeded, address, "The cluster may need this machine.", reason, "");
         foreach (string obstacle in check.Obstacles)
-            yield return Finding.Risk(FindingCode.CannotRestart, address, "This machine would not start again.", obstacle, "");
+            yield return Finding.Risk(FindingCode.CannotRestart, address, NoStart, obstacle, "");
         foreach (OperationStatus status in check.Disturbed)
             yield return Finding.Note(FindingCode.OperationRunning, status.Operation.Id, DisturbanceOf(status), "", "");
     }

@@ -46,7 +46,7 @@ internal static class MendCommand
         JoinToken token = JoinToken.Parse(typed == "-" ? line.Console.ReadLine() ?? "" : typed);
         if (token.Cluster != machine.Settings.Cluster) throw new MachineException("The token is that of another cluster.");
 
-        Invitation invitation = Invitation.Fetch(token);
+        Invitation invitation = Invitation.Fetch(token, isForMember: true);
         KeyTrust? trust = Readmission.TrustAt(invitation, machine);
         if (isRefused || trust == KeyTrust.Revoked || (trust == KeyTrust.Unknown && damaged.Length == 0))
             return Rejoin(line, token, invitation, trust ?? KeyTrust.Unknown);

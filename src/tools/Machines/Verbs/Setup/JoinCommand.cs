@@ -1,4 +1,5 @@
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -9,6 +10,8 @@ internal sealed class JoinCommand(CommandLine line)
     // Two copies of each, and a spare.
     private const int MachinesOfTwoShards = 5;
 
+    private const int RetirementMs = 30_000;
+
     public static readonly Flag[] Flags =
     [
         new("--token-file", "FILE", "Reads the token from a file, which hides it from the list of processes"),
@@ -16,7 +19,7 @@ internal sealed class JoinCommand(CommandLine line)
     ];
 
     private readonly NewMachine _new = new(line);
-    private readonly bool _wasSetUp = line.Directory.Exists;
+    private readonly bool _wasSetUp = line.Directory.Exists && !Retirement.HasRetired(line.Directory);
     private string[] _silentMachines = [];
 
     /// <summary>False for a container, since another one may have the address at which a lost machine is still listed.</summary>
@@ -34,6 +37,8 @@ internal sealed class JoinCommand(CommandLine line)
             _ => throw new MachineException($"Give either a token or --token-file. {JoinToken.Advice}"),
         });
         string? predecessor = SuccessorOption.NamedIn(line);
+        // The service of a machine that has just been taken out still deletes its settings and secrets.
+        if (Retirement.HasRetired(Machine)) Polling.Until(() => !ServiceLock.IsRunning(Machine), RetirementMs);
         if (Machine.Exists)
         {
             if (Machine.Settings.Cluster != token.Cluster)
@@ -98,7 +103,8 @@ internal sealed class JoinCommand(CommandLine line)
         {
             line.Print(machineCount < ClusterGoal.FewestMachines
                 ? "It gets the second copy of the data. Join one more machine, so that the cluster survives the loss of any one."
-                : $"It gets the third copy of the data. Any one machine may fail once this says OK: {line.Typed("status --wait")}");
+                : $"It gets the third copy of the data. Any one machine may fail once this says OK: {line.Typed("status --wait")}\n"
+                    + $"Clients must know all three machines. To print their settings again: {line.Typed("connect")}");
         }
 
         if (_silentMachines.Length > 0 || machineCount <= ClusterGoal.FewestMachines) return;
