@@ -4,7 +4,7 @@ namespace Hexad.Core;
 public static class Versions
 {
     /// <summary>The version of Hexad. The build reads it from this line, for the versions of assemblies and packages.</summary>
-    public const string Hexad = "0.7.0";
+    public const string Hexad = "0.8.0";
 
     /// <summary>The version of Redis that Hexad reports to clients and tools, which decide by it which commands to use.</summary>
     public const string Redis = "8.8.0";
