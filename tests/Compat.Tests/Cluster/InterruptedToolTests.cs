@@ -48,9 +48,7 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
         Assert.True(whole.Code == 0, whole.ToString());
         Assert.Equal(command == "reshard", whole.Output.Contains("one by one", StringComparison.Ordinal));
         if (command == "restore") AssertRestored(whole);
-        // The replica hears of the last change a moment later.
-        string expected = "";
-        Patience.Until(() => !(expected = State()).Contains("->-", StringComparison.Ordinal) && State() == expected, "no slot is open");
+        string expected = SettledState();
         var random = new Random(command.Length);
         for (int point = 0; point < Points; point++)
         {
@@ -65,8 +63,8 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
             string context = $"killed after {part} of {whole.Output.Length} characters:\n{first}\nthen: {again}\n{_cluster.Views()}";
             Assert.True(again.Code == 0 || wasDone, context);
             string actual = "";
-            Patience.Until(() => (actual = State()) == expected, "the state is that of a whole run", limitMs: 10_000,
-                () => $"{context}\nexpected:\n{expected}\nactual:\n{actual}");
+            Patience.Until(() => (actual = State()) == expected, "the state is that of a whole run",
+                explanation: () => $"{context}\nexpected:\n{expected}\nactual:\n{actual}");
         }
     }
 
@@ -152,6 +150,15 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
         }
 
         for (int i = 0; i < count; i++) Assert.Equal("OK", connection.Read().Text);
+    }
+
+    /// <summary>The tool does not wait for the first synchronization of a replica.</summary>
+    private string SettledState()
+    {
+        string state = "";
+        Patience.Until(() => _cluster.HaveReplicasCaughtUp() && !(state = State()).Contains("->-", StringComparison.Ordinal),
+            "the replicas have caught up, and no slot is open", explanation: _cluster.Views);
+        return state;
     }
 
     /// <summary>Roles, slots and keys of all nodes, and the files of the backup.</summary>

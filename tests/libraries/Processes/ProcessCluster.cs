@@ -86,6 +86,14 @@ public sealed class ProcessCluster : IDisposable
     /// <summary>Waits until all say that all is well and every replica is in step.</summary>
     public void AwaitHealth() => Patience.Until(() => _nodes.TrueForAll(IsWell), "the cluster is healthy", explanation: Views);
 
+    /// <summary>Whether each replica has its link, and all that its primary had written before this call.</summary>
+    public bool HaveReplicasCaughtUp() => _nodes.TrueForAll(node => node.Field("role", "INFO", "replication") == "master"
+        || (_nodes.Find(other => $"{other.Port}" == node.Field("master_port", "INFO", "replication")) is { } primary
+            && long.TryParse(primary.Field("master_repl_offset", "INFO", "replication"), CultureInfo.InvariantCulture, out long written)
+            && node.Field("master_link_status", "INFO", "replication") == "up"
+            && long.TryParse(node.Field("slave_repl_offset", "INFO", "replication"), CultureInfo.InvariantCulture, out long applied)
+            && applied >= written));
+
     /// <summary>What every node says about all.</summary>
     public string Views()
     {
