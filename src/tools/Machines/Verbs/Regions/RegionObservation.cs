@@ -18,9 +18,10 @@ internal sealed class RegionObservation
     {
         string id = machine.Settings.Cluster;
         Dictionary<string, string> entries = node.KnownEntries(KnownRegion.AllEntries), goal = node.KnownEntries(ClusterGoal.Entry);
-        Own = new KnownRegion(id, RegionProfile.Parse(entries.GetValueOrDefault(RegionProfile.Entry), id).Name,
-            goal.ContainsKey(ClusterGoal.Entry) ? Membership.ServicesIn(machine, goal)
-                : [.. NodeSession.AllNodesOf(machine).Select(at => machine.Settings.ServiceAt(at.Host)).Distinct()]);
+        var profile = RegionProfile.Parse(entries.GetValueOrDefault(RegionProfile.Entry), id);
+        List<Endpoint> services = goal.ContainsKey(ClusterGoal.Entry) ? Membership.ServicesIn(machine, goal)
+            : [.. NodeSession.AllNodesOf(machine).Select(at => machine.Settings.ServiceAt(at.Host)).Distinct()];
+        Own = new KnownRegion(id, profile.Name, services) { Reader = profile.Reader };
         Others = KnownRegion.AllIn(entries);
         Dictionary<Endpoint, Reply[]> replies = Ask(machine, [.. All.SelectMany(static region => region.FirstNodes())]);
         _views = All.SelectMany(region => region.FirstNodes().Where(replies.ContainsKey).Select(at => ViewOf(region, at, replies[at])))
@@ -49,8 +50,7 @@ internal sealed class RegionObservation
     public Finding Explain(Finding found, CommandText commands)
     {
         if (found.Code != FindingCode.StandbyBehind) return found;
-        List<KnownRegion> standbys = TakesWrites(Own) ? StandbysOf(Own)
-            : [.. ViewsOf(Own).Take(1).Select(view => Own with { Reader = view.Profile.Reader })];
+        List<KnownRegion> standbys = TakesWrites(Own) ? StandbysOf(Own) : [Own];
         if (standbys.Find(FollowsEndedStream) is not { } standby) return found;
         KnownRegion source = SourceOf(standby)!;
         AdvisedCommand copy = commands.ForMachine(MachineVerbs.Standby, LabelOf(standby), MachineVerbs.Of, LabelOf(source), "--replace");
@@ -74,6 +74,13 @@ internal sealed class RegionObservation
         return new RegionSize(region.Name, (view?.Node ?? region.Services[0]).Host, TakesWrites(region),
             (int)(view?.Info.Number("cluster_size") ?? 0), view?.Info.Number("maxmemory") ?? 0);
     });
+
+    /// <summary>The regions with this name, id or machine.</summary>
+    public KnownRegion[] Matching(string name) =>
+        [.. All.Where(region => region.Name == name || region.Id == name || region.Services.Exists(at => at.Host == name))];
+
+    /// <summary>What stands for a region in a command: its name, or its id if the name is ambiguous.</summary>
+    public string LabelOf(KnownRegion region) => Matching(region.Name).Length == 1 ? region.Name : region.Id;
 
     public IEnumerable<RegionView> ViewsOf(KnownRegion region) => _views[region.Id];
 
@@ -147,8 +154,6 @@ internal sealed class RegionObservation
             && view.Operations?.TrueForAll(static it => it.HasEnded || it.Kind is OperationKind.Join or OperationKind.Drain) == true;
     }
 
-    private string LabelOf(KnownRegion region) => All.Count(other => other.Name == region.Name) == 1 ? region.Name : region.Id;
-
     private string? RefusingRole(KnownRegion region) =>
         Witnesses(region).Select(static view => view.Role).FirstOrDefault(static role => role is not ("none" or "promoted"));
 
@@ -156,7 +161,7 @@ internal sealed class RegionObservation
     {
         foreach (KnownRegion other in Others)
         {
-            string label = Others.Count(region => region.Name == other.Name) == 1 ? other.Name : other.Id;
+            string label = LabelOf(other);
             if (!Answers(other))
             {
                 Remedy ifGone = "If that whole region is gone for good";

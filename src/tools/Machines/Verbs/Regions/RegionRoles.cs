@@ -54,9 +54,7 @@ internal sealed class RegionRoles
     /// <summary>By name, id or machine, or by a host name that another region has stored for it, such as a load balancer's.</summary>
     public KnownRegion[] Matching(string name)
     {
-        KnownRegion[] named =
-            [.. _observation.All.Where(it => it.Name == name || it.Id == name || it.Services.Exists(at => at.Host == name))];
-        if (named.Length > 0) return named;
+        if (_observation.Matching(name) is [_, ..] named) return named;
         if (!Endpoint.TryParse(name, out Endpoint address))
             return [.. _observation.All.Select(region => KnownTo(region, name)).OfType<KnownRegion>().Distinct()];
         return OwnerOf(address) is { } owner ? [owner] : Matching(address.Host);
@@ -78,7 +76,7 @@ internal sealed class RegionRoles
     public RegionProfile ProfileOf(KnownRegion region) =>
         RegionProfile.Parse(ViewOf(Subject)?.Entries.GetValueOrDefault(RegionProfile.CopyPrefix + region.Id), region.Id);
 
-    public string LabelOf(KnownRegion region) => Matching(region.Name).Length == 1 ? region.Name : region.Id;
+    public string LabelOf(KnownRegion region) => _observation.LabelOf(region);
 
     public string Describe(KnownRegion region) => $"{region.Name} ({(region == _observation.Own ? "this region" : region.Addresses)})";
 
