@@ -16,16 +16,15 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         "If you will restore the keys, stop the clients first: a key that they write anew, such as a counter, is not restored.";
 
     /// <summary>The command that brings back the keys of some slots, and overwrites none.</summary>
-    public static string Restore(CommandText commands, string address, string source, string slots, bool canPause = true) =>
-        commands.ForMissingKeys(address, source, slots, canPause).Text;
+    public static string Restore(CommandText commands, string address, string source, string slots) =>
+        commands.ForMissingKeys(address, source, slots).Text;
 
     /// <summary>The commands that bring back the keys which these slots had before their shard stopped.</summary>
-    public string Restores(string slots, bool canPause = true)
+    public string Restores(string slots)
     {
-        string restore = Restore(commands, cluster.Any, "BACKUP", slots, canPause);
+        string restore = Restore(commands, cluster.Any, "BACKUP", slots);
         if (BackupPosition() is not { } position) return restore;
-        string continuous = commands.IsOnMachine
-            ? commands.ForMachine("restore", "--only-slots", slots, CommandText.MergeOption(canPause)).Text
+        string continuous = commands.IsOnMachine ? commands.ForMachine("restore", "--only-slots", slots, commands.MergeOption).Text
             : Restore(commands, cluster.Any, "FOLDER", slots);
         return $"{restore}\nFrom the continuous backup:\n{continuous} {commands.RestoreOption("until")} {KeyLoss.EndOf}{position}";
     }
@@ -106,8 +105,10 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         if (absent.Length == 0 && !hasMember) return Unassigned(lost);
         // Several members are gone, so this is no lone machine that starts anew.
         bool lacksSpares = commands.UsesVerbs && !hasMember && absent.Length > 1 && cluster.Nodes.Count < ClusterGoal.FewestMachines;
-        Incident incident = Abandoned(lost, absent, isLast, canPause: !lacksSpares);
-        return lacksSpares ? WithTooFewSpares(incident) : incident with { Afterwards = [.. incident.Afterwards, .. Removals(absent)] };
+        if (lacksSpares)
+            return WithTooFewSpares(new SlotIncidents(cluster, commands with { CanPause = false }).Abandoned(lost, absent, isLast));
+        Incident incident = Abandoned(lost, absent, isLast);
+        return incident with { Afterwards = [.. incident.Afterwards, .. Removals(absent)] };
     }
 
     // The first way is to start the lost members, and the new cluster is the next best.
@@ -139,9 +140,9 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
             [new WayOut(action, "No key is deleted.")]);
     }
 
-    private Incident Abandoned(SlotSet lost, string[] absent, bool isLast, bool canPause)
+    private Incident Abandoned(SlotSet lost, string[] absent, bool isLast)
     {
-        string slots = Layout.Text(lost, brackets: false), restore = Restores(slots, canPause);
+        string slots = Layout.Text(lost, brackets: false), restore = Restores(slots);
         List<ObservedNode> heirs = Heirs();
         List<WayOut> ways = absent.Length == 0 ? [] : [new WayOut($"Start {cluster.Names(absent)}.", "This keeps what their files have.")];
         ways.Add(heirs.Count == 0
@@ -161,14 +162,14 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
                 static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump."),
                 StopClientsFirst],
             Losses = LossesOf(lost),
-            Afterwards = [$"To get the keys back from a backup, or from one RDB file:\n{restore}", .. RestoreOfSetAside(slots, canPause)],
+            Afterwards = [$"To get the keys back from a backup, or from one RDB file:\n{restore}", .. RestoreOfSetAside(slots)],
         };
     }
 
-    private string[] RestoreOfSetAside(string slots, bool canPause) => !commands.IsOnMachine ? [] :
+    private string[] RestoreOfSetAside(string slots) => !commands.IsOnMachine ? [] :
     [
         "If only the records of its nodes are damaged, the service now sets their data aside, and 'hexad status' names the directories. "
-        + $"Before you discard them, run on such a machine:\n{Restore(commands, cluster.Any, "DIRECTORY", slots, canPause)}",
+        + $"Before you discard them, run on such a machine:\n{Restore(commands, cluster.Any, "DIRECTORY", slots)}",
     ];
 
     private string[] Removals(string[] absent) => absent.Length == 0 ? [] : cluster.Manager is not null || commands.UsesVerbs ?

@@ -51,15 +51,14 @@ internal sealed record CatchUpOrder(OperationKind Kind, CopyPosition Copy, IRead
     ]);
 
     /// <summary>What is left when clients may have written to the older data.</summary>
-    public string LateAdvice(CommandText commands, bool canPause = true)
+    public string LateAdvice(CommandText commands)
     {
         const string Users = "Repeat any recent revocation of a user or password.";
         if (Newest.Kind == SourceKind.Region)
             return $"Before {Newest.Name} gets a new copy, save its data there with 'hexad export FILE.rdb'. {Users}";
         string place = Kind == OperationKind.Promotion || !Newest.IsBucket ? $" {Invocation.Word(Newest.Name)}" : "";
         string slots = Copy.Slots.Count < Layout.SlotCount ? $" --only-slots {Copy.Slots.Describe(',')}" : "";
-        string merge = CommandText.MergeOption(canPause);
         return $"{Users} To add the newer keys, and list those that differ: "
-            + commands.MachineFrame.Around($"restore{place} --until {KeyLoss.EndOf}{Stamp + 1}-0{slots} {merge}");
+            + commands.MachineFrame.Around($"restore{place} --until {KeyLoss.EndOf}{Stamp + 1}-0{slots} {commands.MergeOption}");
     }
 }

@@ -26,9 +26,7 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
     // Null until there is something to ask.
     private bool? _isAccepted = line.Has(Flag.Name) ? true : null;
     private CatchUpOrder? _passedOver;
-
-    // What keeps a cluster from catching up also keeps it from pausing applications.
-    private string? _obstacle;
+    private CommandText _commands = line.Commands;
 
     private bool IsDryRun => line.Has(ToolCall.DryRun.Name);
 
@@ -44,7 +42,9 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         foreach (string text in comparison.Lines()) ShowOnce(text, _log.Line);
         foreach (string text in comparison.Warnings()) ShowOnce($"*** {text}", _log.Warn);
         if (comparison.OrderFor(kind) is not { } order) return null;
-        if ((_obstacle = obstacle) is not null)
+        // What keeps a cluster from catching up also keeps it from pausing applications.
+        _commands = _commands with { CanPause = obstacle is null };
+        if (obstacle is not null)
         {
             if (_isAccepted == true) throw new MachineException($"{obstacle}\nNothing was changed.");
             ShowOnce($"*** {obstacle}", _log.Warn);
@@ -75,7 +75,7 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
             return Submit(pending);
         if (pending is not null) PendingCatchUp.End(line.Machine, NodeSession.AllNodesOf(line.Machine));
         if ((pending ?? _passedOver) is not { } order) return 0;
-        _log.Warn($"*** The cluster lacks the newer data in {order.Newest.Title}. {order.LateAdvice(line.Commands, _obstacle is null)}");
+        _log.Warn($"*** The cluster lacks the newer data in {order.Newest.Title}. {order.LateAdvice(_commands)}");
         return 0;
     }
 
