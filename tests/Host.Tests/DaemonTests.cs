@@ -59,6 +59,11 @@ public sealed class DaemonTests : IDisposable
         """));
 
     [Fact]
+    public void A_refusal_ends_with_1_although_it_cannot_be_printed() => Assert.Equal("1\n", Run("""
+        "$hexad" server --port $port --dir missing --daemonize yes 2>/dev/full || echo $?
+        """));
+
+    [Fact]
     public void A_failed_start_names_its_node_and_the_cause_without_a_log() => Assert.Matches(@"b\.conf: .*dump\.rdb.* / ", Run("""
         mkdir a b; echo REDIS0011xx > b/dump.rdb
         printf 'port %s\ndir a\n' $((port + 1)) > a.conf; printf 'port %s\ndir b\n' $port > b.conf

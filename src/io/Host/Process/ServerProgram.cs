@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 
 using Hexad.Core;
+using Hexad.Host.Log;
 using Hexad.Host.Loop;
 using Hexad.Host.Native;
 using Hexad.Keyspace;
@@ -211,7 +212,7 @@ public static class ServerProgram
 
     private static int Refuse(string text)
     {
-        Console.Error.Write(text);
+        LogOutput.WriteError(text.TrimEnd('\n'));
         return 1;
     }
 
