@@ -93,7 +93,10 @@ public sealed class TransactionToolTests : IDisposable
         Assert.Equal("OK", _nodes[1].Ask("CLUSTER", "SETSLOT", "7365", "MIGRATING", _nodes[2].Ask("CLUSTER", "MYID")));
         Assert.Equal("OK", _nodes[1].Ask("MIGRATE", "127.0.0.1", $"{_nodes[2].Port}", "{c}7", "0", $"{Patience.UsualMs}"));
         Assert.Equal("OK", _nodes[0].Ask("CONFIG", "SET", "cluster-call-timeout", "200"));
-        Assert.Contains("--cluster fix", port.Call(script).Text, StringComparison.Ordinal);
+        // The advice comes from the node of the slot, which may not answer within so short a timeout.
+        string reply = "";
+        Patience.Until(() => (reply = port.Call(script).Text).Contains("--cluster fix", StringComparison.Ordinal),
+            "the script is refused with advice", explanation: () => reply);
         Assert.Equal("OK", _nodes[0].Ask("CONFIG", "SET", "cluster-call-timeout", $"{Patience.UsualMs}"));
         Tool(0, "fix", _nodes[0].Address, "--cluster-yes");
         Assert.Equal("job", port.Call(script).Text);
