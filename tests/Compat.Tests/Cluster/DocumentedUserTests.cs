@@ -152,6 +152,14 @@ public sealed partial class DocumentedUserTests : IDisposable
         AwaitHealth();
         first.Kill();
         AwaitTakeOver(second);
+
+        // It serves at once, but tells the others only when its nodes.conf is on disk.
+        foreach (ServerProcess other in Nodes.Where(node => node != first && node != second))
+        {
+            using Connection connection = Open(other, "shop");
+            Patience.Until(() => connection.Call("GET", Key).Text.EndsWith(second.Address, StringComparison.Ordinal),
+                $"{other.Address} sends clients to the new primary", explanation: () => other.Log);
+        }
     }
 
     private void UseWithLibrary()
