@@ -25,6 +25,8 @@ public sealed class RestartTests
         cluster.Create([SourceTree.Hexad, "cli"], 3, replicas: 0);
         Follow(cluster.Nodes[3], cluster.Nodes[0]);
         Follow(cluster.Nodes[4], cluster.Nodes[1]);
+        Patience.Until(() => Roles(cluster).Count(static role => role.Split(' ') is [_, "slave", not "-", ..]) == 2,
+            "the first node knows both replicas and their primaries", explanation: cluster.Views);
         cluster.AwaitHealth();
 
         ServerProcess lone = cluster.Nodes[2];
