@@ -73,6 +73,11 @@ public sealed class ClusterReplicationTests
             Server.Until(() => primaries[1].Call("CLUSTER", "NODES").Contains("slave " + id, StringComparison.Ordinal),
                 "the others know the replica");
 
+            // It has met only its primary, and ignores the gossip of nodes that it does not know.
+            string[] ids = [.. primaries.ConvertAll(static primary => primary.Call("CLUSTER", "MYID"))];
+            Server.Until(() => Array.TrueForAll(ids, voter => replica.Call("CLUSTER", "NODES").Contains(voter, StringComparison.Ordinal)),
+                "the replica knows the voters");
+
             string expected = replica.Data();
             primaries[0].Kill();
             replica.Await("role", "master");
