@@ -82,6 +82,9 @@ public sealed class ReplicationTests
         using Server primary = Start(!promotedIsOurs);
         using Server promoted = Start(promotedIsOurs);
         using Server sibling = Start(!promotedIsOurs);
+
+        // A ping after the promotion would put the sibling ahead of the promoted replica.
+        Assert.Equal("OK", primary.Call("CONFIG", "SET", "repl-ping-replica-period", "3600"));
         Fill(primary, 50);
         promoted.Follow(primary);
         promoted.Await("master_link_status", "up");
