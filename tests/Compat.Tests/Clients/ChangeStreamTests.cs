@@ -94,7 +94,8 @@ public sealed class ChangeStreamTests(LoggingShards shards) : IClassFixture<Logg
     [InlineData(true)]
     public void StackExchange_Redis_reads_the_stream(bool isCluster)
     {
-        using var client = ConnectionMultiplexer.Connect($"127.0.0.1:{PortOf(isCluster)},allowAdmin=true,syncTimeout=60000");
+        using var client = ConnectionMultiplexer.Connect(
+            $"127.0.0.1:{PortOf(isCluster)},allowAdmin=true,connectTimeout=60000,syncTimeout=60000");
         IDatabase database = client.GetDatabase();
         string stream = client.GetServers()[0].Info("changes").Single().Single(static line => line.Key == "changes_stream").Value;
         List<StreamEntry> changes = [];

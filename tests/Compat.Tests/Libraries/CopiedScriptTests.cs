@@ -31,7 +31,8 @@ public sealed class CopiedScriptTests(GroupedShards shards) : IClassFixture<Grou
     public async Task DistributedLock_needs_no_hash_tag_for_readers_and_writers()
     {
         Assert.True(shards.Started.Code == 0, $"{shards.Started}");
-        await using ConnectionMultiplexer client = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{shards.PrimaryPort}");
+        await using ConnectionMultiplexer client = await ConnectionMultiplexer.ConnectAsync(
+            $"127.0.0.1:{shards.PrimaryPort},connectTimeout={Patience.UsualMs},asyncTimeout={Patience.UsualMs}");
         var shared = new RedisDistributedReaderWriterLock("shared", client.GetDatabase());
         await using (await shared.AcquireReadLockAsync(cancellationToken: Token))
         {

@@ -29,7 +29,14 @@ public sealed class ClusterOfSix : IAsyncLifetime
 {
     private readonly SixNodes _nodes = new();
 
-    public ConfigurationOptions Options { get; } = new() { AbortOnConnectFail = false, BacklogPolicy = BacklogPolicy.FailFast };
+    public ConfigurationOptions Options { get; } = new()
+    {
+        AbortOnConnectFail = false,
+        BacklogPolicy = BacklogPolicy.FailFast,
+        ConnectTimeout = Patience.UsualMs,
+        SyncTimeout = Patience.UsualMs,
+        AsyncTimeout = Patience.UsualMs,
+    };
 
     public ConnectionMultiplexer Client { get; private set; } = null!;
 

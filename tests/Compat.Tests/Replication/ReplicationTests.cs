@@ -3,6 +3,7 @@ using System.Globalization;
 using System.IO;
 using System.Net.Sockets;
 using System.Text;
+using Hexad.Processes;
 using Xunit;
 
 namespace Hexad.Compat.Tests.Replication;
@@ -25,7 +26,7 @@ public sealed class ReplicationTests
         Change(primary);
         replica.AwaitSameData(primary);
         Assert.StartsWith("READONLY", replica.Call("SET", "k", "v"), StringComparison.Ordinal);
-        Assert.Equal("1", primary.Call("WAIT", "1", "5000"));
+        Assert.Equal("1", primary.Call("WAIT", "1", $"{Patience.UsualMs}"));
         Assert.Equal("1", primary.Info("connected_slaves"));
         Assert.Contains($"port={replica.Port},state=online", primary.Info("slave0"), StringComparison.Ordinal);
         Assert.Equal(primary.Info("master_replid"), replica.Info("master_replid"));
@@ -65,7 +66,7 @@ public sealed class ReplicationTests
         replica.Await("master_link_status", "up");
         primary.Call("SELECT", "2");
         primary.Call("SET", "before", "1");
-        primary.Call("WAIT", "1", "5000");
+        primary.Call("WAIT", "1", $"{Patience.UsualMs}");
         primary.Call("CLIENT", "KILL", "TYPE", "replica");
         primary.Call("SET", "meanwhile", "2");
         primary.Call("SELECT", "0");
@@ -90,7 +91,7 @@ public sealed class ReplicationTests
         promoted.Await("master_link_status", "up");
         sibling.Follow(primary);
         sibling.Await("master_link_status", "up");
-        Assert.Equal("2", primary.Call("WAIT", "2", "5000"));
+        Assert.Equal("2", primary.Call("WAIT", "2", $"{Patience.UsualMs}"));
         promoted.AwaitSameData(primary);
         sibling.AwaitSameData(primary);
 

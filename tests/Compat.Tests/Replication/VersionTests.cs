@@ -143,8 +143,8 @@ public sealed class VersionTests
         replica.Await("master_link_status", "up");
         // A write, so that WAIT has something to wait for.
         primary.Call("INCR", "comparisons");
-        Patience.Until(() => primary.Call("WAIT", "1", "200") == "1", "the replica has every write", 20_000,
-            () => $"{commands}\n{primary.Log}\n{replica.Log}");
+        Patience.Until(() => primary.Call("WAIT", "1", "200") == "1", "the replica has every write",
+            explanation: () => $"{commands}\n{primary.Log}\n{replica.Log}");
         string expected = Contents(primary), actual = Contents(replica);
         Assert.True(expected == actual, $"{commands}\nprimary:\n{expected}\nreplica:\n{actual}\n{replica.Log}");
     }
