@@ -57,7 +57,12 @@ public sealed class ServiceNodeTests : IDisposable
         return Encoding.UTF8.GetString(datagram, 0, systemd.Receive(datagram));
     }
 
-    private void StartNodes() => Assert.Equal(0, Shell.Run(SourceTree.Hexad, ["service", "start", "--dir", Machine], limitMs: 90_000).Code);
+    private void StartNodes()
+    {
+        Assert.Equal(0, Shell.Run(SourceTree.Hexad, ["service", "start", "--dir", Machine], limitMs: 90_000).Code);
+        // The command returns when each node answers INFO, which a node does while it loads.
+        Patience.Until(() => !SendToFirstNode("PING").StartsWith("LOADING", StringComparison.Ordinal), "the node has loaded its data");
+    }
 
     private string SendToFirstNode(params string[] command)
     {
