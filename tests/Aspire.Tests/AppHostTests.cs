@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.IO;
 using System.Net;
 using System.Net.Http;
@@ -124,13 +125,13 @@ public class AppHostTests
     // A client notices a failover by errors.
     private static async Task<RedisValue> Retry(Func<Task<RedisValue>> read)
     {
-        for (int attempt = 0; ; attempt++)
+        for (long start = Stopwatch.GetTimestamp(); ;)
         {
             try
             {
                 return await read();
             }
-            catch (Exception fault) when (attempt < 100 && fault is RedisException or TimeoutException)
+            catch (Exception fault) when (Stopwatch.GetElapsedTime(start) < patience && fault is RedisException or TimeoutException)
             {
                 await Task.Delay(50, Stop);
             }
