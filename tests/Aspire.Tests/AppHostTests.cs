@@ -20,6 +20,8 @@ namespace Hexad.Aspire.Tests;
 /// <summary>An app host with Hexad, as a developer runs it: the nodes are processes of their own.</summary>
 public class AppHostTests
 {
+    // The runtime compiles the Lua interpreter and the search engine at their first use, and a busy machine takes seconds for that.
+    private const string LongTimeout = ",asyncTimeout=60000";
     private static readonly TimeSpan patience = TimeSpan.FromSeconds(150);
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -63,7 +65,7 @@ public class AppHostTests
         await AssertVariables(app, variables, orders.Resource.Nodes[0].PrimaryPort!.Value, cache.Resource.Port);
 
         string address = (await app.GetConnectionStringAsync("cache", Stop))!;
-        await using ConnectionMultiplexer single = await ConnectionMultiplexer.ConnectAsync(address);
+        await using ConnectionMultiplexer single = await ConnectionMultiplexer.ConnectAsync(address + LongTimeout);
         Assert.Equal("PONG", (string?)await single.GetDatabase().ExecuteAsync("PING"));
         // This stemmer loads more assemblies than any other code of a node.
         await single.GetDatabase().ExecuteAsync("FT.CREATE", "books", "LANGUAGE", "arabic", "SCHEMA", "text", "TEXT");
@@ -84,7 +86,7 @@ public class AppHostTests
         await app.StartAsync(Stop).WaitAsync(patience, Stop);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("jobs", Stop).WaitAsync(patience, Stop);
         await using ConnectionMultiplexer redis =
-            await ConnectionMultiplexer.ConnectAsync((await app.GetConnectionStringAsync("jobs", Stop))!);
+            await ConnectionMultiplexer.ConnectAsync(await app.GetConnectionStringAsync("jobs", Stop) + LongTimeout);
         Assert.True(await redis.GetDatabase().StringSetAsync([new("a", 1), new("b", 2)]));
         Assert.Equal([1, 2], await redis.GetDatabase().StringGetAsync(["a", "b"]));
         foreach (string key in (string[])["bull:", "mail:"])
