@@ -16,9 +16,10 @@ public sealed class ProgramChoiceTests : IDisposable
     public ProgramChoiceTests()
     {
         Assert.SkipUnless(Avx2.IsSupported && !PortableHost.IsUsed, "This processor has no AVX2, or the host is the portable one");
-        foreach (string file in Directory.GetFiles(SourceTree.PathTo("src/Hexad/bin/Release/net10.0")))
-            File.Copy(file, Path.Combine(_folder, Path.GetFileName(file)));
-        File.Copy("/bin/sh", Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "x86-64-v3")).FullName, "hexad"));
+        // Another process copies them: a child that another test is starting would hold a copy open, and then it could not be run.
+        Assert.Equal(0, Shell.Run("cp", [.. Directory.GetFiles(SourceTree.PathTo("src/Hexad/bin/Release/net10.0")), _folder]).Code);
+        string faster = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "x86-64-v3")).FullName, "hexad");
+        Assert.Equal(0, Shell.Run("cp", ["/bin/sh", faster]).Code);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
