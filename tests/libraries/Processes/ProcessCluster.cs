@@ -83,8 +83,9 @@ public sealed class ProcessCluster : IDisposable
         if (created.Code != 0) throw new InvalidOperationException($"The cluster could not be made: {created}");
     }
 
-    /// <summary>Waits until all say that all is well and every replica is in step.</summary>
-    public void AwaitHealth() => Patience.Until(() => _nodes.TrueForAll(IsWell), "the cluster is healthy", explanation: Views);
+    /// <summary>Waits until all say that all is well, all know each other's roles, and every replica is in step.</summary>
+    public void AwaitHealth() => Patience.Until(() => _nodes.TrueForAll(IsWell) && _nodes.Select(RolesAt).Distinct().Count() == 1,
+        "the cluster is healthy", explanation: Views);
 
     /// <summary>Whether each replica has its link, and all that its primary had written before this call.</summary>
     public bool HaveReplicasCaughtUp() => _nodes.TrueForAll(node => node.Field("role", "INFO", "replication") == "master"
@@ -113,6 +114,11 @@ public sealed class ProcessCluster : IDisposable
 
     private static string[] InCluster(int nodeTimeoutMs) =>
         ["--save", "", "--cluster-enabled", "yes", "--cluster-node-timeout", nodeTimeoutMs.ToString(CultureInfo.InvariantCulture)];
+
+    // Each id with that of its primary. A node in the handshake counts as known, but has a random id.
+    private static string RolesAt(ServerProcess node) => string.Join('\n', node.Ask("CLUSTER", "NODES").Split('\n')
+        .Select(static line => line.Split(' ') is [var id, _, _, var primary, ..] ? $"{id} {primary}" : line)
+        .Order(StringComparer.Ordinal));
 
     private string FolderOf(string host, int port) => Path.Combine(_folder, $"{host}-{port}");
 

@@ -166,14 +166,14 @@ public sealed class ServerProcess : IDisposable
     public void Reload() => Signal("HUP");
 
     /// <summary>Asks it to end, and waits until it has; the exit code.</summary>
-    public int Stop(int limitMs = 20_000)
+    public int Stop(int limitMs = Patience.UsualMs)
     {
         Signal("TERM");
         return AwaitEnd(limitMs);
     }
 
     /// <summary>Waits until it has ended by itself; the exit code.</summary>
-    public int AwaitEnd(int limitMs = 20_000)
+    public int AwaitEnd(int limitMs = Patience.UsualMs)
     {
         if (!_process!.WaitForExit(limitMs)) throw new TimeoutException($"{Endpoint} did not end within {limitMs} ms. It logged:\n{Log}");
         return _process.ExitCode;
