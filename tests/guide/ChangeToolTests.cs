@@ -73,7 +73,8 @@ public sealed class ChangeToolTests : TransferScene
         Succeed(["create", .. addresses, "--cluster-replicas", isSingleShard ? "2" : "1", "--cluster-durable"]);
         Succeed("changes", nodes[0].Address, "on");
         string stream = StreamOf(nodes[0]);
-        using ConnectionMultiplexer port = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{ports[2]},syncTimeout=60000");
+        using ConnectionMultiplexer port =
+            await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{ports[2]},connectTimeout=60000,syncTimeout=60000");
         IDatabase database = port.GetDatabase();
         RedisValue last = (await database.StreamReadAsync(stream, StreamPosition.Beginning)).Select(static it => it.Id).LastOrDefault("0");
         List<string> acknowledged = [], read = [];

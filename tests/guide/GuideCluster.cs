@@ -40,7 +40,7 @@ public sealed class GuideCluster : IDisposable
     public void Start(Instance node, Operator person)
     {
         node.Start();
-        Patience.Until(() => person.Ask(node, "PING") == "PONG", $"{node.Address} answers", 15_000, () => node.Log);
+        Patience.Until(() => person.Ask(node, "PING") == "PONG", $"{node.Address} answers", explanation: () => node.Log);
     }
 
     /// <summary>Starts all instances that are not running.</summary>
@@ -49,7 +49,7 @@ public sealed class GuideCluster : IDisposable
         List<Instance> down = All.Where(i => !i.Runs).ToList();
         foreach (Instance node in down) node.Start();
         foreach (Instance node in down)
-            Patience.Until(() => person.Ask(node, "PING") == "PONG", $"{node.Address} answers", 15_000, () => node.Log);
+            Patience.Until(() => person.Ask(node, "PING") == "PONG", $"{node.Address} answers", explanation: () => node.Log);
     }
 
     /// <summary>The fields of a line in CLUSTER NODES.</summary>

@@ -177,7 +177,7 @@ public sealed class GuideTests : IDisposable
         {
             foreach (Instance about in cluster.Masters)
                 Patience.Until(() => GuideCluster.Line(person, asked, about)[0].Length == 40,
-                    $"{asked.Address} knows the address of {about.Address}", 5000, () => person.Ask(asked, "CLUSTER", "NODES"));
+                    $"{asked.Address} knows the address of {about.Address}", explanation: () => person.Ask(asked, "CLUSTER", "NODES"));
         }
 
         Assert.Equal(["1", "2", "3"], cluster.Masters.Select(m => GuideCluster.Line(person, cluster.Masters[0], m)[6]));
@@ -201,7 +201,7 @@ public sealed class GuideTests : IDisposable
             Instance replica = cluster.Replicas[shard];
             Patience.Until(() =>
                 cluster.Masters.TrueForAll(m => GuideCluster.Line(person, m, replica)[2].Contains("slave", StringComparison.Ordinal)),
-                $"everybody sees {replica.Address} as a replica", 15_000);
+                $"everybody sees {replica.Address} as a replica");
         }
 
         cluster.Healthy(person);

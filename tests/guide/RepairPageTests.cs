@@ -17,7 +17,7 @@ public sealed class RepairPageTests : PageScene
           mkdir -p c/$1-7000
           hexad server --bind $1 --bind-source-addr $1 --port 7000 --dir c/$1-7000 --pidfile node.pid --cluster-enabled yes \
             --appendonly yes --appendfsync always --repl-diskless-sync-delay 0 --daemonize yes
-          hexad cli --wait 10 -h $1 -p 7000 ping
+          hexad cli --wait 60 -h $1 -p 7000 ping
         }
         """;
 

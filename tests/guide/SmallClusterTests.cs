@@ -25,7 +25,7 @@ public sealed class SmallClusterTests : IDisposable
             _nodes.Add(node);
             node.Configure(installed.Sample, nodeTimeoutMs: 15_000);
             node.Start();
-            Patience.Until(() => person.Ask(node, "PING") == "PONG", $"{node.Address} answers", 15_000, () => node.Log);
+            Patience.Until(() => person.Ask(node, "PING") == "PONG", $"{node.Address} answers", explanation: () => node.Log);
         }
 
         Outcome created = Shell.Run(installed.Program("redis-cli"),
