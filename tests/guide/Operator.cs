@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Hexad.Processes;
 using Xunit;
 
@@ -31,7 +32,8 @@ public sealed class Operator(string cli, string? trib)
     {
         Outcome outcome = Shell.Run(cli, ["-c", "--no-raw", "-h", node.Host, "-p", node.Port.ToString()], string.Join('\n', lines) + "\n");
         Assert.True(outcome.Code == 0, outcome.ToString());
-        return outcome.Output.TrimEnd('\n').Split('\n');
+        // The prompt adds the duration of a command that has taken half a second or more.
+        return [.. outcome.Output.TrimEnd('\n').Split('\n').Where(static line => !Regex.IsMatch(line, @"^\(\d+\.\d\ds\)$"))];
     }
 
     /// <summary>Creates a cluster of primaries, and confirms the plan.</summary>
