@@ -36,8 +36,8 @@ public sealed class SmallClusterTests : IDisposable
             "replicas vote", 60_000, () => person.Ask(_nodes[0], "CLUSTER", "INFO"));
         Instance primary = _nodes.Single(node => GuideCluster.IsMaster(person, node));
         List<Instance> replicas = _nodes.FindAll(node => node != primary);
-        Assert.Equal("OK", person.Ask(primary, "SET", "key", "value"));
-        Assert.Equal("2", person.Ask(primary, "WAIT", "2", "10000"));
+        // WAIT knows only the writes of its own connection.
+        Assert.Equal(["OK", "(integer) 2"], person.Type(primary, "SET key value", "WAIT 2 50000"));
         primary.Kill();
         Patience.Until(() => replicas.TrueForAll(node => person.AskCluster(node, "SET", "key2", "more") == "OK"), "both know the successor",
             60_000, () => replicas[0].Log + replicas[1].Log);
