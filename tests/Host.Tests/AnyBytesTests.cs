@@ -67,7 +67,7 @@ public sealed class AnyBytesTests : IDisposable
         cli --cluster call 127.0.0.1:$port set b "$pw" >/dev/null
         printf %s "$pw" | cli -x --cluster call 127.0.0.1:$port set c >/dev/null
         "$hexad" benchmark -p $port -a "$pw" -n 1 -c 1 set d "$pw" >/dev/null
-        printf 'GET a\nGET b\nGET c\nGET d\n' | cli --no-raw
+        printf 'GET a\nGET b\nGET c\nGET d\n' | cli --no-raw | sed '/^([0-9.]*s)$/d'
         """));
 
     [Fact]
