@@ -228,6 +228,8 @@ public sealed class ServerTests : IDisposable
         // It has opened the file, and waits for the lock.
         Patience.Until(() => Directory.GetFiles($"/proc/{server.Id}/fd")
             .Any(file => new FileInfo(file).LinkTarget == other.Name), "the server wants the lock");
+        // The other node has closed its connections, and still waits for a slow disk.
+        Thread.Sleep(1500);
         other.Dispose();
         server.Expect("Ready to accept connections");
     }

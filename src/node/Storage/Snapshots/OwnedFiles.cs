@@ -21,8 +21,9 @@ public sealed class OwnedFiles(NodeState node, StorageModule storage)
 {
     private const int MaxHolderLength = 100;
 
-    // A node that has answered SHUTDOWN ends a moment later. It may be the one that starts here again.
-    private const int EndsWithinMs = 1_000;
+    // After SHUTDOWN, a node closes its connections, and then finishes its work on the disk. It may be the one that starts here again.
+    // Nodes without save points may share a dump, so they wait less for it.
+    private const int EndsWithinMs = 5_000, SharedDumpMs = 1_000;
     private readonly Dictionary<string, Worker> _held = [];
 
     /// <summary>Where the dump is.</summary>
@@ -32,7 +33,9 @@ public sealed class OwnedFiles(NodeState node, StorageModule storage)
     public string ClusterConfig => node.InFolder(node.Options.ClusterConfigFile);
 
     /// <summary>Takes the lock of a file; at once if the node holds it already, and then with no fault.</summary>
-    public void Take(string path, Worker lane, Action<FileFault, string> then)
+    public void Take(string path, Worker lane, Action<FileFault, string> then) => Take(path, lane, EndsWithinMs, then);
+
+    private void Take(string path, Worker lane, int startPatienceMs, Action<FileFault, string> then)
     {
         if (_held.ContainsKey(path))
         {
@@ -46,7 +49,7 @@ public sealed class OwnedFiles(NodeState node, StorageModule storage)
             Verb = FileVerb.Lock,
             Path = LockOf(path),
             Bytes = Encoding.UTF8.GetBytes(Me + "\n"),
-            PatienceMs = node.Phase == NodePhase.Starting ? EndsWithinMs : 0,
+            PatienceMs = node.Phase == NodePhase.Starting ? startPatienceMs : 0,
             WhenDone = work =>
             {
                 var done = (FileWork)work;
@@ -63,7 +66,7 @@ public sealed class OwnedFiles(NodeState node, StorageModule storage)
     public void TakeDump(Action<string?> then)
     {
         string path = Dump;
-        Take(path, Worker.Snapshot, (fault, text) =>
+        Take(path, Worker.Snapshot, node.Options.Save.Rules.Length > 0 ? EndsWithinMs : SharedDumpMs, (fault, text) =>
         {
             if (fault is not (FileFault.None or FileFault.Locked))
                 node.Host.Log(LogLevel.Warning, $"Can't lock {LockOf(path)}: {text}. Make sure that no other node writes {path}.");
