@@ -63,7 +63,7 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
             string context = $"killed after {part} of {whole.Output.Length} characters:\n{first}\nthen: {again}\n{_cluster.Views()}";
             Assert.True(again.Code == 0 || wasDone, context);
             string actual = "";
-            Patience.Until(() => (actual = State()) == expected, "the state is that of a whole run",
+            Patience.Until(() => (actual = SettledState()) == expected, "the state is that of a whole run",
                 explanation: () => $"{context}\nexpected:\n{expected}\nactual:\n{actual}");
         }
     }
@@ -119,6 +119,9 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
             Fill(_cluster.Nodes[i], slot => slot >= first + 1 && slot < end - 1);
         }
 
+        // So the first synchronization of the new replica has to wait, and ends long after the tool.
+        Assert.Equal("OK", _cluster.Nodes[1].Ask("CONFIG", "SET", "rdb-key-save-delay", command == "add-node" ? "1500" : "0"));
+        if (command == "add-node") Assert.False(_cluster.Nodes[1].Call("BGSAVE").IsError);
         if (command == "fix") Break();
         if (command != "backup") return;
         if (Directory.Exists(Backup)) Directory.Delete(Backup, recursive: true);
