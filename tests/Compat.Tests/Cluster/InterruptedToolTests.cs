@@ -48,7 +48,8 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
         Assert.True(whole.Code == 0, whole.ToString());
         Assert.Equal(command == "reshard", whole.Output.Contains("one by one", StringComparison.Ordinal));
         if (command == "restore") AssertRestored(whole);
-        string expected = SettledState();
+        string expected = "";
+        Patience.Until(() => IsSettled(out expected), "the replicas have caught up, and no slot is open", explanation: _cluster.Views);
         var random = new Random(command.Length);
         for (int point = 0; point < Points; point++)
         {
@@ -63,7 +64,7 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
             string context = $"killed after {part} of {whole.Output.Length} characters:\n{first}\nthen: {again}\n{_cluster.Views()}";
             Assert.True(again.Code == 0 || wasDone, context);
             string actual = "";
-            Patience.Until(() => (actual = SettledState()) == expected, "the state is that of a whole run",
+            Patience.Until(() => IsSettled(out actual) && actual == expected, "the state is that of a whole run",
                 explanation: () => $"{context}\nexpected:\n{expected}\nactual:\n{actual}");
         }
     }
@@ -103,6 +104,7 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
         Patience.Until(() => _cluster.Nodes.All(static node => node.Ask("CLUSTER", "RESET", "HARD") == "OK"
             && node.Field("cluster_known_nodes", "CLUSTER", "INFO") == "1" && node.Ask("DBSIZE") == "0"), "the nodes are empty",
             explanation: _cluster.Views);
+        Assert.Equal("OK", _cluster.Nodes[1].Ask("CONFIG", "SET", "rdb-key-save-delay", command == "add-node" ? "1500" : "0"));
         if (command == "create") return;
 
         Succeed(["create", "--yes", .. Enumerable.Range(0, command == "restore" ? 5 : 3).Select(Address)]);
@@ -119,8 +121,7 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
             Fill(_cluster.Nodes[i], slot => slot >= first + 1 && slot < end - 1);
         }
 
-        // So the first synchronization of the new replica has to wait, and ends long after the tool.
-        Assert.Equal("OK", _cluster.Nodes[1].Ask("CONFIG", "SET", "rdb-key-save-delay", command == "add-node" ? "1500" : "0"));
+        // The first synchronization of the new replica waits for this slow save, and so ends long after the tool.
         if (command == "add-node") Assert.False(_cluster.Nodes[1].Call("BGSAVE").IsError);
         if (command == "fix") Break();
         if (command != "backup") return;
@@ -156,12 +157,11 @@ public sealed class InterruptedToolTests(InterruptedToolTests.Servers servers) :
     }
 
     /// <summary>The tool does not wait for the first synchronization of a replica.</summary>
-    private string SettledState()
+    private bool IsSettled(out string state)
     {
-        string state = "";
-        Patience.Until(() => _cluster.HaveReplicasCaughtUp() && !(state = State()).Contains("->-", StringComparison.Ordinal),
-            "the replicas have caught up, and no slot is open", explanation: _cluster.Views);
-        return state;
+        bool haveCaughtUp = _cluster.HaveReplicasCaughtUp();
+        state = State();
+        return haveCaughtUp && !state.Contains("->-", StringComparison.Ordinal);
     }
 
     /// <summary>Roles, slots and keys of all nodes, and the files of the backup.</summary>
