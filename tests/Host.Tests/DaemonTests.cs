@@ -43,6 +43,16 @@ public sealed class DaemonTests : IDisposable
         """));
 
     [Fact]
+    public void A_server_that_ends_leaves_the_pid_file_of_the_next() => Assert.Equal("1\n", Run("""
+        start one --port $port; cli set k v > /dev/null
+        old=$(cat one.pid); cp one.pid old.pid; kill -STOP $old
+        is_replaced() { grep -qvx $old one.pid; }
+        start one --port $port & await is_replaced
+        kill -TERM $old; kill -CONT $old; wait; await has_ended $old; rm old.pid
+        cli info server | grep -c "^process_id:$(cat one.pid).$"
+        """));
+
+    [Fact]
     public void A_long_load_goes_on_in_the_background() => Assert.Equal("loading:1\r\n", Run("""
         fill 5000
         start slow --port $port --key-load-delay 100000 --loading-process-events-interval-bytes 1024

@@ -128,7 +128,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
             ShowTitle(_node);
             WarmCollector();
             int code = _loop.Run(_node, _node.State.Segments);
-            if (isDaemon || _options.PidFile is not null) FileSystem.Shared.Delete(PidPath);
+            if (isDaemon || _options.PidFile is not null) DeletePidFile();
             return code;
         }
         catch (Exception e)
@@ -178,7 +178,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     {
         Write(LogLevel.Warning, LogRole.Primary, "You insist... exiting now.");
         _log.Flush();
-        if (_options.PidFile is not null) FileSystem.Shared.Delete(PidPath);
+        if (_options.PidFile is not null) DeletePidFile();
     }
 
     /// <summary>Logs before the node exists.</summary>
@@ -197,6 +197,8 @@ internal sealed class NodeProcess : ILogSink, IDisposable
         _loop.Dispose();
         _log.Dispose();
     }
+
+    private static byte[] PidLine => LosslessUtf8.GetBytes($"{Environment.ProcessId}\n");
 
     private string PidPath => Absolute(_options.PidFile ?? "/var/run/hexad.pid");
 
@@ -253,8 +255,15 @@ internal sealed class NodeProcess : ILogSink, IDisposable
 
     private void WritePidFile()
     {
-        SystemError error = FileSystem.Shared.Write(PidPath, LosslessUtf8.GetBytes($"{Environment.ProcessId}\n"));
+        SystemError error = FileSystem.Shared.Write(PidPath, PidLine);
         if (error != SystemError.None) Warn($"Failed to write PID file: {PidPath}: {error.Text()}");
+    }
+
+    // The next server may have written its id already, and wait for the files of this one.
+    private void DeletePidFile()
+    {
+        bool isOfAnother = FileSystem.Shared.Read(PidPath, out byte[] line) == SystemError.None && !line.SequenceEqual(PidLine);
+        if (!isOfAnother) FileSystem.Shared.Delete(PidPath);
     }
 
     /// <summary>The process dies of a signal.</summary>
@@ -280,7 +289,7 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     {
         _log.Flush();
         if (_options.CrashLogEnabled) CrashReport.Write(_log, failure, _node);
-        if (_options.PidFile is not null) FileSystem.Shared.Delete(PidPath);
+        if (_options.PidFile is not null) DeletePidFile();
         _crash = failure;
         if (!CrashesAlone) Signals.ExitNow(1);
     }
