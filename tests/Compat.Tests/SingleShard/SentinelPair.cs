@@ -78,7 +78,8 @@ internal sealed class SentinelPair : IDisposable
         foreach (ServerProcess sentinel in sentinels)
         {
             sentinel.AwaitAnswer();
-            Assert.Equal("OK", Call(sentinel.Endpoint, "SENTINEL DEBUG INFO-PERIOD 200 PUBLISH-PERIOD 200 PING-PERIOD 200").Text);
+            // A sentinel promotes no replica that has not answered for three periods of INFO, or five of PING.
+            Assert.Equal("OK", Call(sentinel.Endpoint, "SENTINEL DEBUG INFO-PERIOD 1500 PUBLISH-PERIOD 200").Text);
         }
 
         return new SentinelGroup([.. servers.Select(static server => server.Endpoint)],
