@@ -24,6 +24,8 @@ async function start(adapterOf, number) {
   const listener = http.createServer().listen(0, '127.0.0.1');
   await once(listener, 'listening');
   const server = new Server(listener, { adapter: adapterOf(publisher, subscriber) });
+  // The adapter does not wait for its subscriptions.
+  await subscriber.ping();
   server.on('ask', answer => answer(number));
   const client = connect(`http://127.0.0.1:${listener.address().port}`).on('ask', answer => answer(number));
   await once(client, 'connect');
