@@ -90,8 +90,8 @@ internal abstract class FileSystem
     private protected static SystemError AwaitLock(int patienceMs, Func<SystemError> take)
     {
         SystemError error;
-        for (int waited = 0; (error = take()) == SystemError.WouldBlock && waited < patienceMs; waited += LockRetryMs)
-            Thread.Sleep(LockRetryMs);
+        long deadlineMs = Environment.TickCount64 + patienceMs;
+        while ((error = take()) == SystemError.WouldBlock && Environment.TickCount64 < deadlineMs) Thread.Sleep(LockRetryMs);
         return error;
     }
 }
