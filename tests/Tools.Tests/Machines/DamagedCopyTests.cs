@@ -50,6 +50,24 @@ public sealed class DamagedCopyTests
         Assert.Equal(2, scene.Findings(FindingCode.FilesSetAside, 4).Length);
     });
 
+    [Fact]
+    public void A_former_primary_without_slots_keeps_its_change_history_until_the_operator_chooses() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        string[] primaries = [.. scene.Views().Where(static view => view.Slots.Count > 0).Select(static view => view.Id)];
+        machines.Type(1, "scale --shards 2 --force");
+        machines.Type(1, "status --wait");
+        NodeView former = scene.Views().Single(view => primaries.Contains(view.Id) && view is { IsSlave: false, Slots.Count: 0 });
+        Damage(machines, scene, ".manifest", former);
+        Ambient.Sleep(15_000);
+        Assert.Single(scene.Findings(FindingCode.DamagedCopy, MachineOf(former)));
+        Assert.Empty(scene.Findings(FindingCode.FilesSetAside, MachineOf(former)));
+
+        machines.Type(MachineOf(former), $"mend node-{former.Port - 6379} --start-empty");
+        scene.AssertWhole();
+        Assert.Single(scene.Findings(FindingCode.FilesSetAside));
+    });
+
     [Theory]
     [InlineData(Data)]
     [InlineData(Records, Traits = ["stage", "soak"])]
