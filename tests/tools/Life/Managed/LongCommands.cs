@@ -74,6 +74,9 @@ internal sealed class LongSwitch(ManagedLife life, Region from, Region to) : Lon
 
     public override void CheckAbandoned()
     {
+        // SHUTDOWN of a machine's only node ends its service, and that node may have the only copy that is in sync.
+        foreach (Server server in Life.Episode.HasFaults ? from.Members : [])
+            if (server is { IsUp: true, Ordinal: null, Service: null }) Life.Operator.Type(server, "service start");
         if (NeedsOperatorAfterFault()) return;
         string state = Life.Insist(from.Balancer, "CLUSTER", "STANDBY", "STATUS").Find("state")!.Text;
         bool isUndone = state is "none" or "promoted" && Life.Episode.HasFaults;
