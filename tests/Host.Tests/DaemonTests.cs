@@ -53,6 +53,13 @@ public sealed class DaemonTests : IDisposable
         """));
 
     [Fact]
+    public void A_pid_file_that_a_full_disk_has_left_empty_is_deleted() => Assert.Equal("deleted\n", Run("""
+        start one --port $port; pid=$(cat one.pid); : > one.pid
+        cli shutdown; await has_ended $pid
+        test -e one.pid || echo deleted
+        """));
+
+    [Fact]
     public void A_long_load_goes_on_in_the_background() => Assert.Equal("loading:1\r\n", Run("""
         fill 5000
         start slow --port $port --key-load-delay 100000 --loading-process-events-interval-bytes 1024

@@ -262,7 +262,8 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     // The next server may have written its id already, and wait for the files of this one.
     private void DeletePidFile()
     {
-        bool isOfAnother = FileSystem.Shared.Read(PidPath, out byte[] line) == SystemError.None && !line.SequenceEqual(PidLine);
+        bool isOfAnother = FileSystem.Shared.Read(PidPath, out byte[] line) == SystemError.None
+            && line.Length > 0 && !line.SequenceEqual(PidLine);
         if (!isOfAnother) FileSystem.Shared.Delete(PidPath);
     }
 
