@@ -56,8 +56,11 @@ public sealed class ContainerTests
         Assert.Equal("2", pods.Type(1, "cli -e incr key"));
     });
 
-    [Fact]
-    public void Each_loses_its_volume_and_an_old_one_returns() => Play(3, static pods =>
+    // With the second seed, a new replica is in sync before the other has heard of it.
+    [Theory]
+    [InlineData(1UL)]
+    [InlineData(10378021UL)]
+    public void Each_loses_its_volume_and_an_old_one_returns(ulong seed) => Play(3, static pods =>
     {
         pods.StartAll();
         pods.Type(0, "cli -e set key 1");
@@ -77,7 +80,7 @@ public sealed class ContainerTests
         OperationFaults.Until(() => pods.AllLogs.Contains("Stop one of the two"));
         Assert.Null(returned.ExitCode);
         pods.Type(0, "status");
-    });
+    }, seed);
 
     [Theory]
     [InlineData(false)]
@@ -496,8 +499,8 @@ public sealed class ContainerTests
         Assert.Contains("allkeys-lru", pods.Type(0, "cli config get maxmemory-policy"));
     });
 
-    private static void Play(int size, Action<SimulatedContainers> story) =>
-        SimulatedMachines.Play(machines => story(new SimulatedContainers(machines, size)));
+    private static void Play(int size, Action<SimulatedContainers> story, ulong seed = 1) =>
+        SimulatedMachines.Play(machines => story(new SimulatedContainers(machines, size)), seed);
 
     private static string Hook(SimulatedContainers pods, int exitCode, params string[] options) =>
         SimulatedMachines.AssertExit(exitCode, pods.Deployment.StartHook(options));
