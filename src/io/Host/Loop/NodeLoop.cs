@@ -287,7 +287,7 @@ public sealed class NodeLoop : IHost, IDisposable
     private void DeliverPosted()
     {
         _mayHaveFinishedWork = true;
-        _links!.Tls.TakeResults(_now);
+        _links!.Tls.TakeResults(_now, _depth);
         while (_posted.TryDequeue(out Action<INode, StepTime>? input)) input(_watch?.Node ?? _node!, _now);
         DeliverComputed();
     }

@@ -175,7 +175,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     }
 
     /// <summary>Delivers the results of the workers.</summary>
-    internal void TakeResults(StepTime now)
+    internal void TakeResults(StepTime now, int depth)
     {
         while (_workers.TryTake(out LinkState? state))
         {
@@ -184,7 +184,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
             tls.WaitsSinceMs += now.Monotonic.Value - tls.GivenToWorkerMs;
             if (!SendHandshake(state, tls, now)) continue;
             if (tls.State == HandshakeState.Failed) Fail(state, now, tls.Connection.Fault);
-            else if (tls.State == HandshakeState.Done) Open(state, tls, now);
+            else if (tls.State == HandshakeState.Done) Open(state, tls, now, depth);
             else _sockets.Watch(state.Socket, input: true, state.AwaitsRoom);
         }
     }
@@ -349,13 +349,13 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
     private static long DeadlineOf(LinkedList<LinkState> unfinished) => unfinished.First?.Value.DeadlineMs ?? long.MaxValue;
 
-    private void Open(LinkState state, TlsLink tls, StepTime now)
+    private void Open(LinkState state, TlsLink tls, StepTime now, int depth)
     {
         if (tls.Connection.Peer is { } peer) state.Link!.PeerNames = new PeerNames(peer.CommonName, peer.Uris);
         EndHandshake(state);
         _links.Opened(state, now);
         // The first requests may have come with the end of the handshake.
-        if (state.Phase != LinkPhase.Open || !Deliver(state, now, depth: 0)) return;
+        if (state.Phase != LinkPhase.Open || !Deliver(state, now, depth)) return;
         _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
     }
 
