@@ -80,11 +80,6 @@ public sealed class BusyWatchTests : TlsScene
         Assert.False(hasWorked);
     }
 
-    [Fact]
-    public void No_input_ends_in_a_default_method_of_the_interface() => Assert.All(
-        typeof(WatchedNode).GetInterfaceMap(typeof(INode)).TargetMethods,
-        static method => Assert.Equal(typeof(WatchedNode), method.DeclaringType));
-
     private static NetworkStream Open(int port) => new(ScriptedNode.Client("127.0.0.1", port), ownsSocket: true);
 
     private void WhileBusy(Stream peer, Action check)

@@ -60,7 +60,7 @@ internal sealed class ScriptedNode : INode, IDisposable
 
     public BusyPlan? BusyPlan { get; init; }
 
-    internal SegmentPool Pool { get; } = new();
+    internal SegmentPool Pool { get; } = new() { Buffers = { Poisons = true } };
     internal IHost Host => _loop;
     internal int ExitCode => _exitCode;
 
@@ -181,8 +181,10 @@ internal sealed class ScriptedNode : INode, IDisposable
         if (TakesNotesOfBytes) Note($"got {bytes.Length}");
         if (OnReceived is not null || OnReceivedInPlace is not null)
         {
+            byte[] before = bytes.ToArray();
             OnReceived?.Invoke(this, link, bytes.ToArray());
             OnReceivedInPlace?.Invoke(this, link, bytes);
+            Assert.True(bytes.SequenceEqual(before), "The bytes have changed during their delivery");
             return;
         }
 

@@ -98,7 +98,7 @@ public sealed class TlsOverloadTests : TlsScene
         using var queued = new ManualResetEventSlim();
         using var done = new CountdownEvent(all.Length);
         Exception? crash = null;
-        using var workers = new HandshakeWorkers(() => done.Signal(), e => crash = e, queued.Wait);
+        using var workers = new HandshakeWorkers(() => done.Signal(), new Threads.BackgroundThreads(e => crash = e), queued.Wait);
         for (int i = 0; i < all.Length; i++) workers.Continue(all[i], nowMs: i * 1000);
         queued.Set();
         Assert.True(done.WaitHandle.WaitOne(TimeSpan.FromSeconds(20)), $"The worker has not finished: {crash}");

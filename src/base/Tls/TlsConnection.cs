@@ -38,6 +38,12 @@ public abstract class TlsConnection : IDisposable
     /// <summary>The maximum by which a record is longer than its data.</summary>
     public const int OverheadBytes = 256;
 
+    /// <summary>
+    /// The room that <see cref="Decrypt"/> needs beyond the length of its input: for the rest of an earlier record, and since each step
+    /// wants room for a whole one.
+    /// </summary>
+    public const int DecryptionRoomBytes = 2 * RecordBytes;
+
     /// <summary>What <see cref="Read"/> returns when more bytes of the peer are needed.</summary>
     public const int NeedsInput = 0;
 
@@ -102,6 +108,25 @@ public abstract class TlsConnection : IDisposable
 
     /// <summary>Frees its memory, including both buffers.</summary>
     public abstract void Dispose();
+
+    /// <summary>
+    /// Adds received bytes, and decrypts all whole records. Returns the length of their data. <paramref name="last"/> is the last result
+    /// of <see cref="Read"/>.
+    /// </summary>
+    public int Decrypt(ReadOnlySpan<byte> received, Span<byte> plain, out int last)
+    {
+        int length = 0;
+        do
+        {
+            // In parts, so that the buffer of OpenSSL stays short.
+            int part = Math.Min(received.Length, RecordBytes + OverheadBytes);
+            if (part > 0) Feed(received[..part]);
+            received = received[part..];
+            length += ReadAll(plain[length..], out last);
+        }
+        while (!received.IsEmpty && last >= 0);
+        return length;
+    }
 
     /// <summary>
     /// Decrypts records while there are any, and room for another one. Returns the length of their data. <paramref name="last"/> is the

@@ -29,6 +29,9 @@ public sealed class SegmentPool : IDisposable
     /// </summary>
     public Func<OutputQueue, bool>? MayGrow { get; set; }
 
+    /// <summary>The buffers for the input of the same node.</summary>
+    public BufferPool Buffers { get; } = new();
+
     /// <summary>The memory of all queues.</summary>
     public long RentedBytes { get; private set; }
 
@@ -88,6 +91,7 @@ public sealed class SegmentPool : IDisposable
     internal void Return(Segment segment)
     {
         RentedBytes -= segment.Length;
+        if (Buffers.Poisons) segment.Slice(0, segment.Used).Fill(BufferPool.Poison);
         segment.Start = segment.Used = 0;
         for (int i = 0; i < _free.Length; i++)
         {

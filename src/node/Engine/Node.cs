@@ -294,6 +294,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     /// <inheritdoc/>
     public void Foresee(ReadOnlySpan<Arrival> arrivals)
     {
+        if (Serving.LongScripts.IsServing) return;
         Foresight.Fetch(arrivals);
         if (_clockStarted) Serving.Dispatcher.Clock.Skip();
     }
@@ -544,7 +545,6 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     private void Begin(StepTime now)
     {
         State.SetClock(now);
-        State.SleptMs = 0;
         if (_clockStarted) return;
         _clockStarted = true;
         Serving.Dispatcher.Clock.StartIteration();

@@ -74,9 +74,6 @@ public sealed class NodeState
     /// <summary>When the node started.</summary>
     public StepTime StartedAt { get; set; }
 
-    /// <summary>How long DEBUG SLEEP has slept in this step: clients that are served afterwards see a later time.</summary>
-    public long SleptMs { get; set; }
-
     /// <summary>The total duration of the iterations in which the node was busy: see <see cref="INode.WasBusy"/>.</summary>
     public long BusyMs { get; set; }
 

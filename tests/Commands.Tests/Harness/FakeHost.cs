@@ -7,7 +7,7 @@ namespace Hexad.Commands.Tests;
 /// <summary>A host that carries out nothing: it records the requests of a node, so that a test can inspect and answer them.</summary>
 public sealed class FakeHost : IHost
 {
-    private long _ticks;
+    private long _ticks, _sleptUs;
 
     public List<string> Lines { get; } = [];
 
@@ -39,6 +39,15 @@ public sealed class FakeHost : IHost
 
     /// <summary>Simulates work that takes this long.</summary>
     public void Spend(long nanoseconds) => _ticks += nanoseconds;
+
+    public void Sleep(int durationMs) => _sleptUs += durationMs * 1000L;
+
+    /// <summary>Within a step, only sleeping moves the wall clock.</summary>
+    public long ReadWallUs(long lastUs)
+    {
+        (lastUs, _sleptUs) = (lastUs + _sleptUs, 0);
+        return lastUs;
+    }
 
     public void Pump()
     {

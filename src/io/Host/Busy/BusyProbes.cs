@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Text;
 
-using Hexad.Core;
 using Hexad.Host.Loop;
 using Hexad.Host.Sockets;
 using Hexad.Serving.Seam;
@@ -49,15 +48,16 @@ internal sealed class BusyProbes(SocketLayer sockets)
         }
     }
 
-    internal void HandOver(LinkListeners listeners, StepTime now)
+    internal void HandOver(LinkListeners listeners)
     {
+        if (_waiting.Count == 0) return;
         (LinkState, int, SocketAddress)[] unanswered = [.. _waiting];
         _waiting.Clear();
         foreach ((LinkState listening, int socket, SocketAddress peer) in unanswered)
         {
             // A wait may have reported its input when the loop did not know the socket.
             sockets.Watch(socket, input: true, output: false);
-            listeners.Adopt(listening, socket, peer, now);
+            listeners.Adopt(listening, socket, peer);
         }
     }
 

@@ -1,9 +1,9 @@
 // A thread that speaks for a node while one iteration takes long, so that other nodes can tell slow from dead (decision 223).
 //
-//   loop    ── sockets ──┤ in the node: a slow command ├── sockets ──▶ next iteration: INode.WasBusy
+//   loop    ── sockets ──┤ in the node: a slow command ├── INode.WasBusy ── the next input
 //   watch        look        look      sign      sign
 //
-// The sockets and their TLS state belong to the thread that holds the lock. That is the loop, except while WatchedNode has passed an input
+// The sockets and their TLS state belong to the thread that holds the lock. That is the loop, except while NodeInputs has passed an input
 // on. The node goes on running during a look, so the watch touches nothing of it: no output queue, no pool, and no log.
 using System;
 using System.Collections.Generic;
@@ -12,6 +12,7 @@ using System.Threading;
 using Hexad.Core;
 using Hexad.Host.Loop;
 using Hexad.Host.Sockets;
+using Hexad.Host.Threads;
 using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Busy;
@@ -21,27 +22,29 @@ internal sealed class BusyWatch : IDisposable
 {
     private readonly INode _node;
     private readonly SocketLayer _sockets;
-    private readonly Lock _socketLock;
     private readonly TimeProvider _clock;
-    private readonly ThreadActivity _activity = new();
+    private readonly Func<int, bool> _hasLoopWorked;
     private readonly List<LinkState> _busLinks = [];
-    private readonly ManualResetEventSlim _ended = new(initialState: false, spinCount: 0);
-    private readonly Thread _thread;
+    private readonly IBackgroundThread _thread;
     private volatile BusyPlan _plan;
+    private volatile bool _isEnding;
     private MonotonicMs _plannedAt;
-    private long _iterationBeganMs;
+    private long _iterationBeganMs, _reportedUntilMs;
     private bool _isBusy;
 
-    internal BusyWatch(INode node, SocketLayer sockets, Lock socketLock, TimeProvider clock, Action<Exception> crashed)
+    // The iteration that the last look has found. Only for the thread of the watch.
+    private long _seenMs = long.MinValue;
+
+    internal BusyWatch(INode node, SocketLayer sockets, Lock socketLock, TimeProvider clock, BackgroundThreads threads)
     {
-        (_node, _sockets, _socketLock, _clock, _plan) = (node, sockets, socketLock, clock, node.BusyPlan!);
-        _iterationBeganMs = NowMs;
+        (_node, _sockets, SocketLock, _clock, _plan) = (node, sockets, socketLock, clock, node.BusyPlan!);
+        _iterationBeganMs = _reportedUntilMs = NowMs;
+        _hasLoopWorked = threads.WatchCaller();
         Probes = new BusyProbes(sockets);
-        _thread = new Thread(() => Run(crashed)) { IsBackground = true, Name = "hexad-busy" };
-        _thread.Start();
+        _thread = threads.Start(new ThreadPlan("hexad-busy", Look) { PeriodMs = () => _plan.IntervalMs });
     }
 
-    internal INode Node => _node;
+    internal Lock SocketLock { get; }
 
     internal BusyProbes Probes { get; }
 
@@ -49,9 +52,9 @@ internal sealed class BusyWatch : IDisposable
 
     public void Dispose()
     {
-        _ended.Set();
+        _isEnding = true;
+        _thread.Wake();
         _thread.Join();
-        _ended.Dispose();
         Probes.CloseAll();
     }
 
@@ -60,44 +63,37 @@ internal sealed class BusyWatch : IDisposable
         if (link.Kind is LinkKind.BusInbound or LinkKind.BusOutbound) _busLinks.Add((LinkState)link.HostState!);
     }
 
+    /// <summary>For how long the node has been busy without being told so; null if it has not.</summary>
+    internal long? TakeBusyMs(StepTime now)
+    {
+        if (!_isBusy) return null;
+        long durationMs = now.Monotonic.Value - _reportedUntilMs;
+        (_isBusy, _reportedUntilMs) = (false, now.Monotonic.Value);
+        return durationMs;
+    }
+
     /// <summary>The loop has read its clocks, and delivers inputs next. A long script does that every few milliseconds.</summary>
     internal void BeginIteration(StepTime now, LinkListeners listeners)
     {
-        long durationMs = now.Monotonic.Value - _iterationBeganMs;
-        Volatile.Write(ref _iterationBeganMs, now.Monotonic.Value);
-        if (_isBusy)
-        {
-            _isBusy = false;
-            _node.WasBusy(now, durationMs);
-            Probes.HandOver(listeners, now);
-        }
-
+        Volatile.Write(ref _iterationBeganMs, _reportedUntilMs = now.Monotonic.Value);
+        Probes.HandOver(listeners);
         if (now.Monotonic - _plannedAt < _plan.IntervalMs) return;
         (_plan, _plannedAt) = (_node.BusyPlan!, now.Monotonic);
         _busLinks.RemoveAll(static link => link.Phase == LinkPhase.Dead);
     }
 
-    private void Run(Action<Exception> crashed)
+    private AfterStep Look()
     {
-        try
-        {
-            long seenMs = long.MinValue;
-            while (!_ended.Wait(_plan.IntervalMs))
-            {
-                long beganMs = Volatile.Read(ref _iterationBeganMs);
-                if (_activity.HasWorked(_plan.IntervalMs) && beganMs == seenMs) SpeakFor(beganMs);
-                seenMs = beganMs;
-            }
-        }
-        catch (Exception e)
-        {
-            crashed(e);
-        }
+        if (_isEnding) return AfterStep.End;
+        long beganMs = Volatile.Read(ref _iterationBeganMs);
+        if (_hasLoopWorked(_plan.IntervalMs) && beganMs == _seenMs) SpeakFor(beganMs);
+        _seenMs = beganMs;
+        return AfterStep.Sleep;
     }
 
     private void SpeakFor(long beganMs)
     {
-        if (!_socketLock.TryEnter(_plan.IntervalMs)) return;
+        if (!SocketLock.TryEnter(_plan.IntervalMs)) return;
         try
         {
             if (beganMs != _iterationBeganMs) return;
@@ -108,7 +104,7 @@ internal sealed class BusyWatch : IDisposable
         }
         finally
         {
-            _socketLock.Exit();
+            SocketLock.Exit();
         }
     }
 

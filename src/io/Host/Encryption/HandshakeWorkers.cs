@@ -2,6 +2,7 @@ using System;
 using System.Collections.Concurrent;
 
 using Hexad.Host.Loop;
+using Hexad.Host.Threads;
 using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Encryption;
@@ -10,7 +11,7 @@ namespace Hexad.Host.Encryption;
 /// The threads that run TLS handshakes, since a signature takes up to a millisecond: one for clients, and one for nodes, so that a thousand
 /// clients who connect at once do not delay the cluster bus. They start with their first handshake.
 /// </summary>
-internal sealed class HandshakeWorkers(Action wake, Action<Exception> crashed, Action? starts) : IDisposable
+internal sealed class HandshakeWorkers(Action wake, BackgroundThreads threads, Action? starts) : IDisposable
 {
     internal const string ClientsThreadName = "hexad-tls-clients", NodesThreadName = "hexad-tls-nodes";
 
@@ -26,12 +27,12 @@ internal sealed class HandshakeWorkers(Action wake, Action<Exception> crashed, A
         link.Tls!.IsWithWorker = true;
         if (link.Link is not ({ Kind: LinkKind.Client or LinkKind.Sentinel or LinkKind.Web } or { IsForRelayedClient: true }))
         {
-            (_forNodes ??= new(NodesThreadName, starts, Handshake, crashed)).Add(link);
+            (_forNodes ??= new(threads, NodesThreadName, starts, Handshake)).Add(link);
             return;
         }
 
         bool wasEmpty = link.OwesHello ? _clients.AddHello(link, link.Link.Listener, nowMs) : _clients.AddUrgent(link);
-        if (wasEmpty) (_forClients ??= new(ClientsThreadName, starts, Drain, crashed)).Add(_clients);
+        if (wasEmpty) (_forClients ??= new(threads, ClientsThreadName, starts, Drain)).Add(_clients);
     }
 
     /// <summary>Takes back the connection of a client, unless the worker has begun with it.</summary>

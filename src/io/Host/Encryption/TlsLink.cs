@@ -16,15 +16,6 @@ internal sealed class TlsLink(TlsConnection connection, SegmentPool pool)
     /// <summary>Whether a worker continues the handshake.</summary>
     internal bool IsWithWorker { get; set; }
 
-    /// <summary>Whether the peer has announced that no more data follows.</summary>
-    internal bool HasCloseNotify { get; set; }
-
-    /// <summary>Whether bytes have been read that OpenSSL does not have yet. A long step must not read later ones meanwhile.</summary>
-    internal bool HasUnfedInput { get; set; }
-
-    /// <summary>Whether the socket has reported input that was left there for that reason.</summary>
-    internal bool HasSkippedRead { get; set; }
-
     /// <summary>What the worker has found out.</summary>
     internal HandshakeState State { get; set; }
 
@@ -33,13 +24,6 @@ internal sealed class TlsLink(TlsConnection connection, SegmentPool pool)
 
     /// <summary>Since when the peer has been waited for. The time that the worker took has been added: it is not the peer's.</summary>
     internal long WaitsSinceMs { get; set; }
-
-    /// <summary>Whether input must stay in the socket for now. It is then asked for again.</summary>
-    internal bool SkipsRead()
-    {
-        HasSkippedRead |= HasUnfedInput;
-        return HasUnfedInput;
-    }
 
     /// <summary>The socket is closed. If a worker has the connection, it is freed when the worker returns it.</summary>
     internal void Release()

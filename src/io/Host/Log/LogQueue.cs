@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Runtime.ExceptionServices;
 using System.Threading;
 using Hexad.Host.Loop;
+using Hexad.Host.Threads;
 
 namespace Hexad.Host.Log;
 
@@ -34,7 +35,7 @@ internal sealed class LogQueue(Action<long> reportDropped) : IDisposable
 
             _waiting.Add(write);
             _waitingBytes += bytes;
-            _thread ??= new("hexad-logfile", starts: null, static queue => queue.Flush(), ExceptionDispatchInfo.Throw);
+            _thread ??= new(new BackgroundThreads(ExceptionDispatchInfo.Throw), "hexad-logfile", starts: null, static log => log.Flush());
             if (_waiting.Count == 1) _thread.Add(this);
         }
     }

@@ -41,11 +41,11 @@ internal sealed class Connector(Links links, Resolver resolve, Action<Action<INo
     internal static int TimeoutOf(Link link, int otherCount) => otherCount == 0 ? link.ConnectTimeoutMs
         : link.ConnectTimeoutMs == 0 ? AttemptMs : Math.Clamp(link.ConnectTimeoutMs / 2, 1, AttemptMs);
 
-    internal void Connect(Link link, long nowMs)
+    internal void Connect(Link link)
     {
         if (IPAddress.TryParse(link.Remote.Address, out IPAddress? ip))
         {
-            links.Connect(link, [SocketAddress.Tcp(ip, link.Remote.Port)], nowMs);
+            links.Connect(link, [SocketAddress.Tcp(ip, link.Remote.Port)]);
             return;
         }
 
@@ -58,9 +58,9 @@ internal sealed class Connector(Links links, Resolver resolve, Action<Action<INo
     {
         SocketAddress[] found = await resolve(link.Remote.Address, link.Remote.Port).ConfigureAwait(false);
         int first = link.FirstAddress % Math.Max(1, found.Length);
-        post((_, now) =>
+        post((_, _) =>
         {
-            if (!waiting.Forgotten) links.Connect(link, [.. found[first..], .. found[..first]], now.Monotonic.Value);
+            if (!waiting.Forgotten) links.Connect(link, [.. found[first..], .. found[..first]]);
         });
     }
 }

@@ -9,7 +9,8 @@ using Hexad.Wire;
 namespace Hexad.Host.Loop;
 
 /// <summary>Opens listeners and accepts their connections, for <see cref="Links"/>.</summary>
-internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPool pool, Func<string, string> absolutePath, IHost host)
+internal sealed class LinkListeners(
+    Links links, SocketLayer sockets, LoopClock clock, SegmentPool pool, Func<string, string> absolutePath, IHost host)
 {
     private const int AcceptsAtOnce = 1000;
     private const int AcceptPauseMs = 100;
@@ -52,20 +53,20 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
     }
 
     /// <summary>Closes a shared listener. The kernel would reset its waiting connections, although the port stays open.</summary>
-    internal void Leave(LinkState listening, StepTime now)
+    internal void Leave(LinkState listening)
     {
-        for (int left = listening.Listener!.Backlog; left >= 0; left -= AcceptsAtOnce) Accept(listening, now);
+        for (int left = listening.Listener!.Backlog; left >= 0; left -= AcceptsAtOnce) Accept(listening);
         links.Drop(listening);
     }
 
-    internal void Accept(LinkState listening, StepTime now)
+    internal void Accept(LinkState listening)
     {
         Listener listener = listening.Listener!;
         for (int i = 0; i < AcceptsAtOnce && listening.Phase == LinkPhase.Listening; i++)
         {
-            if (links.Tls.IsOfferedAt(listener) && links.Tls.IsFull(listening, now.Monotonic.Value))
+            if (links.Tls.IsOfferedAt(listener) && links.Tls.IsFull(listening))
             {
-                PauseAccepting(listening, now.Monotonic.Value);
+                PauseAccepting(listening);
                 return;
             }
 
@@ -80,17 +81,20 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
             if (socket < 0)
             {
                 // There are no free file descriptors. The kernel would report the listener again and again, so it pauses for a short time.
-                PauseAccepting(listening, now.Monotonic.Value);
-                WarnOfRefusal(listener, -socket, now.Monotonic.Value);
+                PauseAccepting(listening);
+                WarnOfRefusal(listener, -socket);
                 return;
             }
 
-            Adopt(listening, socket, peer, now);
+            Adopt(listening, socket, peer);
         }
+
+        // After a pause, the listener is reported only for connections that are new.
+        if (listening.Phase == LinkPhase.Listening) sockets.Watch(listening.Socket, input: true, output: false);
     }
 
     /// <summary>Makes a connection of a socket that a listener has accepted.</summary>
-    internal void Adopt(LinkState listening, int socket, SocketAddress peer, StepTime now)
+    internal void Adopt(LinkState listening, int socket, SocketAddress peer)
     {
         Listener listener = listening.Listener!;
         var link = new Link(listener.Kind, pool)
@@ -107,8 +111,8 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
         state.AcceptedBy = listening;
         state.InheritedKeepAlive = listening.InheritedKeepAlive;
         links.Place(state);
-        if (links.Tls.IsOfferedAt(listener)) links.Tls.Expect(state, now);
-        else links.Opened(state, now);
+        if (links.Tls.IsOfferedAt(listener)) links.Tls.Expect(state);
+        else links.Opened(state);
     }
 
     /// <summary>
@@ -131,15 +135,15 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
         (listening.OwnKeepAlive, listening.InheritedKeepAlive) = (seconds, null);
     }
 
-    private void PauseAccepting(LinkState listening, long nowMs)
+    private void PauseAccepting(LinkState listening)
     {
         sockets.Watch(listening.Socket, input: false, output: false);
-        links.SetDeadline(listening, nowMs + AcceptPauseMs);
+        links.SetDeadline(listening, clock.NowMs + AcceptPauseMs);
     }
 
-    private void WarnOfRefusal(Listener listener, int error, long nowMs)
+    private void WarnOfRefusal(Listener listener, int error)
     {
         string text = $"Error accepting a connection on {listener.At}: {((SystemError)error).Text()}";
-        if (_refusals.Take(new MonotonicMs(nowMs), text) is { } warning) host.Log(LogLevel.Warning, warning);
+        if (_refusals.Take(clock.Now.Monotonic, text) is { } warning) host.Log(LogLevel.Warning, warning);
     }
 }

@@ -19,7 +19,7 @@ internal sealed class LinkState
     internal Listener? Listener { get; init; }
 
     /// <summary>
-    /// The last <see cref="ReadyList.WaitNumber"/> when the socket was opened. Events of earlier waits are about a closed socket.
+    /// The last <see cref="Links.Waits"/> when the socket was opened. Events of earlier waits are about a closed socket.
     /// </summary>
     internal long OpenedAtWait { get; init; }
 
@@ -40,8 +40,20 @@ internal sealed class LinkState
     /// <summary>Whether input is read; see <see cref="IHost.SetReading"/>.</summary>
     internal bool Reading { get; set; } = true;
 
-    /// <summary>Bytes of an <see cref="InputGroup"/> whose turn came when the node had stopped reading.</summary>
-    internal byte[]? Unread { get; set; }
+    /// <summary>Whether bytes wait that had been read when the node stopped reading.</summary>
+    internal bool HasHeldBytes => Link!.HeldInput is { IsEmpty: false };
+
+    /// <summary>Whether the end of the input has been read. The node gets it behind the held bytes, whenever it reads again.</summary>
+    internal bool HasFoundEnd { get; set; }
+
+    /// <summary>Whether the next input for the node is in the socket.</summary>
+    internal bool ReadsSocket => Reading && !HasFoundEnd && !HasHeldBytes;
+
+    /// <summary>What has broken the connection, which sends nothing more; see <see cref="LinkEndings.Break"/>.</summary>
+    internal LinkFault? Fault { get; set; }
+
+    /// <summary>Whether it is open only for the last requests or replies of its peer, until <see cref="DeadlineMs"/>.</summary>
+    internal bool IsFinishing => HasInputEnded || Fault is not null;
 
     /// <summary>Whether the loop waits until the socket is writable, because its buffer was full.</summary>
     internal bool AwaitsRoom { get; set; }
@@ -106,12 +118,6 @@ internal sealed class LinkState
     /// <summary>The number of orders up to the last one that has lent output.</summary>
     internal long LastLoan { get; set; }
 
-    /// <summary>Whether the input has ended behind what the node has read.</summary>
-    internal bool HasHeldEnd { get; set; }
-
-    /// <summary>Whether input or its end waits until the node reads again.</summary>
-    internal bool HasHeldInput => HasHeldEnd || Link!.HeldInput is { IsEmpty: false };
-
     /// <summary>Whether the thread has been ordered to give the socket back.</summary>
     internal bool IsRecalled { get; set; }
 }
@@ -144,6 +150,6 @@ internal enum ReportKind
     LinkClosed,
     Drained,
 
-    /// <summary>Bytes that were received while the node did not read.</summary>
+    /// <summary>Bytes that were received while the node did not read, or the end behind them.</summary>
     Received,
 }

@@ -21,36 +21,42 @@ namespace Hexad.Host.Loop;
 /// </summary>
 internal sealed class Links : IDisposable
 {
-    private const int ReceiveBytes = 256 * 1024;
     private const int PartsAtOnce = 64;
     internal const int SendBytesAtOnce = 1024 * 1024;
     internal const int LastFlushMs = 30_000;
 
     private readonly SocketLayer _sockets;
-    private readonly INode _node;
+    private readonly NodeInputs _node;
+    private readonly LoopClock _clock;
     private readonly SegmentPool _pool;
     private readonly Func<string, string> _absolutePath;
     private readonly List<LinkState> _toFlushFirst = [];
     private readonly List<LinkState> _toFlush = [];
     private readonly List<LinkState> _timed = [];
     private readonly Queue<Report> _reports = [];
-    private readonly List<byte[]> _buffers = [];
+    private readonly ReadyList _ready = new();
+    private readonly InputGroup _group;
     private readonly OutputPart[] _parts = new OutputPart[PartsAtOnce];
     private LinkState?[] _bySocket = new LinkState?[64];
     private ThreadedLinks? _threads;
     private long _lastNumber;
     private int _open;
 
-    internal Links(SocketLayer sockets, INode node, SegmentPool pool, Func<string, string> absolutePath, IHost host,
+    internal Links(SocketLayer sockets, NodeInputs node, LoopClock clock, SegmentPool pool, Func<string, string> absolutePath, IHost host,
         HandshakeWorkers handshakes)
     {
-        (_sockets, _node, _pool, _absolutePath) = (sockets, node, pool, absolutePath);
-        Listeners = new LinkListeners(this, sockets, pool, absolutePath, host);
-        Tls = new TlsLinks(this, sockets, node, pool, host, handshakes);
-        Endings = new LinkEndings(this, sockets);
+        (_sockets, _node, _clock, _pool, _absolutePath) = (sockets, node, clock, pool, absolutePath);
+        Listeners = new LinkListeners(this, sockets, clock, pool, absolutePath, host);
+        Tls = new TlsLinks(this, sockets, node, clock, pool, host, handshakes);
+        Input = new LinkInput(this, sockets, node, pool);
+        Endings = new LinkEndings(this, sockets, clock);
+        _group = new InputGroup(this, sockets, node, pool.Buffers);
     }
 
-    /// <summary>Ends the connections that the node closes.</summary>
+    /// <summary>Delivers the bytes of open connections.</summary>
+    internal LinkInput Input { get; }
+
+    /// <summary>Ends the connections that the node or the peer closes.</summary>
     internal LinkEndings Endings { get; }
 
     /// <summary>The encrypted ones.</summary>
@@ -89,10 +95,10 @@ internal sealed class Links : IDisposable
     internal long NextNumber() => ++_lastNumber;
 
     /// <summary>Starts I/O threads beside the loop. False if its sockets cannot be given to other threads.</summary>
-    internal bool TryStartThreads(int count, IHost host, Action<Exception> crashed)
+    internal bool TryStartThreads(int count, IHost host, BackgroundThreads threads)
     {
-        if (_sockets is not EpollSockets epoll) return false;
-        (_threads = new ThreadedLinks(this, epoll, _node, host, _pool)).Start(count, crashed);
+        if (_sockets is not ThreadableSockets sockets) return false;
+        (_threads = new ThreadedLinks(this, sockets, _node, host, _pool)).Start(count, threads);
         return true;
     }
 
@@ -100,7 +106,7 @@ internal sealed class Links : IDisposable
     internal void Queue(in Report report) => _reports.Enqueue(report);
 
     /// <summary>Opens a connection to the first address that accepts it. Without an address, it fails.</summary>
-    internal void Connect(Link link, SocketAddress[] targets, long nowMs)
+    internal void Connect(Link link, SocketAddress[] targets)
     {
         (int socket, SocketAddress[] rest) = Connector.Dial(_sockets, link, targets);
         if (socket < 0)
@@ -115,16 +121,16 @@ internal sealed class Links : IDisposable
         link.HostState = state;
         link.Descriptor = socket;
         Place(state);
-        if (Connector.TimeoutOf(link, rest.Length) is > 0 and var timeoutMs) SetDeadline(state, nowMs + timeoutMs);
+        if (Connector.TimeoutOf(link, rest.Length) is > 0 and var timeoutMs) SetDeadline(state, _clock.NowMs + timeoutMs);
     }
 
     // The node learns nothing of this, and its output stays queued.
-    private bool TryNextAddress(LinkState state, long nowMs)
+    private bool TryNextAddress(LinkState state)
     {
         if (state is not { Phase: LinkPhase.Connecting, Untried.Length: > 0 }) return false;
         (_bySocket[state.Socket], state.Phase, state.Link!.Descriptor, _open) = (null, LinkPhase.Dead, -1, _open - 1);
         _sockets.Close(state.Socket);
-        Connect(state.Link, state.Untried, nowMs);
+        Connect(state.Link, state.Untried);
         return true;
     }
 
@@ -146,9 +152,7 @@ internal sealed class Links : IDisposable
         if (link.HostState is not LinkState { Phase: LinkPhase.Open } state || state.Reading == reading) return;
         state.Reading = reading;
         Watch(state);
-        // The socket does not report what has been taken from it.
-        if (reading && (state.Unread is not null || state.Tls is { Connection.HasInput: true } or { HasCloseNotify: true }))
-            _reports.Enqueue(new Report(ReportKind.Received, state, null, link, default, null));
+        if (reading) Input.Resume(state);
     }
 
     internal void SetAckTimeout(Link link, int timeoutMs)
@@ -156,95 +160,54 @@ internal sealed class Links : IDisposable
         if (link.HostState is LinkState { Phase: LinkPhase.Open } state) _sockets.SetAckTimeout(state.Socket, timeoutMs);
     }
 
-    /// <summary>Waits until sockets are ready, or until the timeout, and stores them in the list.</summary>
-    internal void Wait(ReadyList ready, int timeoutMs)
+    /// <summary>Waits until sockets are ready, or until the timeout. <see cref="Serve"/> must have finished the last list.</summary>
+    internal void Wait(int timeoutMs)
     {
-        ready.Count = _threads?.Wait(timeoutMs, ready.Sockets, IsExiting) ?? _sockets.Wait(timeoutMs, ready.Sockets);
-        ready.Next = 0;
-        ready.Group.Clear();
-        ready.HasListener = false;
-        ready.WaitNumber = ++Waits;
+        Invariant.That(_ready.Next == _ready.Count);
+        _ready.Count = _threads?.Wait(timeoutMs, _ready.Sockets, IsExiting) ?? _sockets.Wait(timeoutMs, _ready.Sockets);
+        _ready.Next = 0;
+        Waits++;
     }
 
     /// <summary>
-    /// Delivers the events of the listed sockets to the node: input, new and closed connections. <paramref name="depth"/> is 0 for a call
-    /// by the loop, and 1 for a call in the middle of a step, which needs another buffer.
+    /// Delivers what the last wait has found to the node: input, closed connections, and then new ones. A call in the middle of a script
+    /// continues the call around it.
     /// </summary>
-    internal void Handle(ReadyList ready, StepTime now, int depth)
+    internal void Serve()
     {
-        Serve(ready, now, depth);
-        _threads?.Serve(now, depth);
-        if (!ready.HasListener) return;
-        for (int i = 0; i < ready.Count; i++)
-            if (StateOf(ready.Sockets[i], ready.WaitNumber) is { Phase: LinkPhase.Listening } listening) Listeners.Accept(listening, now);
-    }
-
-    /// <summary>
-    /// The part of <see cref="Handle"/> for connections. In the middle of a step, it first continues with the list of the loop, because a
-    /// new wait does not return these sockets again.
-    /// </summary>
-    internal void Serve(ReadyList ready, StepTime now, int depth)
-    {
-        while (ready.Next < ready.Count)
-        {
-            int index = ready.Next;
-            if (index >= ready.Group.End && index + 1 < ready.Count && depth == 0 && _threads is null)
-                ready.Group.Read(ready, this, _sockets, _node);
-            ReadySocket one = ready.Sockets[ready.Next++];
-            LinkState? state = StateOf(one, ready.WaitNumber);
-            if (state is null) continue;
-            switch (state.Phase)
-            {
-                case LinkPhase.Open when index < ready.Group.End:
-                    (int offset, int got) = ready.Group.ReadOf(index);
-                    // An end of the input is found again when the node reads.
-                    if (state.Reading) Deliver(state, now, one.What, BufferOf(0).AsSpan(offset), got, depth);
-                    else if (got > 0) state.Unread = BufferOf(0)[offset..(offset + got)];
-                    break;
-                case LinkPhase.Listening:
-                    ready.HasListener = true;
-                    break;
-                case LinkPhase.Connecting:
-                    FinishConnect(state, now);
-                    break;
-                case LinkPhase.Handshake:
-                    Tls.Continue(state, one, now, BufferOf(depth));
-                    break;
-                default:
-                    if (one.Output && state.AwaitsRoom && !state.IsFlushQueued) QueueFlush(state.Link!);
-                    if (state.Reading ? one.Input : (one.What & Readiness.Failed) != 0) Receive(state, now, one.What, depth);
-                    break;
-            }
-        }
+        _group.DeliverRest();
+        while (_ready.Next < _ready.Count)
+            if (_threads is not null || !_group.TryServe(_ready)) Serve(_ready.Sockets[_ready.Next++]);
+        _threads?.Serve();
+        while (_ready.Listeners.TryDequeue(out LinkState? listening)) Listeners.Accept(listening);
     }
 
     /// <summary>Delivers the reports that were queued before this call.</summary>
-    internal void DeliverReports(StepTime now)
+    internal void DeliverReports()
     {
-        for (int count = _reports.Count; count > 0; count--)
+        // A report can start a long script, in whose middle the others are delivered.
+        for (int count = _reports.Count; count > 0 && _reports.TryDequeue(out Report report); count--)
         {
-            Report report = _reports.Dequeue();
             if (report.State is { Forgotten: true }) continue;
             switch (report.Kind)
             {
                 case ReportKind.ListenerOpened:
-                    _node.ListenerOpened(now, report.Listener!, report.Error);
+                    _node.ListenerOpened(report.Listener!, report.Error);
                     break;
                 case ReportKind.ListenerLeaves:
-                    Listeners.Leave(report.State!, now);
+                    Listeners.Leave(report.State!);
                     break;
                 case ReportKind.LinkClosed:
-                    _node.LinkClosed(now, report.Link!, report.Fault);
+                    _node.LinkClosed(report.Link!, report.Fault);
                     break;
                 case ReportKind.Received:
-                    if (report.State is { Phase: LinkPhase.Open, Tls: not null }) Tls.Deliver(report.State, now, depth: 0);
-                    else DeliverUnread(report.State!, now);
+                    Input.DeliverHeld(report.State!);
                     break;
                 default:
                     if (report.Link!.WantsDrained && report.Link.Output.IsEmpty && report.State!.Phase == LinkPhase.Open)
                     {
                         report.Link.WantsDrained = false;
-                        _node.Drained(now, report.Link);
+                        _node.Drained(report.Link);
                     }
 
                     break;
@@ -258,13 +221,13 @@ internal sealed class Links : IDisposable
         Flush(_toFlushFirst, mayOffer: false);
         workers.StartSync();
         if (_threads is not { IsRecalling: true }) Flush(_toFlush, mayOffer: isIterationOver && _threads is not null);
+        Endings.CloseBroken();
         _threads?.Publish();
     }
 
     /// <summary>Closes connections whose deadline has passed, and resumes paused listeners.</summary>
     internal void Expire(long nowMs)
     {
-        Endings.NowMs = nowMs;
         for (int i = _timed.Count - 1; i >= 0; i--)
         {
             LinkState state = _timed[i];
@@ -272,8 +235,8 @@ internal sealed class Links : IDisposable
             switch (state.Phase)
             {
                 case LinkPhase.Connecting or LinkPhase.Handshake when over:
-                case LinkPhase.Open when over && state.HasInputEnded:
-                    if (!TryNextAddress(state, nowMs)) Fail(state, LinkFault.TimedOut);
+                case LinkPhase.Open when over && state.IsFinishing:
+                    if (!TryNextAddress(state)) Fail(state, state.Fault ?? LinkFault.TimedOut);
                     break;
                 case LinkPhase.Ending when over:
                     Drop(state);
@@ -282,7 +245,7 @@ internal sealed class Links : IDisposable
                     _sockets.Watch(state.Socket, input: true, output: false);
                     break;
                 case LinkPhase.Connecting or LinkPhase.Handshake or LinkPhase.Ending or LinkPhase.Listening:
-                case LinkPhase.Open when state.HasInputEnded:
+                case LinkPhase.Open when state.IsFinishing:
                     continue;
                 default:
                     break;
@@ -319,15 +282,15 @@ internal sealed class Links : IDisposable
         Tls.Dispose();
     }
 
-    private void FinishConnect(LinkState state, StepTime now)
+    private void FinishConnect(LinkState state)
     {
         Link link = state.Link!;
         int result = _sockets.Finish(state.Socket);
-        if (result == SocketLayer.InProgress || (result < 0 && TryNextAddress(state, now.Monotonic.Value))) return;
+        if (result == SocketLayer.InProgress || (result < 0 && TryNextAddress(state))) return;
         if (result < 0)
         {
             Unplace(state);
-            _node.LinkClosed(now, link, ((SystemError)(-result)).Fault());
+            _node.LinkClosed(link, ((SystemError)(-result)).Fault());
             return;
         }
 
@@ -337,84 +300,55 @@ internal sealed class Links : IDisposable
         if (link.UsesTls)
         {
             // On a busy machine, beginning a slow handshake anew adds to the work, so that none might ever end.
-            SetDeadline(state, now.Monotonic.Value + Math.Max(link.ConnectTimeoutMs, TlsLinks.HandshakeMs));
+            SetDeadline(state, _clock.NowMs + Math.Max(link.ConnectTimeoutMs, TlsLinks.HandshakeMs));
             (state.Phase, link.IsInHandshake) = (LinkPhase.Handshake, true);
-            Tls.Begin(state, now);
+            Tls.Begin(state);
             return;
         }
 
-        Opened(state, now);
+        Opened(state);
     }
 
     /// <summary>Reports a connection to the node: it can be used now.</summary>
-    internal void Opened(LinkState state, StepTime now)
+    internal void Opened(LinkState state)
     {
         Link link = state.Link!;
         (state.Phase, link.IsInHandshake) = (LinkPhase.Open, false);
-        _node.LinkOpened(now, link);
+        _node.LinkOpened(link);
         if (state.Phase != LinkPhase.Open) return;
         if (link.Listener is { IsUnix: false }) Listeners.Tune(state);
         if (!link.Output.IsEmpty || _threads is not null) QueueFlush(link);
     }
 
     /// <summary>The state of a listed socket; null if it was closed since, even if a new socket has got its number.</summary>
-    internal LinkState? StateOf(ReadySocket one, long wait) =>
-        (uint)one.Socket < (uint)_bySocket.Length && _bySocket[one.Socket] is { } state && state.OpenedAtWait < wait ? state : null;
+    internal LinkState? StateOf(ReadySocket one) =>
+        (uint)one.Socket < (uint)_bySocket.Length && _bySocket[one.Socket] is { } state && state.OpenedAtWait < Waits ? state : null;
 
-    private void Receive(LinkState state, StepTime now, Readiness what, int depth)
+    private void Serve(ReadySocket one)
     {
-        if (!state.Reading)
+        if (StateOf(one) is not { } state) return;
+        switch (state.Phase)
         {
-            // The node does not read, so this is an error of the connection.
-            if (state.Phase == LinkPhase.Ending) Drop(state);
-            else if (state is { Phase: LinkPhase.Open, HasOutputEnded: false }) EndNow(state, now, LinkFault.Reset);
-            return;
+            case LinkPhase.Listening:
+                _ready.Listeners.Enqueue(state);
+                break;
+            case LinkPhase.Connecting:
+                FinishConnect(state);
+                break;
+            case LinkPhase.Handshake:
+                Tls.Continue(state, one);
+                break;
+            default:
+                if (one.Output && state.AwaitsRoom && !state.IsFlushQueued) QueueFlush(state.Link!);
+                Input.Ready(state, one);
+                break;
         }
-
-        if (state.Tls?.SkipsRead() == true) return;
-        DeliverUnread(state, now);
-        if (state is not { Phase: LinkPhase.Open, Reading: true }) return;
-        byte[] buffer = BufferOf(depth);
-        Deliver(state, now, what, buffer, _sockets.Receive(state.Socket, buffer), depth);
-    }
-
-    private void DeliverUnread(LinkState state, StepTime now)
-    {
-        if (state is not { Unread: { } bytes, Phase: LinkPhase.Open, Reading: true }) return;
-        state.Unread = null;
-        _node.Received(now, state.Link!, bytes);
-    }
-
-    private void Deliver(LinkState state, StepTime now, Readiness what, Span<byte> buffer, int got, int depth)
-    {
-        if (got <= 0)
-        {
-            // What OpenSSL has kept while the node did not read comes before the end.
-            if (got == 0 && state.Tls is { Connection.HasInput: true } && !(Tls.Deliver(state, now, depth) && state.Reading)) return;
-            if (got == 0) EndInput(state, now);
-            else if (got != SocketLayer.WouldBlock) EndNow(state, now, ((SystemError)(-got)).Fault());
-            return;
-        }
-
-        if (state.Tls is null) _node.Received(now, state.Link!, buffer[..got]);
-        else Tls.Receive(state, buffer[..got], now, depth);
-        if (got < buffer.Length && (what & Readiness.More) == 0) return;
-
-        // There is more to read. The next wait reports it, after the replies to these requests have been sent.
-        if (state is { Phase: LinkPhase.Open, Reading: true }) _sockets.Watch(state.Socket, input: true, state.AwaitsRoom);
     }
 
     internal void Watch(LinkState state)
     {
-        if (state.Port is null) _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
+        if (state.Port is null) _sockets.Watch(state.Socket, state.ReadsSocket, state.AwaitsRoom);
         else _threads!.Watch(state);
-    }
-
-    /// <summary>The buffer for the input of a depth.</summary>
-    internal byte[] BufferOf(int depth)
-    {
-        while (_buffers.Count <= depth) _buffers.Add(GC.AllocateUninitializedArray<byte>(ReceiveBytes, pinned: true));
-        return _buffers[depth];
     }
 
     private void Flush(List<LinkState> links, bool mayOffer)
@@ -441,11 +375,12 @@ internal sealed class Links : IDisposable
             return;
         }
 
+        if (state.Fault is not null) return;
         int left = state.Port is not null ? _threads!.Send(state)
             : state.Tls is null ? Transmit(state, output) : Tls.Send(state, output);
         if (left < 0)
         {
-            Fail(state, ((SystemError)(-left)).Fault());
+            Endings.Break(state, ((SystemError)(-left)).Fault());
             return;
         }
 
@@ -500,33 +435,18 @@ internal sealed class Links : IDisposable
         if (state.AwaitsRoom != room)
         {
             state.AwaitsRoom = room;
-            _sockets.Watch(state.Socket, state.Reading, room);
+            Watch(state);
         }
 
         return room ? 1 : 0;
     }
 
-    /// <summary>The peer sends no more. A client still gets the replies that are held back, and those that are being made.</summary>
-    internal void EndInput(LinkState state, StepTime now)
-    {
-        if (state.Link!.Kind is not (LinkKind.Client or LinkKind.Web or LinkKind.Sentinel) || !state.ExpectsOutput)
-        {
-            EndNow(state, now, LinkFault.ClosedByPeer);
-            return;
-        }
-
-        (state.HasInputEnded, state.Reading) = (true, false);
-        Watch(state);
-        SetDeadline(state, now.Monotonic.Value + LastFlushMs);
-        QueueFlush(state.Link);
-    }
-
     /// <summary>Closes a connection after an error or by the peer, and reports that to the node at once.</summary>
-    internal void EndNow(LinkState state, StepTime now, LinkFault fault)
+    internal void EndNow(LinkState state, LinkFault fault)
     {
         Link link = state.Link!;
         Unplace(state);
-        _node.LinkClosed(now, link, fault);
+        _node.LinkClosed(link, fault);
     }
 
     /// <summary>Closes a connection, and reports that to the node in a later step.</summary>
@@ -562,6 +482,7 @@ internal sealed class Links : IDisposable
             else _threads!.Close(state);
             if (state is { Port: null, IsLingering: true }) _sockets.DiscardInput(state.Socket);
             state.Link.Output.Close();
+            state.Link.HeldInput?.Clear();
             (state.Link.Descriptor, state.Link.IsInHandshake) = (-1, false);
         }
 

@@ -10,6 +10,7 @@ using Hexad.Host.Files;
 using Hexad.Host.Log;
 using Hexad.Host.Process;
 using Hexad.Host.Sockets;
+using Hexad.Host.Threads;
 using Hexad.Serving.Seam;
 using Hexad.Wire;
 
@@ -18,10 +19,10 @@ namespace Hexad.Host.Loop;
 /// <summary>
 /// The event loop of a node, on the thread that calls <see cref="Run"/>. An iteration:
 /// <code>
-///   wait ─▶ read both clocks ─▶ signals, reports, finished work ─▶ sockets ─▶ tick if due ─▶ end of batch ─▶ send
+///   wait ─▶ signals, reports, finished work ─▶ sockets ─▶ tick if due ─▶ end of batch ─▶ send
 /// </code>
-/// The clocks are read once per iteration: all of its inputs have the same time. All output is sent at its end. The loop sleeps until there
-/// is input, finished work or a signal, or until <see cref="INode.NextWake"/>.
+/// Each input has its own reading of the clocks. All output is sent at the end. The loop sleeps until there is input, finished work or a
+/// signal, or until <see cref="INode.NextWake"/>. A long script runs iterations too, through <see cref="Pump"/>.
 /// <para>Only <see cref="RequestStop"/>, <see cref="RequestReload"/> and <see cref="Post"/> may be called from other threads.</para>
 /// </summary>
 public sealed class NodeLoop : IHost, IDisposable
@@ -29,18 +30,19 @@ public sealed class NodeLoop : IHost, IDisposable
     /// <summary>The stack that the thread of a node needs.</summary>
     public const int StackBytes = 8 << 20;
 
-    private const int MaxDepth = 2;
     private const int LastOutputMs = 2_000;
+
+    // Inputs that take longer than this put the tick off by one iteration.
+    private const int SlowInputsMs = 100;
 
     private readonly SocketLayer _sockets;
     private readonly ILogSink _log;
     private readonly FileOperations _files;
     private readonly Workers _workers;
     private readonly HandshakeWorkers _handshakes;
-    private readonly ReadyList[] _ready = new ReadyList[MaxDepth];
     private readonly ConcurrentQueue<Action<INode, StepTime>> _posted = [];
     private readonly HostFacts _facts;
-    private readonly Action<Exception> _crashed;
+    private readonly BackgroundThreads _threads;
 
     // Held by the loop, except while a watched node has an input. An effect that uses sockets takes it back.
     private readonly Lock _socketLock = new();
@@ -48,15 +50,15 @@ public sealed class NodeLoop : IHost, IDisposable
     private Connector? _connector;
     private Links? _links;
     private INode? _node;
-    private StepTime _now;
-    private MonotonicMs _wakeAt;
+    private NodeInputs? _inputs;
+    private LoopClock? _time;
+    private MonotonicMs _beganAt, _wakeAt;
     private NodePhase _phase;
-    private bool _mayHaveFinishedWork;
-    private int _depth;
+    private bool _mayHaveFinishedWork, _isPumping, _isTickPutOff;
     private long _pumps;
     private int? _exitCode;
     private long _exitAtMs;
-    private long _readAtNs, _idleNs;
+    private long _idleNs;
 
     /// <summary>
     /// Creates the loop of a node. <paramref name="folder"/> returns the working directory, <paramref name="crashed"/> is called when a
@@ -64,20 +66,29 @@ public sealed class NodeLoop : IHost, IDisposable
     /// </summary>
     public NodeLoop(SocketLayer sockets, ILogSink log, Func<string> folder, HostFacts facts, Action<Exception> crashed,
         Action? workerStarts = null)
+        : this(sockets, log, folder, facts, new BackgroundThreads(crashed), workerStarts)
+    {
+    }
+
+    /// <summary>The same with the background threads of a simulator.</summary>
+    internal NodeLoop(SocketLayer sockets, ILogSink log, Func<string> folder, HostFacts facts, BackgroundThreads threads,
+        Action? workerStarts = null)
     {
         _sockets = sockets;
         _log = log;
         _facts = facts;
-        _crashed = crashed;
+        _threads = threads;
         _files = new FileOperations(folder, warning => log.Write(LogLevel.Warning, LogRole.Child, warning));
         void LoadTls(TlsWork work) => TlsContexts.Load(work, _links?.Tls.Contexts, _files.Absolute);
-        _workers = new Workers(_files, LoadTls, Ticks, sockets.Wake, crashed, workerStarts);
-        _handshakes = new HandshakeWorkers(sockets.Wake, crashed, workerStarts);
-        for (int i = 0; i < MaxDepth; i++) _ready[i] = new ReadyList();
+        _workers = new Workers(_files, LoadTls, Ticks, sockets.Wake, threads, workerStarts);
+        _handshakes = new HandshakeWorkers(sockets.Wake, threads, workerStarts);
     }
 
     /// <summary>The monotonic clock of the node, which counts nanoseconds.</summary>
     public TimeProvider Clock { private get; init; } = HostClock.Monotonic;
+
+    /// <summary>The wall clock of the node.</summary>
+    internal TimeProvider WallClock { private get; init; } = TimeProvider.System;
 
     /// <summary>Finds the addresses of a name and a port.</summary>
     internal Resolver Resolver { private get; init; } = SocketAddress.LookUp;
@@ -97,16 +108,17 @@ public sealed class NodeLoop : IHost, IDisposable
     public int Run(INode node, SegmentPool pool)
     {
         using Lock.Scope held = _socketLock.EnterScope();
-        using BusyWatch? watch = node.BusyPlan is null ? null : new BusyWatch(node, _sockets, _socketLock, Clock, _crashed);
-        (_watch, _node) = (watch, watch is null ? node : new WatchedNode(node, watch, _socketLock));
-        _links = new Links(_sockets, _node, pool, _files.Absolute, this, _handshakes);
+        using BusyWatch? watch = node.BusyPlan is null ? null : new BusyWatch(node, _sockets, _socketLock, Clock, _threads);
+        (_watch, _node, _time) = (watch, node, new LoopClock(Clock, WallClock));
+        _inputs = new NodeInputs(node, _time, watch);
+        _links = new Links(_sockets, _inputs, _time, pool, _files.Absolute, this, _handshakes);
         _connector = new Connector(_links, Resolver, Post);
         if (ThreadCount > 1) StartThreads();
-        ReadClocks();
-        _idleNs = _readAtNs;
-        node.Start(_now);
+        _time.Read();
+        _idleNs = _time.NowNs;
+        node.Start(_time.Now);
         EndIteration();
-        while (!IsOver()) RunIteration(TimeoutMs());
+        while (!IsOver()) RunIteration();
         return _exitCode!.Value;
     }
 
@@ -130,32 +142,31 @@ public sealed class NodeLoop : IHost, IDisposable
     public MonotonicMs ReadClock(MonotonicMs estimate) => new(Clock.GetTimestamp() / (Clock.TimestampFrequency / 1000));
 
     /// <inheritdoc/>
+    public long ReadWallUs(long lastUs) => _time!.Read().WallUs;
+
+    /// <inheritdoc/>
     public long CpuTicks() => HostFacts.ThreadCpuNs(_sockets);
 
     /// <inheritdoc/>
-    public long BusyTicks(long cpuTicks) => _readAtNs - _idleNs;
+    public long BusyTicks(long cpuTicks) => _time!.NowNs - _idleNs;
 
     /// <inheritdoc/>
-    public void Sleep(int durationMs) => Thread.Sleep(durationMs);
+    public void Sleep(int durationMs) => _threads.Sleep(durationMs);
 
-    /// <inheritdoc/>
+    /// <summary>
+    /// Runs an iteration in the middle of a script. It differs from others only in that it does not sleep, always ticks, ends no batch, and
+    /// gives no connection to an I/O thread.
+    /// </summary>
     public void Pump()
     {
-        if (_depth + 1 >= MaxDepth) return;
+        if (_isPumping) return;
         using Lock.Scope held = _socketLock.EnterScope();
-        _depth++;
-        _pumps++;
-        _links!.Flush(isIterationOver: false, _workers);
-        _links.Serve(_ready[0], _now, _depth);
-        _links.Wait(_ready[_depth], 0);
-        ReadClocks();
-        _watch?.BeginIteration(_now, _links.Listeners);
-        if (_sockets.WasWoken) DeliverPosted();
-        if (_mayHaveFinishedWork) DeliverFinishedWork();
-        _links.Handle(_ready[_depth], _now, _depth);
-        _node!.Tick(_now);
-        _links.Flush(isIterationOver: false, _workers);
-        _depth--;
+        (_isPumping, _pumps) = (true, _pumps + 1);
+        // The script has interrupted an iteration, and no later wait reports what is left of that one.
+        _links!.Serve();
+        DeliverPosted();
+        RunIteration();
+        _isPumping = false;
     }
 
     /// <inheritdoc/>
@@ -177,7 +188,7 @@ public sealed class NodeLoop : IHost, IDisposable
     /// <inheritdoc/>
     public void Connect(Link link)
     {
-        lock (_socketLock) _connector!.Connect(link, _now.Monotonic.Value);
+        lock (_socketLock) _connector!.Connect(link);
     }
 
     /// <inheritdoc/>
@@ -190,7 +201,7 @@ public sealed class NodeLoop : IHost, IDisposable
     /// <inheritdoc/>
     public void Close(Link link, CloseMode mode)
     {
-        lock (_socketLock) _links!.Endings.Close(link, mode, _now.Monotonic.Value);
+        lock (_socketLock) _links!.Endings.Close(link, mode);
     }
 
     /// <inheritdoc/>
@@ -219,7 +230,7 @@ public sealed class NodeLoop : IHost, IDisposable
     {
         _exitCode ??= code;
         _links!.IsExiting = true;
-        _exitAtMs = _now.Monotonic.Value + LastOutputMs;
+        _exitAtMs = _time!.NowMs + LastOutputMs;
     }
 
     /// <inheritdoc/>
@@ -243,42 +254,56 @@ public sealed class NodeLoop : IHost, IDisposable
     private void StartThreads()
     {
         IHost host = this;
-        if (!_links!.TryStartThreads(ThreadCount - 1, host, _crashed))
+        if (!_links!.TryStartThreads(ThreadCount - 1, host, _threads))
             host.Log(LogLevel.Notice, $"io-threads is {ThreadCount}, but the portable host and embedded nodes keep to one thread");
         else if (ThreadCount > Environment.ProcessorCount)
             host.Log(LogLevel.Notice, $"io-threads is {ThreadCount}: it should not exceed the {Environment.ProcessorCount} CPUs");
     }
 
-    private void RunIteration(int timeoutMs)
+    private void RunIteration()
     {
-        long waitsSinceNs = Clock.GetTimestamp();
-        _links!.Wait(_ready[0], timeoutMs);
-        ReadClocks();
-        if (timeoutMs > 0) _idleNs += _readAtNs - waitsSinceNs;
-        _watch?.BeginIteration(_now, _links.Listeners);
+        int timeoutMs = _isPumping ? 0 : TimeoutMs();
+        long waitsSinceNs = timeoutMs > 0 ? Clock.GetTimestamp() : 0;
+        _links!.Wait(timeoutMs);
+        StepTime now = _inputs!.Begin();
+        _beganAt = now.Monotonic;
+        if (timeoutMs > 0) _idleNs += _time!.NowNs - waitsSinceNs;
+        _watch?.BeginIteration(now, _links.Listeners);
         if (_sockets.WasWoken) DeliverPosted();
-        if (_links.HasReports) _links.DeliverReports(_now);
+        if (_links.HasReports) _links.DeliverReports();
         if (_mayHaveFinishedWork) DeliverFinishedWork();
-        _links.Handle(_ready[0], _now, depth: 0);
-        _links.Expire(_now.Monotonic.Value);
-        if (_wakeAt <= _now.Monotonic) _node!.Tick(_now);
+        _links.Serve();
+        _links.Expire(_beganAt.Value);
+        if (_isPumping || _wakeAt <= _beganAt) Tick();
         EndIteration();
     }
 
-    private void EndIteration()
+    // After a slow command, the heartbeats and requests that came meanwhile are still in the sockets, and timers would take their senders
+    // for silent. So the next iteration reads those first. A series of slow commands must not stop the timers, though.
+    private void Tick()
     {
-        _node!.EndBatch(_now);
+        _isTickPutOff = !_isPumping && !_isTickPutOff && ReadClock(default) - _beganAt > SlowInputsMs;
+        if (!_isTickPutOff) _inputs!.Tick();
+    }
+
+    private void EndBatch()
+    {
+        _inputs!.EndBatch();
         // What is done at once is reported before the output is sent, which may have waited for it. A long script ends that: it lets
         // in the calls of further scripts, so the iteration would last as long as they come, and no timer would run.
         long pumps = _pumps;
         while (_mayHaveFinishedWork && _pumps == pumps)
         {
             DeliverFinishedWork();
-            _node.EndBatch(_now);
+            _inputs.EndBatch();
         }
+    }
 
-        _links!.Flush(isIterationOver: true, _workers);
-        if (WhenPhaseChanges is null || _node.Phase == _phase) return;
+    private void EndIteration()
+    {
+        if (!_isPumping) EndBatch();
+        _links!.Flush(isIterationOver: !_isPumping, _workers);
+        if (WhenPhaseChanges is null || _node!.Phase == _phase) return;
         _phase = _node.Phase;
         WhenPhaseChanges(_phase);
     }
@@ -287,8 +312,8 @@ public sealed class NodeLoop : IHost, IDisposable
     private void DeliverPosted()
     {
         _mayHaveFinishedWork = true;
-        _links!.Tls.TakeResults(_now, _depth);
-        while (_posted.TryDequeue(out Action<INode, StepTime>? input)) input(_watch?.Node ?? _node!, _now);
+        _links!.Tls.TakeResults();
+        while (_posted.TryDequeue(out Action<INode, StepTime>? input)) _inputs!.Posted(input);
         DeliverComputed();
     }
 
@@ -308,7 +333,7 @@ public sealed class NodeLoop : IHost, IDisposable
     private void Deliver(Work work)
     {
         if (work is TlsWork { HostState: TlsContexts contexts }) _links!.Tls.Contexts = contexts;
-        _node!.WorkDone(_now, work);
+        _inputs!.WorkDone(work);
     }
 
     private int TimeoutMs()
@@ -316,14 +341,10 @@ public sealed class NodeLoop : IHost, IDisposable
         _wakeAt = _node!.NextWake;
         if (_links!.HasReports || _mayHaveFinishedWork) return 0;
         long until = Math.Min(_wakeAt.Value, _links.NextDeadlineMs);
-        if (_exitCode is not null && _exitAtMs > _now.Monotonic.Value) until = Math.Min(until, _exitAtMs);
-        return (int)Math.Clamp(until - _now.Monotonic.Value, 0, int.MaxValue);
+        if (_exitCode is not null && _exitAtMs > _time!.NowMs) until = Math.Min(until, _exitAtMs);
+        return (int)Math.Clamp(until - _time!.NowMs, 0, int.MaxValue);
     }
 
     private bool IsOver() =>
-        _exitCode is not null && _workers.Outstanding == 0 && (!_links!.HasOutput || _now.Monotonic.Value >= _exitAtMs);
-
-    private void ReadClocks() => _now = new StepTime(
-        (DateTime.UtcNow.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMicrosecond,
-        (_readAtNs = Clock.GetTimestamp()) / (Clock.TimestampFrequency / 1_000_000));
+        _exitCode is not null && _workers.Outstanding == 0 && (!_links!.HasOutput || _time!.NowMs >= _exitAtMs);
 }

@@ -1,3 +1,5 @@
+using System.Collections.Generic;
+
 using Hexad.Host.Sockets;
 
 namespace Hexad.Host.Loop;
@@ -13,12 +15,6 @@ internal sealed class ReadyList
     /// <summary>The index of the next socket to process.</summary>
     internal int Next { get; set; }
 
-    /// <summary>The sockets that have been read ahead of <see cref="Next"/>.</summary>
-    internal InputGroup Group { get; } = new();
-
-    /// <summary>Whether one of the processed sockets is a listener with new connections.</summary>
-    internal bool HasListener { get; set; }
-
-    /// <summary>The number of the wait. A socket that was opened later may have reused a number in this list.</summary>
-    internal long WaitNumber { get; set; }
+    /// <summary>The processed sockets that are listeners with new connections. Those are accepted last.</summary>
+    internal Queue<LinkState> Listeners { get; } = [];
 }

@@ -8,8 +8,7 @@
 // for nodes of the cluster separately: when there are too many, the oldest whose peer is slow is dropped, and if all are busy, new ones
 // wait in the backlog of the kernel. Each listener has a few places beyond that limit. HandshakeQueue decides whose turn it is.
 //
-// Input is edge-triggered, so nothing may remain in OpenSSL unnoticed when the loop waits for a socket. If a node stops reading from a
-// connection, the rest stays there, and is delivered when the node resumes.
+// Each read is decrypted whole, so OpenSSL keeps at most the beginning of a record.
 using System;
 using System.Collections.Generic;
 using System.Net;
@@ -25,7 +24,8 @@ using Hexad.Wire;
 namespace Hexad.Host.Loop;
 
 /// <summary>Handshakes, decryption and encryption for <see cref="Links"/>.</summary>
-internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, SegmentPool pool, IHost host, HandshakeWorkers workers)
+internal sealed class TlsLinks(
+    Links links, SocketLayer sockets, NodeInputs node, LoopClock clock, SegmentPool pool, IHost host, HandshakeWorkers workers)
     : IDisposable
 {
     /// <summary>The time for a handshake, on both sides.</summary>
@@ -44,16 +44,19 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     // Alerts and other messages that OpenSSL sends by itself, to a peer that asks for them and does not read.
     internal const int MaxUnreadBytes = 64 * 1024;
 
+    /// <summary>The most that one read takes, so that its plain text is no longer than a read without TLS.</summary>
+    internal const int ReadBytes = BufferPool.ReadBytes - TlsConnection.DecryptionRoomBytes;
+
     private const byte HandshakeRecord = 22;
     private const string GoneText = "the peer has closed the connection";
 
     private readonly Links _links = links;
     private readonly SocketLayer _sockets = sockets;
-    private readonly INode _node = node;
+    private readonly NodeInputs _node = node;
+    private readonly LoopClock _clock = clock;
     private readonly SegmentPool _pool = pool;
     private readonly IHost _host = host;
     private readonly HandshakeWorkers _workers = workers;
-    private readonly List<byte[]> _plain = [];
 
     // Accepted connections with an unfinished handshake, in the order of their deadlines.
     private readonly LinkedList<LinkState> _clients = new();
@@ -83,56 +86,59 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     internal bool IsOfferedAt(Listener listener) => listener.UsesTls || (listener.Kind == LinkKind.Web && _contexts is not null);
 
     /// <summary>Whether a listener can accept no further connection at the moment.</summary>
-    internal bool IsFull(LinkState listening, long nowMs)
+    internal bool IsFull(LinkState listening)
     {
         LinkedList<LinkState> unfinished = Unfinished(listening.Listener!.Kind);
-        return listening.HandshakeCount >= ReservedHandshakes && unfinished.Count >= MaxHandshakes && OldestSlow(unfinished, nowMs) is null;
+        return listening.HandshakeCount >= ReservedHandshakes && unfinished.Count >= MaxHandshakes
+            && OldestSlow(unfinished, _clock.NowMs) is null;
     }
 
     /// <summary>A connection has been accepted: it takes a free place, or that of a slow peer, and waits for its hello.</summary>
-    internal void Expect(LinkState state, StepTime now)
+    internal void Expect(LinkState state)
     {
         LinkedList<LinkState> unfinished = Unfinished(state.Link!.Kind);
-        if (unfinished.Count >= MaxHandshakes && OldestSlow(unfinished, now.Monotonic.Value) is { } slow)
-            Fail(slow, now, $"the peer is slow, and {MaxHandshakes} handshakes are unfinished");
-        state.DeadlineMs = now.Monotonic.Value + HandshakeMs;
+        if (unfinished.Count >= MaxHandshakes && OldestSlow(unfinished, _clock.NowMs) is { } slow)
+            Fail(slow, $"the peer is slow, and {MaxHandshakes} handshakes are unfinished");
+        state.DeadlineMs = _clock.NowMs + HandshakeMs;
         state.Handshake = unfinished.AddLast(state);
         state.AcceptedBy!.HandshakeCount++;
     }
 
     /// <summary>An outgoing connection is open: the handshake begins now.</summary>
-    internal void Begin(LinkState state, StepTime now)
+    internal void Begin(LinkState state)
     {
         if (_contexts is null)
         {
-            Fail(state, now, "no certificate has been loaded");
+            Fail(state, "no certificate has been loaded");
             return;
         }
 
         string address = state.Link!.Remote.Address;
         state.Tls = new TlsLink(TlsConnection.Connect(_contexts.Client, IPAddress.TryParse(address, out _) ? null : address), _pool);
         if (state.Link.ChecksHostName) state.Tls.Connection.RequireName(address);
-        _workers.Continue(state, now.Monotonic.Value);
+        _workers.Continue(state, _clock.NowMs);
     }
 
     /// <summary>The socket of an unfinished handshake is ready.</summary>
-    internal void Continue(LinkState state, ReadySocket ready, StepTime now, byte[] buffer)
+    internal void Continue(LinkState state, ReadySocket ready)
     {
         if (state.Tls is { IsWithWorker: true })
         {
-            WatchForEnd(state, ready, now);
+            WatchForEnd(state, ready);
             return;
         }
 
-        if (ready.Output && state.Tls is { } sending && !SendHandshake(state, sending, now)) return;
+        if (ready.Output && state.Tls is { } sending && !SendHandshake(state, sending)) return;
         if (!ready.Input) return;
+        using LeasedBuffer leased = _pool.Buffers.Lease();
+        Span<byte> buffer = leased.Bytes.AsSpan(0, ReadBytes);
         int got = _sockets.Receive(state.Socket, buffer);
         if (got == SocketLayer.WouldBlock) return;
         if (got > 0 && !state.Link!.UsesTls)
         {
             if (buffer[0] != HandshakeRecord)
             {
-                OpenPlain(state, buffer.AsSpan(0, got), now);
+                OpenPlain(state, buffer[..got]);
                 return;
             }
 
@@ -140,7 +146,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         }
 
         if (got > 0 && state is { Tls: null, IsRefused: false } && PlainTextClients.BeginsRequest(state.Link!.Kind, buffer[0]))
-            RefusePlainText(state, now);
+            RefusePlainText(state);
         if (state.IsRefused)
         {
             if (got <= 0) _links.Drop(state);
@@ -150,7 +156,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
         if (got <= 0 || (state.Tls is null && HasGivenUp(state, ready, buffer, ref got)))
         {
-            Fail(state, now, GoneText);
+            Fail(state, GoneText);
             return;
         }
 
@@ -169,22 +175,22 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
             if (state.Link.Kind == LinkKind.BusInbound) state.Tls.Connection.OmitTickets();
         }
 
-        state.Tls.Connection.Feed(buffer.AsSpan(0, got));
-        state.Tls.GivenToWorkerMs = now.Monotonic.Value;
-        _workers.Continue(state, now.Monotonic.Value);
+        state.Tls.Connection.Feed(buffer[..got]);
+        state.Tls.GivenToWorkerMs = _clock.NowMs;
+        _workers.Continue(state, _clock.NowMs);
     }
 
     /// <summary>Delivers the results of the workers.</summary>
-    internal void TakeResults(StepTime now, int depth)
+    internal void TakeResults()
     {
         while (_workers.TryTake(out LinkState? state))
         {
             if (state!.Phase != LinkPhase.Handshake) continue;
             TlsLink tls = state.Tls!;
-            tls.WaitsSinceMs += now.Monotonic.Value - tls.GivenToWorkerMs;
-            if (!SendHandshake(state, tls, now)) continue;
-            if (tls.State == HandshakeState.Failed) Fail(state, now, tls.Connection.Fault);
-            else if (tls.State == HandshakeState.Done) Open(state, tls, now, depth);
+            tls.WaitsSinceMs += _clock.NowMs - tls.GivenToWorkerMs;
+            if (!SendHandshake(state, tls)) continue;
+            if (tls.State == HandshakeState.Failed) Fail(state, tls.Connection.Fault);
+            else if (tls.State == HandshakeState.Done) Open(state, tls);
             else _sockets.Watch(state.Socket, input: true, state.AwaitsRoom);
         }
     }
@@ -198,53 +204,21 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     }
 
     /// <summary>Decrypts received bytes and delivers them to the node.</summary>
-    internal void Receive(LinkState state, ReadOnlySpan<byte> received, StepTime now, int depth)
+    internal void Receive(LinkState state, ReadOnlySpan<byte> received)
     {
         TlsLink tls = state.Tls!;
-        while (!received.IsEmpty && !tls.HasCloseNotify)
-        {
-            // In parts, so that the buffer of OpenSSL stays short.
-            int part = Math.Min(received.Length, TlsConnection.RecordBytes + TlsConnection.OverheadBytes);
-            tls.Connection.Feed(received[..part]);
-            received = received[part..];
-            tls.HasUnfedInput = !received.IsEmpty;
-            if (!Deliver(state, now, depth)) return;
-        }
+        using LeasedBuffer plain = _pool.Buffers.Lease();
+        int length = tls.Connection.Decrypt(received, plain.Bytes, out int last);
+        if (last == TlsConnection.NeedsInput) CollectAll(tls.Connection, tls.Encrypted);
+        bool hasFailed = last == TlsConnection.Failed || tls.Encrypted.Length > MaxUnreadBytes + EncryptedBytesAtOnce;
+        if (last == TlsConnection.Failed) _host.Log(LogLevel.Verbose, $"TLS error of {state.Link!.Remote}: {tls.Connection.Fault}");
+        bool hasEnded = hasFailed || last == TlsConnection.Closed;
+        if (last == TlsConnection.NeedsInput && !tls.Encrypted.IsEmpty) _links.QueueFlush(state.Link!);
 
-        if (tls.HasSkippedRead) _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
-        tls.HasUnfedInput = tls.HasSkippedRead = false;
-    }
-
-    /// <summary>Delivers what has been received already. Returns whether the connection is still open.</summary>
-    internal bool Deliver(LinkState state, StepTime now, int depth)
-    {
-        while (_plain.Count <= depth) _plain.Add(GC.AllocateUninitializedArray<byte>(4 * TlsConnection.RecordBytes, pinned: true));
-        byte[] plain = _plain[depth];
-        TlsLink tls = state.Tls!;
-        while (state is { Phase: LinkPhase.Open, Reading: true })
-        {
-            int length = tls.Connection.ReadAll(plain, out int last);
-            bool isEmpty = last > 0 && plain.Length - length >= TlsConnection.RecordBytes;
-            if (length > 0) _node.Received(now, state.Link!, plain.AsSpan(0, length));
-            if (last == TlsConnection.Closed && state.Phase == LinkPhase.Open)
-            {
-                // A node that does not read has requests left. The end is delivered when it reads again.
-                tls.HasCloseNotify = true;
-                if (state.Reading) _links.EndInput(state, now);
-            }
-            else if (last < 0 && state.Phase == LinkPhase.Open)
-            {
-                _host.Log(LogLevel.Verbose, $"TLS error of {state.Link!.Remote}: {tls.Connection.Fault}");
-                _links.EndNow(state, now, LinkFault.Tls);
-            }
-
-            if (isEmpty) break;
-            if (last > 0) continue;
-            if (state.Phase == LinkPhase.Open) SendOwnMessages(state, tls, now);
-            break;
-        }
-
-        return state.Phase == LinkPhase.Open;
+        // A script that these bytes start must not let a read behind the end in.
+        state.HasFoundEnd = hasEnded;
+        _links.Input.Deliver(state, plain.Bytes.AsSpan(0, length));
+        if (hasEnded) _links.Input.End(state, hasFailed ? LinkFault.Tls : LinkFault.ClosedByPeer);
     }
 
     /// <summary>Encrypts and sends output. Returns the same as <see cref="Links.Transmit"/>.</summary>
@@ -312,17 +286,17 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
     // A peer that ends its input before it has got a hello can never finish. At a later step, requests may precede the end, and must run.
     // Other input stays in the socket, which is asked again when the worker has returned.
-    private void WatchForEnd(LinkState state, ReadySocket ready, StepTime now)
+    private void WatchForEnd(LinkState state, ReadySocket ready)
     {
-        if ((ready.What & Readiness.Failed) != 0 || (state.OwesHello && _sockets.HasPeerEnded(ready))) Fail(state, now, GoneText);
+        if ((ready.What & Readiness.Failed) != 0 || (state.OwesHello && _sockets.HasPeerEnded(ready))) Fail(state, GoneText);
         else if (!state.OwesHello || !_sockets.ReportsInputOnce) _sockets.Watch(state.Socket, input: false, output: false);
     }
 
     // Reads what follows a hello. After a stall, the backlog is full of hellos with the end of their connection behind them.
-    private bool HasGivenUp(LinkState state, ReadySocket ready, byte[] buffer, ref int length)
+    private bool HasGivenUp(LinkState state, ReadySocket ready, Span<byte> buffer, ref int length)
     {
         if ((ready.What & Readiness.More) == 0 || length == buffer.Length) return false;
-        int got = _sockets.Receive(state.Socket, buffer.AsSpan(length));
+        int got = _sockets.Receive(state.Socket, buffer[length..]);
         length += Math.Max(0, got);
         return got <= 0 && got != SocketLayer.WouldBlock;
     }
@@ -349,67 +323,60 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
     private static long DeadlineOf(LinkedList<LinkState> unfinished) => unfinished.First?.Value.DeadlineMs ?? long.MaxValue;
 
-    private void Open(LinkState state, TlsLink tls, StepTime now, int depth)
+    private void Open(LinkState state, TlsLink tls)
     {
         if (tls.Connection.Peer is { } peer) state.Link!.PeerNames = new PeerNames(peer.CommonName, peer.Uris);
         EndHandshake(state);
-        _links.Opened(state, now);
+        _links.Opened(state);
         // The first requests may have come with the end of the handshake.
-        if (state.Phase != LinkPhase.Open || !Deliver(state, now, depth)) return;
-        _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
+        if (state.Phase == LinkPhase.Open) Receive(state, []);
+        if (state.Phase == LinkPhase.Open) _links.Watch(state);
     }
 
-    private void OpenPlain(LinkState state, Span<byte> received, StepTime now)
+    private void OpenPlain(LinkState state, Span<byte> received)
     {
         EndHandshake(state);
-        _links.Opened(state, now);
-        if (state.Phase == LinkPhase.Open) _node.Received(now, state.Link!, received);
-        if (state.Phase == LinkPhase.Open) _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
+        _links.Opened(state);
+        _links.Input.Deliver(state, received);
+        if (state.Phase == LinkPhase.Open) _links.Watch(state);
     }
 
     // Closing a socket with unread input resets it, which can destroy the error. So it stays an unfinished handshake, within their limits,
     // until the client closes it. The buffer of a new socket takes the whole error.
-    private void RefusePlainText(LinkState state, StepTime now)
+    private void RefusePlainText(LinkState state)
     {
         state.IsRefused = true;
         _sockets.Send(state.Socket, PlainTextClients.ErrorAt(state.Link!.Listener!));
         _sockets.EndOutput(state.Socket);
-        ReportFailure(state.Link, now, "the client has sent plain text");
+        ReportFailure(state.Link, "the client has sent plain text");
     }
 
-    private void Fail(LinkState state, StepTime now, string reason)
+    private void Fail(LinkState state, string reason)
     {
         Link link = state.Link!;
-        if (link.UsesTls && !state.IsRefused) ReportFailure(link, now, reason);
-        if (link.Listener is null) _links.EndNow(state, now, LinkFault.Tls);
+        if (link.UsesTls && !state.IsRefused) ReportFailure(link, reason);
+        if (link.Listener is null) _links.EndNow(state, LinkFault.Tls);
         else _links.Drop(state);
     }
 
-    private void ReportFailure(Link link, StepTime now, string reason)
+    private void ReportFailure(Link link, string reason)
     {
         string what = link.Listener is null ? $"Error connecting to {link.Remote}"
             : link.Kind is LinkKind.Client or LinkKind.Sentinel or LinkKind.Web ? $"Error accepting a client connection from {link.Remote}"
             : $"Error accepting cluster node {link.Remote}";
         string text = $"{what}: TLS handshake failed: {reason}";
-        if (_failures.Take(now.Monotonic, text) is { } warning) _host.Log(LogLevel.Warning, warning);
+        if (_failures.Take(_clock.Now.Monotonic, text) is { } warning) _host.Log(LogLevel.Warning, warning);
         else _host.Log(LogLevel.Verbose, text);
         _node.HandshakeFailed();
     }
 
     // Returns false if the connection is closed.
-    private bool SendHandshake(LinkState state, TlsLink tls, StepTime now)
+    private bool SendHandshake(LinkState state, TlsLink tls)
     {
         CollectAll(tls.Connection, tls.Encrypted);
         if (_links.Transmit(state, tls.Encrypted) >= 0) return true;
-        Fail(state, now, GoneText);
+        Fail(state, GoneText);
         return false;
-    }
-
-    private void SendOwnMessages(LinkState state, TlsLink tls, StepTime now)
-    {
-        CollectAll(tls.Connection, tls.Encrypted);
-        if (tls.Encrypted.Length > MaxUnreadBytes + EncryptedBytesAtOnce) _links.EndNow(state, now, LinkFault.Tls);
-        else if (!tls.Encrypted.IsEmpty) _links.QueueFlush(state.Link!);
     }
 
     /// <summary>Moves what OpenSSL has to send to a queue; returns its length.</summary>

@@ -1,48 +1,25 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics.CodeAnalysis;
-using System.Threading;
-using Hexad.Core;
-using Hexad.Host.Native;
+using Hexad.Host.Threads;
 
 namespace Hexad.Host.Loop;
 
-/// <summary>
-/// A background thread with a queue, which it works off in order. A BlockingCollection would spin before it sleeps, and take that time from
-/// the event loop where cores are few.
-/// </summary>
+/// <summary>A background thread with a queue, which it works off in order.</summary>
 internal sealed class WorkerThread<T>
 {
     private readonly Queue<T> _queue = [];
-    private readonly Thread _thread;
-
-    // Without it, the thread waits at the monitor of the queue.
-    private readonly LinuxEvent? _event = Platform.IsNative ? new() : null;
+    private readonly Action<T> _work;
+    private readonly IBackgroundThread _thread;
     private bool _isComplete;
 
+    /// <param name="threads">Runs the thread.</param>
     /// <param name="name">The name of the thread.</param>
     /// <param name="starts">Called on the thread before everything else.</param>
-    /// <param name="work">
-    /// Called for each item. It must not throw: a failure is a result. If it does throw, <paramref name="crashed"/> ends the process with a
-    /// crash report.
-    /// </param>
-    /// <param name="crashed">Called with an exception of <paramref name="work"/>.</param>
-    internal WorkerThread(string name, Action? starts, Action<T> work, Action<Exception> crashed)
+    /// <param name="work">Called for each item. It must not throw: a failure is a result.</param>
+    internal WorkerThread(BackgroundThreads threads, string name, Action? starts, Action<T> work)
     {
-        _thread = new Thread(() =>
-        {
-            try
-            {
-                starts?.Invoke();
-                while (TryTake(out T? item)) work(item);
-            }
-            catch (Exception e)
-            {
-                crashed(e);
-            }
-        })
-        { IsBackground = true, Name = name };
-        _thread.Start();
+        _work = work;
+        _thread = threads.Start(new ThreadPlan(name, Step) { Starts = starts });
     }
 
     /// <summary>Queues an item. Without <paramref name="wakes"/>, it may wait for <see cref="Wake"/>.</summary>
@@ -63,23 +40,17 @@ internal sealed class WorkerThread<T>
     internal void Join() => _thread.Join();
 
     /// <summary>Lets the thread begin with the items that it has.</summary>
-    internal void Wake()
-    {
-        if (_event is not null) _event.Set();
-        else lock (_queue) Monitor.Pulse(_queue);
-    }
+    internal void Wake() => _thread.Wake();
 
-    private bool TryTake([MaybeNullWhen(false)] out T item)
+    private AfterStep Step()
     {
-        while (true)
+        T? item;
+        lock (_queue)
         {
-            lock (_queue)
-            {
-                if (_queue.Count > 0 || _isComplete) return _queue.TryDequeue(out item);
-                if (_event is null) Monitor.Wait(_queue);
-            }
-
-            _event?.Wait();
+            if (!_queue.TryDequeue(out item)) return _isComplete ? AfterStep.End : AfterStep.Sleep;
         }
+
+        _work(item);
+        return AfterStep.Continue;
     }
 }

@@ -4,6 +4,7 @@ using System.Collections.Concurrent;
 using Hexad.Core;
 using Hexad.Host.Files;
 using Hexad.Host.Native;
+using Hexad.Host.Threads;
 using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Loop;
@@ -16,7 +17,7 @@ namespace Hexad.Host.Loop;
 /// wake-up of the thread, and one of the loop.
 /// </summary>
 internal sealed class Workers(
-    FileOperations files, Action<TlsWork> loadTls, Func<long> ticks, Action wake, Action<Exception> crashed, Action? starts) : IDisposable
+    FileOperations files, Action<TlsWork> loadTls, Func<long> ticks, Action wake, BackgroundThreads threads, Action? starts) : IDisposable
 {
     private const int MaxBytesAtOnce = 256 * 1024;
     private static readonly int WorkerCount = Enum.GetValues<Worker>().Length;
@@ -25,7 +26,7 @@ internal sealed class Workers(
     private readonly Action<TlsWork> _loadTls = loadTls;
     private readonly Func<long> _ticks = ticks;
     private readonly Action _wake = wake;
-    private readonly Action<Exception> _crashed = crashed;
+    private readonly BackgroundThreads _background = threads;
     private readonly Action? _starts = starts;
     private readonly WorkerThread<Work>?[] _threads = new WorkerThread<Work>?[WorkerCount];
     private readonly int[] _outstanding = new int[WorkerCount];
@@ -89,7 +90,7 @@ internal sealed class Workers(
     private WorkerThread<Work> Start(Worker worker)
     {
         bool givesWay = Platform.IsNative && worker is Worker.Compute or Worker.Snapshot;
-        return new WorkerThread<Work>("hexad-" + worker, givesWay ? _starts + LinuxBatchThread.Enter : _starts, Do, _crashed);
+        return new WorkerThread<Work>(_background, "hexad-" + worker, givesWay ? _starts + LinuxBatchThread.Enter : _starts, Do);
     }
 
     private bool TryTake(ConcurrentQueue<Work> finished, out Work? work)

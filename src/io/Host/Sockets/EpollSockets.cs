@@ -18,7 +18,7 @@ namespace Hexad.Host.Sockets;
 /// <para>Unsafe contract: the event buffer lives as long as the object; the parts of an output queue are
 /// native memory that the queue keeps until it is consumed; every other pointer is pinned for its call.</para>
 /// </summary>
-public sealed unsafe class EpollSockets : SocketLayer
+public sealed unsafe class EpollSockets : ThreadableSockets
 {
     private const int MaxEvents = 1024;
     private const int MaxParts = 64;
@@ -56,7 +56,7 @@ public sealed unsafe class EpollSockets : SocketLayer
     }
 
     /// <inheritdoc/>
-    public override bool ReportsInputOnce => true;
+    internal override ThreadableSockets CreateSibling() => new EpollSockets();
 
     /// <inheritdoc/>
     public override int Listen(in SocketAddress address, int backlog, Action prepare)
@@ -191,8 +191,8 @@ public sealed unsafe class EpollSockets : SocketLayer
         }
     }
 
-    /// <summary>The same for parts that another thread has lent.</summary>
-    internal static int Send(int socket, ReadOnlySpan<NativeBytes> parts)
+    /// <inheritdoc/>
+    internal override int Send(int socket, ReadOnlySpan<NativeBytes> parts)
     {
         LibC.Segment* segments = stackalloc LibC.Segment[parts.Length];
         for (int i = 0; i < parts.Length; i++)
@@ -211,28 +211,26 @@ public sealed unsafe class EpollSockets : SocketLayer
     public override void Watch(int socket, bool input, bool output) =>
         Control(LibC.EpollModify, socket, output ? (input ? LibC.EpollIn : 0) | LibC.EpollOut : input ? InputAlone : FailureAlone);
 
-    /// <summary>Watches a socket of another epoll for input, from now on. What it has already is reported.</summary>
-    internal bool TryAdopt(int socket) => Control(LibC.EpollAdd, socket, InputAlone) == 0;
+    /// <inheritdoc/>
+    internal override bool TryAdopt(int socket) => Control(LibC.EpollAdd, socket, InputAlone) == 0;
 
-    /// <summary>Stops watching a socket, which stays open.</summary>
-    internal void Forget(int socket) => Control(LibC.EpollDelete, socket, 0);
+    /// <inheritdoc/>
+    internal override void Forget(int socket) => Control(LibC.EpollDelete, socket, 0);
 
-    /// <summary>Has input, and room if that is wanted, reported now if there is any, and then only when it comes.</summary>
-    internal void WatchChanges(int socket, bool output) => Control(LibC.EpollModify, socket, InputAlone | (output ? LibC.EpollOut : 0));
+    /// <inheritdoc/>
+    internal override void WatchChanges(int socket, bool output) =>
+        Control(LibC.EpollModify, socket, InputAlone | (output ? LibC.EpollOut : 0));
 
-    /// <summary>Prepares for <see cref="Ring"/>.</summary>
-    internal void OpenBell()
+    /// <inheritdoc/>
+    internal override void OpenBell()
     {
         _bell = LibC.EventFd(0, LibC.EventNonBlocking | LibC.EventCloseOnExec);
         if (_bell < 0 || Control(LibC.EpollAdd, _bell, LibC.EpollIn | LibC.EpollEdge) < 0)
             throw new InvalidOperationException("eventfd: " + LibC.Error.Text());
     }
 
-    /// <summary>
-    /// Ends the current or the next <see cref="Wait"/>, from a thread that ends before this is disposed of. It is cheaper than
-    /// <see cref="Wake"/>: each write is an edge, so the counter is never read, and 64 bits do not fill up.
-    /// </summary>
-    internal void Ring()
+    /// <summary>Each write is an edge, so the counter is never read, and 64 bits do not fill up.</summary>
+    internal override void Ring()
     {
         ulong one = 1;
         LibC.Write(_bell, &one, sizeof(ulong));

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Threading;
 
 using Hexad.Core;
 using Hexad.Host.Sockets;
@@ -25,9 +24,9 @@ internal sealed class IoThread
     private const int ReadsAtOnce = 64;
     private const int KeptBytes = 1024 * 1024;
 
-    private readonly EpollSockets _sockets;
+    private readonly ThreadableSockets _sockets;
     private readonly Doorbell _nodeBell;
-    private readonly Thread _thread;
+    private readonly IBackgroundThread _thread;
     private readonly SegmentPool _pool = new();
     private readonly ReadySocket[] _ready = new ReadySocket[256];
     private readonly List<ThreadConnection> _toReceive = [];
@@ -35,16 +34,15 @@ internal sealed class IoThread
     private ThreadConnection?[] _bySocket = new ThreadConnection?[64];
     private byte[]? _encrypted, _relayed;
     private long _released;
-    private bool _hasUrgent, _hasMoreInput;
+    private bool _hasUrgent, _hasMoreInput, _maySleep;
     private volatile bool _isStopping;
 
     /// <summary>Starts the thread, which owns <paramref name="sockets"/> from now on.</summary>
-    internal IoThread(int number, EpollSockets sockets, Doorbell nodeBell, Action<Exception> crashed)
+    internal IoThread(int number, ThreadableSockets sockets, Doorbell nodeBell, BackgroundThreads threads)
     {
         (_sockets, _nodeBell) = (sockets, nodeBell);
         Bell = new Doorbell(sockets.Ring);
-        _thread = new Thread(() => Run(crashed)) { IsBackground = true, Name = $"hexad-io-{number}" };
-        _thread.Start();
+        _thread = threads.Start(new ThreadPlan($"hexad-io-{number}", Step) { Sockets = sockets });
     }
 
     internal Ring<Order> Orders { get; } = new(RingItems);
@@ -106,22 +104,19 @@ internal sealed class IoThread
         _toSend.Add(connection);
     }
 
-    private void Run(Action<Exception> crashed)
+    private AfterStep Step()
     {
-        try
-        {
-            while (!_isStopping) RunIteration();
-        }
-        catch (Exception e)
-        {
-            crashed(e);
-        }
+        RunIteration();
+        _maySleep = PrepareSleep();
+        return _isStopping ? AfterStep.End : _maySleep ? AfterStep.AwaitSockets : AfterStep.Continue;
     }
 
     private void RunIteration()
     {
+        int readyCount = _sockets.Wait(_maySleep ? -1 : 0, _ready);
+        Bell.Awake();
         // Events come before orders, which may close a socket and adopt another with its number.
-        foreach (ReadySocket ready in _ready.AsSpan(0, Wait()))
+        foreach (ReadySocket ready in _ready.AsSpan(0, readyCount))
         {
             ThreadConnection connection = _bySocket[ready.Socket]!;
             connection.Ready(ready);
@@ -145,15 +140,13 @@ internal sealed class IoThread
         if (_pool.KeptBytes > KeptBytes) _pool.Free(_pool.KeptBytes - KeptBytes);
     }
 
-    private int Wait()
+    // Returns whether there is nothing to do.
+    private bool PrepareSleep()
     {
-        if (_hasMoreInput || _toSend.Count > 0) return _sockets.Wait(0, _ready);
+        if (_hasMoreInput || _toSend.Count > 0) return false;
         bool awaitsNode = _toReceive.Count > 0 || Notices.HasOverflow;
         Bell.Announce(awaitsNode);
-        bool hasWork = Orders.Published > Orders.Taken || (awaitsNode && Notices.Released != _released);
-        int count = _sockets.Wait(hasWork ? 0 : -1, _ready);
-        Bell.Awake();
-        return count;
+        return Orders.Published == Orders.Taken && (!awaitsNode || Notices.Released == _released);
     }
 
     private void TakeOrders()

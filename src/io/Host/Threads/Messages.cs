@@ -1,7 +1,7 @@
 // What the node's thread and an I/O thread say to each other.
 //
 //   orders    Adopt ─▶ ( Send | WakeAtReceipt | StopReading | ResumeReading | EndOutput )* ─▶ Close | Recall
-//   notices   ( Received | Sent )* ─▶ InputEnded? ─▶ Failed? ─▶ Returned?      each Send gets one Sent, also after Close
+//   notices   ( Received | Sent | Failed )* ─▶ InputEnded? ─▶ Failed? ─▶ Returned?      each Send gets one Sent, also after Close
 //
 // Only the node's thread ends a connection. So a socket is open for as long as that thread knows it, and its number is not given out again
 // before the I/O thread has seen the last order for it.
@@ -48,9 +48,11 @@ internal enum NoticeKind : byte
 
     /// <summary>The receipt for a Send, with its length and payload. The number is how much of it the kernel has taken.</summary>
     Sent,
-    InputEnded,
 
     /// <summary>The number is a <see cref="Serving.Seam.LinkFault"/>. The payload is the text of a TLS error, or null.</summary>
+    InputEnded,
+
+    /// <summary>Nothing more can be sent. Number and payload are the same. Input that has arrived can still follow.</summary>
     Failed,
 
     /// <summary>The reply to Recall. The payload is a <see cref="Handover"/>.</summary>

@@ -8,7 +8,6 @@
 using System;
 using System.Collections.Generic;
 
-using Hexad.Core;
 using Hexad.Host.Loop;
 using Hexad.Host.Native;
 using Hexad.Host.Sockets;
@@ -19,7 +18,7 @@ using Hexad.Wire;
 namespace Hexad.Host.Threads;
 
 /// <summary>Receives, sends, decrypts and encrypts for one connection.</summary>
-internal sealed class ThreadConnection(Handover handover, IoThread thread, EpollSockets sockets, SegmentPool pool)
+internal sealed class ThreadConnection(Handover handover, IoThread thread, ThreadableSockets sockets, SegmentPool pool)
 {
     // What follows a read, besides the errors of the system, which are negative.
     private const int GoesOn = 1, Ends = 0, TlsFails = int.MinValue;
@@ -61,8 +60,8 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
 
     // A relay reads when the partner has sent everything, so that it keeps one read at most. It reports an orderly end only when it
     // has no output left: the node would take that for delivered.
-    private bool MayReceive => IsReading && !_hasInputEnded && !_isOver
-        && (Partner is null || (Partner is { _isOver: false, _own.IsEmpty: true } && (_relayEnd != Ends || _own.IsEmpty)));
+    private bool MayReceive => IsReading && !_hasInputEnded
+        && (Partner is null || (!_isOver && Partner is { _isOver: false, _own.IsEmpty: true } && (_relayEnd != Ends || _own.IsEmpty)));
 
     /// <summary>Whether the node has yet to take two reads: one connection must not fill all blocks.</summary>
     internal bool IsAhead(long released) => _noticeBefore > released;
@@ -175,19 +174,21 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
         thread.Notify(new Notice(NoticeKind.Returned, _state, back));
     }
 
-    /// <summary>Reports that the connection is broken. It does nothing more until the node's thread has it closed.</summary>
+    /// <summary>Reports that the connection is broken. It sends nothing more, and a client's socket is still read to its end.</summary>
     internal void Fail(LinkFault fault)
     {
         if (_isOver) return;
         _isOver = true;
-        thread.Notify(new Notice(NoticeKind.Failed, _state, fault == LinkFault.Tls ? _tls!.Fault : null, (int)fault));
+        Notify(NoticeKind.Failed, fault);
     }
+
+    private void Notify(NoticeKind kind, LinkFault fault) =>
+        thread.Notify(new Notice(kind, _state, fault == LinkFault.Tls ? _tls!.Fault : null, (int)fault));
 
     // Returns the length of the plain text. The input goes on after it if end is positive.
     private int Read(Span<byte> plain, out int end)
     {
-        // All that is read must fit, with the rest of an earlier record; and OpenSSL wants room for a whole record at each step.
-        Span<byte> buffer = _tls is null ? plain : thread.Encrypted[..(plain.Length - (2 * TlsConnection.RecordBytes))];
+        Span<byte> buffer = _tls is null ? plain : thread.Encrypted[..(plain.Length - TlsConnection.DecryptionRoomBytes)];
         int got = end = sockets.Receive(_socket, buffer);
         _mayHaveInput = got == buffer.Length || (got > 0 && _mustReadAll);
         if (got == SocketLayer.WouldBlock) (_mustReadAll, end) = (false, GoesOn);
@@ -196,17 +197,8 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
 
     private int Decrypt(ReadOnlySpan<byte> received, Span<byte> plain, ref int end)
     {
-        int length = 0, last = TlsConnection.NeedsInput;
-        while (!received.IsEmpty && last >= 0)
-        {
-            // In parts, so that the buffer of OpenSSL stays short.
-            int part = Math.Min(received.Length, TlsConnection.RecordBytes + TlsConnection.OverheadBytes);
-            _tls!.Feed(received[..part]);
-            received = received[part..];
-            length += _tls.ReadAll(plain[length..], out last);
-        }
-
-        if (last <= 0) _alertBytes += TlsLinks.CollectAll(_tls!, _own);
+        int length = _tls!.Decrypt(received, plain, out int last);
+        if (last <= 0) _alertBytes += TlsLinks.CollectAll(_tls, _own);
         if (last == TlsConnection.Failed || _alertBytes > TlsLinks.MaxUnreadBytes) end = TlsFails;
         else if (last == TlsConnection.Closed) end = Ends;
         if (!_own.IsEmpty && !AwaitsRoom) thread.ListToSend(this);
@@ -216,8 +208,13 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     private void End(int end)
     {
         _hasInputEnded = true;
-        if (end == Ends) thread.Notify(new Notice(NoticeKind.InputEnded, _state));
-        else Fail(end == TlsFails ? LinkFault.Tls : ((SystemError)(-end)).Fault());
+        _isOver |= end != Ends;
+        Notify(NoticeKind.InputEnded, end switch
+        {
+            Ends => LinkFault.ClosedByPeer,
+            TlsFails => LinkFault.Tls,
+            _ => ((SystemError)(-end)).Fault(),
+        });
     }
 
     private void Pass(ReadOnlySpan<byte> bytes)
@@ -246,7 +243,6 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
 
     private bool SendLoans()
     {
-        Invariant.That(Platform.IsNative);
         Span<NativeBytes> parts = stackalloc NativeBytes[ThreadedLinks.MaxLoans];
         int count = Math.Min(_loans.Count, parts.Length), offered = 0;
         for (int i = 0; i < count; i++)
@@ -256,7 +252,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
             offered += parts[i].Length;
         }
 
-        int sent = Taken(count == 1 ? sockets.Send(_socket, parts[0].Span) : EpollSockets.Send(_socket, parts[..count]));
+        int sent = Taken(count == 1 ? sockets.Send(_socket, parts[0].Span) : sockets.Send(_socket, parts[..count]));
         _doneBytes += sent;
         return sent == offered;
     }
@@ -313,7 +309,7 @@ internal sealed class ThreadConnection(Handover handover, IoThread thread, Epoll
     private void Leave()
     {
         sockets.Forget(_socket);
-        _isOver = true;
+        _isOver = _hasInputEnded = true;
         foreach (Order loan in _loans) GiveReceipt(loan);
         _loans.Clear();
         _own.Clear();

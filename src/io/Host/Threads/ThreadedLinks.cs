@@ -6,8 +6,7 @@
 // Output is lent: it stays in the queue of the link, and counts there, until the thread's receipt. A receipt wakes the loop only if
 // something waits for it; otherwise it is taken in the next iteration, before any input.
 //
-// Input that was on its way when the node stopped reading is held here, and so is its end. No input is taken while a thread is far behind
-// with output (OutputPace), so that subscribers that read promptly never reach their limit.
+// No input is taken while a thread is far behind with output (OutputPace), so that subscribers that read promptly never reach their limit.
 using System;
 using System.Collections.Generic;
 
@@ -29,18 +28,17 @@ internal sealed class ThreadedLinks
     private const int LoanBytes = 128 * 1024;
 
     private readonly Links _links;
-    private readonly EpollSockets _sockets;
-    private readonly INode _node;
+    private readonly ThreadableSockets _sockets;
+    private readonly NodeInputs _node;
     private readonly IHost _host;
     private readonly SegmentPool _pool;
     private readonly Doorbell _bell;
     private readonly List<ThreadPort> _ports = [];
-    private readonly Queue<LinkState> _resumed = [];
     private readonly Arrival[] _arrivals = new Arrival[Arrival.AtOnce];
     private int _recalls;
     private bool _hasTakenInput;
 
-    internal ThreadedLinks(Links links, EpollSockets sockets, INode node, IHost host, SegmentPool pool)
+    internal ThreadedLinks(Links links, ThreadableSockets sockets, NodeInputs node, IHost host, SegmentPool pool)
     {
         (_links, _sockets, _node, _host, _pool) = (links, sockets, node, host, pool);
         _bell = new Doorbell(sockets.Ring);
@@ -55,16 +53,16 @@ internal sealed class ThreadedLinks
     private bool IsAnyBehind => _ports.Exists(static port => port.IsBehind);
 
     /// <summary>Starts threads, or as many as the system allows.</summary>
-    internal void Start(int count, Action<Exception> crashed)
+    internal void Start(int count, BackgroundThreads threads)
     {
-        EpollSockets? sockets = null;
+        ThreadableSockets? sockets = null;
         try
         {
             _sockets.OpenBell();
             for (int number = 1; number <= count; number++, sockets = null)
             {
-                (sockets = (EpollSockets)SocketLayer.Create()).OpenBell();
-                _ports.Add(new ThreadPort(number, new IoThread(number, sockets, _bell, crashed)));
+                (sockets = _sockets.CreateSibling()).OpenBell();
+                _ports.Add(new ThreadPort(number, new IoThread(number, sockets, _bell, threads)));
                 Counts.Add(_ports[^1].Counts);
             }
         }
@@ -92,9 +90,8 @@ internal sealed class ThreadedLinks
     }
 
     /// <summary>Delivers the input that the last wait has found. A call in the middle of a step continues the call around it.</summary>
-    internal void Serve(StepTime now, int depth)
+    internal void Serve()
     {
-        for (int left = _resumed.Count; left > 0 && _resumed.TryDequeue(out LinkState? state); left--) DeliverHeld(state, now, depth);
         _hasTakenInput = !IsAnyBehind;
         if (!_hasTakenInput) return;
         foreach (ThreadPort port in _ports)
@@ -102,11 +99,11 @@ internal sealed class ThreadedLinks
             Ring<Notice> notices = port.Notices;
             for (long end = port.Seen, foreseen = 0; notices.Taken < end;)
             {
-                if (depth == 0 && notices.Taken >= foreseen) foreseen = Foresee(notices, end);
+                if (notices.Taken >= foreseen) foreseen = Foresee(notices, end);
                 Notice notice = notices.Take();
-                if (notice.Kind == NoticeKind.Received) Received(port, notice, now, depth);
-                else if (notice.Kind == NoticeKind.Returned) TakeBack(notice, now, depth);
-                else if (notice.Kind != NoticeKind.Sent) Ended(notice, now);
+                if (notice.Kind == NoticeKind.Received) Received(port, notice);
+                else if (notice.Kind == NoticeKind.Returned) TakeBack(notice);
+                else if (notice.Kind != NoticeKind.Sent) Ended(notice);
             }
         }
     }
@@ -156,11 +153,10 @@ internal sealed class ThreadedLinks
         return 1;
     }
 
-    /// <summary><see cref="LinkState.Reading"/> has changed. The thread reads again when nothing is held any more.</summary>
+    /// <summary><see cref="LinkState.ReadsSocket"/> may have changed.</summary>
     internal void Watch(LinkState state)
     {
-        if (state.Reading && state.HasHeldInput) _resumed.Enqueue(state);
-        bool reads = state.Reading && !state.HasHeldInput;
+        bool reads = state.ReadsSocket;
         if (state.IsRecalled || reads == state.ThreadReads) return;
         state.ThreadReads = reads;
         state.Port!.Orders.Add(new Order(reads ? OrderKind.ResumeReading : OrderKind.StopReading, state.Socket));
@@ -171,7 +167,6 @@ internal sealed class ThreadedLinks
     {
         Link link = state.Link!;
         state.AwaitsReceipt = false;
-        link.HeldInput?.Clear();
         state.Port!.Counts.Clients--;
         // A recalled socket is closed when it has arrived.
         if (state.IsRecalled) return;
@@ -196,13 +191,14 @@ internal sealed class ThreadedLinks
         _ports.Clear();
     }
 
-    private static bool IsQuiet(LinkState state) => state is { Phase: LinkPhase.Open, Port: null, Reading: true, AwaitsRoom: false }
-        && state.Tls is null or { HasCloseNotify: false, Encrypted.IsEmpty: true, Connection.HasInput: false };
+    private static bool IsQuiet(LinkState state) =>
+        state is { Phase: LinkPhase.Open, Port: null, ReadsSocket: true, AwaitsRoom: false, Fault: null }
+        && state.Tls is null or { Encrypted.IsEmpty: true, Connection.HasInput: false };
 
     // Whether the loop has a reason not to sleep. A thread that was behind may have caught up since the loop looked.
     private bool HasWork(bool wasHeldUp, bool isExiting)
     {
-        if (_resumed.Count > 0 || (wasHeldUp && !IsAnyBehind)) return true;
+        if (wasHeldUp && !IsAnyBehind) return true;
         foreach (ThreadPort port in _ports)
         {
             Ring<Notice> notices = port.Notices;
@@ -247,58 +243,25 @@ internal sealed class ThreadedLinks
         return next;
     }
 
-    private void Received(ThreadPort port, in Notice notice, StepTime now, int depth)
+    private void Received(ThreadPort port, in Notice notice)
     {
         LinkState state = notice.State;
         if (state.Phase != LinkPhase.Open) return;
         port.Counts.Reads++;
         var block = (byte[])notice.Payload!;
-        ReadOnlySpan<byte> bytes = block.AsSpan(notice.Number, notice.Length);
-        if (!state.Reading || state.HasHeldInput)
-        {
-            (state.Link!.HeldInput ??= new OutputQueue(_pool)).Write(bytes);
-            return;
-        }
-
-        if (depth == 0) port.BlockInUse = block;
-        _node.Received(now, state.Link!, bytes);
-        if (depth == 0) port.BlockInUse = null;
+        // The outermost delivery keeps its block: only that one can be interrupted by others.
+        byte[]? outer = port.BlockInUse;
+        port.BlockInUse ??= block;
+        _links.Input.Deliver(state, block.AsSpan(notice.Number, notice.Length));
+        port.BlockInUse = outer;
     }
 
-    private void Ended(in Notice notice, StepTime now)
+    private void Ended(in Notice notice)
     {
-        LinkState state = notice.State;
-        if (notice.Kind == NoticeKind.InputEnded)
-        {
-            if (state is { Phase: LinkPhase.Open, Reading: true, HasHeldInput: false }) _links.EndInput(state, now);
-            // As in a socket, the end is found whenever the node reads again.
-            state.HasHeldEnd = true;
-            return;
-        }
-
-        if (notice.Payload is string fault) _host.Log(LogLevel.Verbose, $"TLS error of {state.Link!.Remote}: {fault}");
-        if (state.Phase == LinkPhase.Ending) _links.Drop(state);
-        else if (state.Phase == LinkPhase.Open) _links.EndNow(state, now, (LinkFault)notice.Number);
-    }
-
-    private void DeliverHeld(LinkState state, StepTime now, int depth)
-    {
-        if (state is not { Phase: LinkPhase.Open, Reading: true, Port: not null }) return;
-        if (!TryDeliverPart(state, now, depth) && state.HasHeldEnd) _links.EndInput(state, now);
-        if (state is { Phase: LinkPhase.Open, Port: not null }) Watch(state);
-    }
-
-    // The bytes are copied: in the middle of a script that they start, the queue can grow or be cleared.
-    private bool TryDeliverPart(LinkState state, StepTime now, int depth)
-    {
-        if (state.Link!.HeldInput is not { IsEmpty: false } held) return false;
-        Span<byte> buffer = _links.BufferOf(depth);
-        ReadOnlySpan<byte> part = held.FirstPart;
-        buffer = buffer[..Math.Min(buffer.Length, part.Length)];
-        part[..buffer.Length].CopyTo(buffer);
-        held.Consume(buffer.Length);
-        _node.Received(now, state.Link, buffer);
-        return true;
+        (LinkState state, var fault) = (notice.State, (LinkFault)notice.Number);
+        if (notice.Payload is string reason) _host.Log(LogLevel.Verbose, $"TLS error of {state.Link!.Remote}: {reason}");
+        if (notice.Kind == NoticeKind.InputEnded) _links.Input.End(state, fault);
+        else _links.Endings.Break(state, fault);
     }
 
     private Handover HandOver(LinkState state, ThreadPort port)
@@ -319,26 +282,20 @@ internal sealed class ThreadedLinks
         state.Port!.Orders.Add(new Order(OrderKind.Recall, state.Socket));
     }
 
-    private void TakeBack(in Notice notice, StepTime now, int depth)
+    private void TakeBack(in Notice notice)
     {
         (LinkState state, Link link, var back) = (notice.State, notice.State.Link!, (Handover)notice.Payload!);
         _recalls--;
-        // What is held comes before what is in the socket, so it cannot wait until the node reads again.
-        while (state.Phase == LinkPhase.Open && TryDeliverPart(state, now, depth))
-        {
-        }
-
         if (state.Phase == LinkPhase.Dead)
         {
             Close(back);
             return;
         }
 
-        link.HeldInput?.Clear();
         state.Port!.Counts.Clients--;
-        (state.Port, state.IsRecalled, state.HasHeldEnd, link.IoThread) = (null, false, false, 0);
+        (state.Port, state.IsRecalled, link.IoThread) = (null, false, 0);
         if (back.Tls is not null) (state.Tls = new TlsLink(back.Tls, _pool)).Encrypted.Write(back.Unsent);
-        if (_sockets.TryAdopt(state.Socket)) _sockets.Watch(state.Socket, state.Reading, output: false);
+        if (_sockets.TryAdopt(state.Socket)) _links.Watch(state);
         else _links.Fail(state, LinkFault.Other);
         _links.QueueFlush(link);
     }

@@ -371,7 +371,6 @@ internal static class DebugCommands
             last = now;
         }
 
-        node.State.SleptMs += (last - start) / 1_000_000;
         call.Reply.Ok();
     }
 

@@ -224,7 +224,7 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
     {
         if (_isServing || IsHeld || _serving.Dispatcher.Depth > 0 || _serving.Pause.Scope != PauseScope.None) return;
         _isServing = true;
-        if (_node.SleptMs > 0) _node.Databases.Now = new UnixMs(_node.Now.Wall.Value + _node.SleptMs);
+        _serving.Dispatcher.Clock.CatchUp();
         while (_readyServed < _ready.Count)
         {
             QueuedName queue = _ready[_readyServed++];

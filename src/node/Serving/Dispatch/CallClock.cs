@@ -22,11 +22,12 @@ public sealed class CallClock(NodeState node, ServingModule serving)
 
     private const int MaxArguments = 4;
     private const int HeldUp = 4;
+    private const long StaleWallNs = 1_000_000;
     private CommandRow? _sharing;
     private int _waiting;
     private long _iterationBegan;
     private long _iterationBeganAtUs, _iterationEnded;
-    private long _lastIterationNs;
+    private long _lastIterationNs, _wallReadAtNs;
     private long _commandsBefore;
     private long _persistenceBeforeNs;
 
@@ -57,7 +58,7 @@ public sealed class CallClock(NodeState node, ServingModule serving)
     /// <summary>An iteration of the event loop begins: time before it belongs to no command.</summary>
     public void StartIteration()
     {
-        _iterationBegan = _iterationEnded = LastReading = node.Host.Ticks();
+        _iterationBegan = _iterationEnded = _wallReadAtNs = LastReading = node.Host.Ticks();
         _iterationBeganAtUs = node.Now.MonotonicUs;
         _commandsBefore = node.Statistics.CommandsProcessed;
         _persistenceBeforeNs = PersistenceNs;
@@ -85,6 +86,18 @@ public sealed class CallClock(NodeState node, ServingModule serving)
 
     /// <summary>The monotonic clock as it is now, for leases: the process may have been paused since the step began.</summary>
     public MonotonicMs FreshTime => node.Host.ReadClock(node.Now.Monotonic + (IterationNs / 1_000_000));
+
+    /// <summary>
+    /// Calls follow that may have waited within the node, behind a slow command of another client. Their expirations must count from now,
+    /// so the wall clock is read again. A script or a transaction keeps the time of its beginning.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void CatchUp()
+    {
+        if (LastReading - _wallReadAtNs < StaleWallNs || serving.Dispatcher.Depth > 0 || serving.Atomic.IsRunning) return;
+        _wallReadAtNs = LastReading;
+        node.SetClock(node.Now with { WallUs = node.Host.ReadWallUs(node.Now.WallUs) });
+    }
 
     /// <summary>A call begins. If its command differs from that of the calls that wait for a reading, they are timed now.</summary>
     public void Begin(CommandRow row)

@@ -20,6 +20,9 @@ public interface IHost
     /// <summary>Reads the monotonic clock again. A host whose time stands still within a step returns the estimate.</summary>
     MonotonicMs ReadClock(MonotonicMs estimate) => estimate;
 
+    /// <summary>Reads the wall clock again. A host whose time stands still within a step returns the last reading.</summary>
+    long ReadWallUs(long lastUs) => lastUs;
+
     /// <summary>
     /// The CPU time of this thread in nanoseconds, for statistics and the shares of background work: unlike <see cref="Ticks"/>, it
     /// stands still while the node waits for input and, if the host can tell, while another thread has the CPU.
@@ -169,7 +172,7 @@ public interface INode
     {
     }
 
-    /// <summary>The first input after an iteration in which the node was busy. It has read and sent nothing for this long.</summary>
+    /// <summary>The first input after one that has kept the node busy. It has read and sent nothing for this long.</summary>
     void WasBusy(StepTime now, long durationMs)
     {
     }

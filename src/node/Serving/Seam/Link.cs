@@ -157,7 +157,7 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>The number of the I/O thread that serves the connection, for CLIENT LIST; 0 is the thread of the node.</summary>
     public int IoThread { get; set; }
 
-    /// <summary>What an I/O thread had received when the node stopped reading. The host keeps it until the node reads again.</summary>
+    /// <summary>What the host had received when the node stopped reading. The host keeps it until the node reads again.</summary>
     public OutputQueue? HeldInput { get; set; }
 
     /// <summary>The object of the node that uses the connection, such as a session.</summary>
@@ -204,6 +204,17 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     {
         _isRelayedFromAfar = !IsLocal;
         (Remote, PeerNames) = (client, names);
+    }
+
+    /// <summary>
+    /// Whether this is a client whose requests may not all have run, and wait for nothing but their turn. <paramref name="isRead"/> says
+    /// that the host still reads it. The host keeps the link of such a client open although the client is gone.
+    /// </summary>
+    public bool HasRequestsLeft(bool isRead)
+    {
+        if (Kind != LinkKind.Client || Owner is not (null or Session)) return false;
+        if (IsStoppedFor(ReadingStop.WaitingRequests | ReadingStop.Dismissal)) return false;
+        return isRead || _stops != ReadingStop.None || Owner is Session { IsConsuming: true };
     }
 
     /// <summary>Whether reading has been stopped for this reason.</summary>

@@ -96,6 +96,9 @@ public sealed class Session : ILinkOwner
     /// <summary>Whether all its requests have their replies.</summary>
     public bool IsIdle => MayGoOn && !_consuming && PendingBytes == 0 && Stopped is null;
 
+    /// <summary>Whether it is in the middle of its requests, as during a long script.</summary>
+    internal bool IsConsuming => _consuming;
+
     /// <summary>Whether it may do what is off by default: never, always, or only from this machine.</summary>
     public bool MayDo(ProtectedAction action) =>
         action == ProtectedAction.Yes || (action == ProtectedAction.Local && (Link is null || Link.IsLocal));
@@ -401,6 +404,7 @@ public sealed class Session : ILinkOwner
     /// <summary>Calls follow: from here on, their time and their replies count.</summary>
     internal void BeginShare()
     {
+        _serving.Dispatcher.Clock.CatchUp();
         _shareEndsNs = _serving.Dispatcher.Clock.LastReading + ShareNs;
         if (Link is not null) _shareEndsBytes = Link.Output.Written + ShareBytes;
     }
@@ -464,7 +468,7 @@ public sealed class Session : ILinkOwner
 
     /// <summary>
     /// Executes what is complete in the bytes that waited and the new <paramref name="bytes"/>, and keeps only what is left
-    /// over. A request that began at the end of one read and ends in the next is put together in the node's own room, so
+    /// over. A request that began at the end of one read and ends in the next is put together in a leased buffer, so
     /// that no session needs a buffer as long as a whole read. False, and nothing has been done: it may not go on, or that
     /// would copy much for little (a long request that comes in small pieces), or there is not that much room.
     /// </summary>
@@ -474,12 +478,13 @@ public sealed class Session : ILinkOwner
         int length = waited + bytes.Length;
         if (_consuming || !MayGoOn || Stopped is not null) return false;
         if (bytes.Length < waited || _parser.AwaitedLength > length) return false;
-        if (!_serving.Sessions.JoinBuffer.TryTake(length, out Span<byte> joined)) return false;
+        if (length > BufferPool.BufferBytes) return false;
+        using LeasedBuffer buffer = _node.Segments.Buffers.Lease();
+        Span<byte> joined = buffer.Bytes.AsSpan(0, length);
         _input.Waiting.CopyTo(joined);
         bytes.CopyTo(joined[waited..]);
         _input.Clear();
         KeepRest(joined, Consume(joined));
-        _serving.Sessions.JoinBuffer.GiveBack();
         return true;
     }
 

@@ -93,9 +93,6 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>Their periodic check.</summary>
     internal SessionSweep Sweep { get; } = new(node, serving);
 
-    /// <summary>Where requests that came in two reads are put together.</summary>
-    internal JoinBuffer JoinBuffer { get; } = new();
-
     /// <summary>Memory for requests that are so long that they come in pieces.</summary>
     internal SpareBlocks SpareInput { get; } = new();
 
