@@ -22,6 +22,7 @@ public sealed class Choices
             switch (arguments[i])
             {
                 case "run": break;
+                case "host": RunsRealHost = true; break;
                 case "scenario": ScenarioName = Next(arguments, ref i); break;
                 case "find-bug": (Bug, SeeksBug, Schedules) = (BugNamed(Next(arguments, ref i)), true, SchedulesToFindBug); break;
                 case "scale": ScaleNodes = Number<int>(Next(arguments, ref i)); break;
@@ -70,6 +71,9 @@ public sealed class Choices
 
     /// <summary>After how many schedules the counts so far are shown; 0: only in the end.</summary>
     public int ReportEvery { get; }
+
+    /// <summary>Whether the schedules are those of the real host.</summary>
+    public bool RunsRealHost { get; }
 
     /// <summary>The named scenario to play; null to draw them.</summary>
     public string? ScenarioName { get; }

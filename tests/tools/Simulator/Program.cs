@@ -1,4 +1,5 @@
 using System;
+using Hexad.Simulator.RealHost;
 using Hexad.Simulator.Scale;
 
 namespace Hexad.Simulator;
@@ -10,6 +11,7 @@ namespace Hexad.Simulator;
 ///     scenario NAME [--seed N] [--schedules M] [--bug NAME]
 ///     find-bug NAME [--seed N] [--schedules M] [--jobs J]
 ///     with any:     [--faults 1,4] [--variant V] [--load A,B] [--under A,B] [--commit Q] [--verbose] [--log] [--key NAME] [--twice]
+///     host          [--seed N] [--schedules M | --minutes M] [--jobs J] [--log] [--twice]
 ///     scale NODES   [--seed N] [--log]
 ///     traffic SHARDS,SHARDS… [--seed N]
 ///     writes
@@ -24,6 +26,7 @@ namespace Hexad.Simulator;
 /// <c>--standby</c> draws two clusters, of which one follows the other and is promoted in the end.
 /// <c>--without RULE</c> switches one of the rules of a standby off.
 /// <c>--twice</c> plays each schedule twice and compares. A node that never ends a step is found too, and ends the program with 1.
+/// <c>host</c> plays schedules of one node on the real host, until one has a violation.
 /// <c>scale</c> prints the traffic of a large cluster, and how long it takes to form and to replace a third of its primaries.
 /// <c>traffic</c> prints the messages and bytes between nodes for a call on primary-port.
 /// <c>writes</c> prints the syncs and round trips of durable writes.
@@ -51,6 +54,7 @@ public static class Program
             return Usage;
         }
 
+        if (choices.RunsRealHost) return new HostCampaign(choices, Console.Out).Play();
         if (choices.ScaleNodes is { } nodes)
             return new LargeCluster(nodes, choices.Seed, Console.Out) { Log = choices.Log ? Console.Out : null }.Play();
         if (choices.TrafficShards is not { } shards) return new ScheduleCampaign(choices, Console.Out).Play();

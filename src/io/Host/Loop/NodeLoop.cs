@@ -145,7 +145,7 @@ public sealed class NodeLoop : IHost, IDisposable
     public long ReadWallUs(long lastUs) => _time!.Read().WallUs;
 
     /// <inheritdoc/>
-    public long CpuTicks() => HostFacts.ThreadCpuNs(_sockets);
+    public long CpuTicks() => _threads.CallerCpuNs(_sockets);
 
     /// <inheritdoc/>
     public long BusyTicks(long cpuTicks) => _time!.NowNs - _idleNs;

@@ -4,6 +4,8 @@ using System.Threading;
 using Hexad.Core;
 using Hexad.Host.Busy;
 using Hexad.Host.Native;
+using Hexad.Host.Process;
+using Hexad.Host.Sockets;
 
 namespace Hexad.Host.Threads;
 
@@ -33,7 +35,7 @@ internal sealed record ThreadPlan(string Name, Func<AfterStep> Step)
     internal Func<int>? PeriodMs { get; init; }
 
     /// <summary>The sockets that its steps wait for.</summary>
-    internal Sockets.SocketLayer? Sockets { get; init; }
+    internal SocketLayer? Sockets { get; init; }
 }
 
 /// <summary>A background thread, as its owner sees it.</summary>
@@ -54,6 +56,9 @@ internal class BackgroundThreads(Action<Exception> crashed)
 
     /// <summary>Blocks the calling thread without using CPU time.</summary>
     internal virtual void Sleep(int durationMs) => Thread.Sleep(durationMs);
+
+    /// <inheritdoc cref="HostFacts.ThreadCpuNs"/>
+    internal virtual long CallerCpuNs(SocketLayer sockets) => HostFacts.ThreadCpuNs(sockets);
 
     /// <summary>Returns <see cref="ThreadActivity.HasWorked"/> for the calling thread.</summary>
     internal virtual Func<int, bool> WatchCaller() => new ThreadActivity().HasWorked;
