@@ -195,6 +195,21 @@ public sealed class ListTests
     }
 
     [Fact]
+    public void An_expiration_of_a_request_that_has_waited_behind_a_slow_transaction_counts_from_its_end()
+    {
+        var node = new TestNode(options => options.EnableDebugCommand = ProtectedAction.Yes);
+        TestClient waiting = node.Connect(), other = node.Connect();
+        Assert.Equal("", waiting.Run("BLPOP l 0") + waiting.Run("SET lock mine PX 100"));
+        node.Host.TickNs = 1_000_000;
+        other.Run("MULTI");
+        other.Run("RPUSH l a");
+        other.Run("DEBUG SLEEP 0.2");
+        other.Run("EXEC");
+        node.Jump(200);
+        Assert.Equal("$4\r\nmine\r\n", other.Run("GET lock"));
+    }
+
+    [Fact]
     public void A_key_that_expires_while_the_transaction_that_made_it_sleeps_serves_nobody()
     {
         var node = new TestNode(options => options.EnableDebugCommand = ProtectedAction.Yes);

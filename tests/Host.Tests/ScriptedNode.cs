@@ -75,6 +75,7 @@ internal sealed class ScriptedNode : INode, IDisposable
     internal Action<ScriptedNode, int>? OnForesee { get; set; }
     internal Action? OnWorkerStart { get; set; }
     internal int FailedHandshakes { get; private set; }
+    internal StepTime ReceivedAt { get; private set; }
     internal bool TakesNotesOfBytes { get; set; }
     internal MonotonicMs Wake { get; set; } = new(long.MaxValue);
 
@@ -178,6 +179,7 @@ internal sealed class ScriptedNode : INode, IDisposable
 
     void INode.Received(StepTime now, Link link, ReadOnlySpan<byte> bytes)
     {
+        ReceivedAt = now;
         if (TakesNotesOfBytes) Note($"got {bytes.Length}");
         if (OnReceived is not null || OnReceivedInPlace is not null)
         {

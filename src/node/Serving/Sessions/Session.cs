@@ -45,9 +45,8 @@ public sealed class Session : ILinkOwner
     private long _shareEndsNs;
     private long _shareEndsBytes;
     private bool _consuming;
-    private long _countedOutput;
+    private long _countedOutput, _countedSends;
     private bool _isNewPipeline;
-    private long _countedSends;
 
     internal Session(NodeState node, ServingModule serving, long id, Link? link)
     {
@@ -220,10 +219,10 @@ public sealed class Session : ILinkOwner
     internal long CallCount { get; set; }
 
     /// <summary>The client's address and port, as CLIENT LIST shows it.</summary>
-    public string PeerText => TextOf(Link?.Remote);
+    public string PeerText => SessionText.OfEnd(this, Link?.Remote);
 
     /// <summary>Our address and port on the connection.</summary>
-    public string LocalText => TextOf(Link?.Local);
+    public string LocalText => SessionText.OfEnd(this, Link?.Local);
 
     /// <summary>Adds what has been sent since the last time to the node's count of bytes.</summary>
     /// <returns>Whether it has sent anything since the last call.</returns>
@@ -477,8 +476,7 @@ public sealed class Session : ILinkOwner
         int waited = PendingBytes;
         int length = waited + bytes.Length;
         if (_consuming || !MayGoOn || Stopped is not null) return false;
-        if (bytes.Length < waited || _parser.AwaitedLength > length) return false;
-        if (length > BufferPool.BufferBytes) return false;
+        if (bytes.Length < waited || _parser.AwaitedLength > length || length > BufferPool.BufferBytes) return false;
         using LeasedBuffer buffer = _node.Segments.Buffers.Lease();
         Span<byte> joined = buffer.Bytes.AsSpan(0, length);
         _input.Waiting.CopyTo(joined);
@@ -487,9 +485,6 @@ public sealed class Session : ILinkOwner
         KeepRest(joined, Consume(joined));
         return true;
     }
-
-    private string TextOf(Endpoint? end) =>
-        end is null ? "" : (Flags & SessionFlags.Unix) != 0 ? _node.Options.UnixSocket + ":0" : end.Value.ToString();
 
     private void KeepRest(ReadOnlySpan<byte> bytes, int used)
     {

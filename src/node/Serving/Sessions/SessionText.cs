@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
 using Hexad.Core;
+using Hexad.Serving.Seam;
 
 namespace Hexad.Serving;
 
@@ -21,6 +22,11 @@ public static class SessionText
 
     // A watched key, a subscription or a prefix of CLIENT TRACKING, without its name.
     private const int PositionBytes = 64;
+
+    /// <summary>The address and port of one end of its connection.</summary>
+    internal static string OfEnd(Session session, Endpoint? end) =>
+        end is null ? ""
+        : (session.Flags & SessionFlags.Unix) != 0 ? session.Serving.State.Options.UnixSocket + ":0" : end.Value.ToString();
 
     /// <summary>The memory that a session takes with its buffers and its name.</summary>
     public static long MemoryOf(Session session) =>

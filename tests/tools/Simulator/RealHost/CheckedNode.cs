@@ -7,7 +7,7 @@ using Hexad.Serving.Seam;
 namespace Hexad.Simulator.RealHost;
 
 /// <summary>Passes the inputs of the real host to a real node, and checks what <see cref="INode"/> promises about them.</summary>
-internal sealed class CheckedNode(HostWorld world, Node node, BusEcho bus) : INode
+internal sealed class CheckedNode(HostWorld world, Kernel kernel, Node node, BusEcho bus) : INode
 {
     private readonly HashSet<Link> _open = [];
     private long _lastUs;
@@ -47,6 +47,7 @@ internal sealed class CheckedNode(HostWorld world, Node node, BusEcho bus) : INo
         if (IsInScript) world.Count(HostEvent.InputInScript);
         if (link.HeldInput is not null) world.Count(HostEvent.HeldInput);
         if (link.IoThread > 0) world.Count(HostEvent.InputFromThread);
+        world.Require(now.MonotonicUs >= kernel[link.Descriptor].ReadAtNs / 1000, static () => "an input is older than its bytes");
         int before = HashOf(bytes);
         if (BusEcho.Owns(link)) bus.Received(link, bytes);
         else node.Received(Checked(now), link, bytes);

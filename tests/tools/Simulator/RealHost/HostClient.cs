@@ -68,8 +68,8 @@ internal sealed class HostClient(HostWorld world, string name, Func<PeerConnecti
         _ => Farewell == Farewell.Leaves,
     };
 
-    public override string ToString() =>
-        $"{name} ({Farewell}) " + (_open.TryPeek(out var oldest) ? $"waits for the reply to {TextOf(oldest.Exchange)}" : "has no request open");
+    public override string ToString() => $"{name} ({Farewell}) "
+        + (_open.TryPeek(out var oldest) ? $"waits for the reply to {TextOf(oldest.Exchange)}" : "has no request open");
 
     public void Step()
     {

@@ -39,7 +39,7 @@ internal sealed class HostRequests(HostWorld world, string name, bool mayGetBusy
         }
     }
 
-    /// <summary>Writes whose replies nobody reads. The first reply is read: the node need not finish a handshake with one who has left.</summary>
+    /// <summary>Writes whose replies nobody reads. The first is read, since a handshake with one who has left need not end.</summary>
     public IEnumerable<Exchange> Unread()
     {
         yield return Exact("PONG", "PING") with { IsAwaited = true };

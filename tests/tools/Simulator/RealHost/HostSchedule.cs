@@ -29,7 +29,8 @@ public sealed class HostSchedule : IActor, ILogSink
     private const int Port = 6379, TlsPort = 6378, BusConnections = 2;
 
 #pragma warning disable CA5350 // It is the name of a script.
-    private static readonly string EndlessName = Convert.ToHexStringLower(SHA1.HashData(Encoding.ASCII.GetBytes(HostRequests.EndlessScript)));
+    private static readonly string EndlessName =
+        Convert.ToHexStringLower(SHA1.HashData(Encoding.ASCII.GetBytes(HostRequests.EndlessScript)));
 #pragma warning restore CA5350
 
     private readonly HostWorld _world;
@@ -125,7 +126,8 @@ public sealed class HostSchedule : IActor, ILogSink
         };
         _node = new Node(OptionsIn(directory), loop, seed);
         _node.State.Segments.Buffers.Poisons = true;
-        var node = new CheckedNode(_world, _node, new BusEcho(_world, loop, _node.State.Segments, usesTls: _world.OneIn(2)));
+        var bus = new BusEcho(_world, loop, _node.State.Segments, usesTls: _world.OneIn(2));
+        var node = new CheckedNode(_world, _kernel, _node, bus);
         using TlsContext tls = TlsContext.Create(new TlsContextOptions { VerifiesServer = false });
         Door plain = new(SocketAddress.Tcp(IPAddress.Loopback, Port)), encrypted = new(SocketAddress.Tcp(IPAddress.Loopback, TlsPort), tls);
         _clients = new HostClients(_world, _kernel, [plain, encrypted, encrypted, new(SocketAddress.Unix($"{directory}/socket"))],
@@ -155,6 +157,7 @@ public sealed class HostSchedule : IActor, ILogSink
             return world.NowNs;
         }
 
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddTicks(schedule._world.WallUs * TimeSpan.TicksPerMicrosecond);
+        public override DateTimeOffset GetUtcNow() =>
+            DateTimeOffset.UnixEpoch.AddTicks(schedule._world.WallUs * TimeSpan.TicksPerMicrosecond);
     }
 }

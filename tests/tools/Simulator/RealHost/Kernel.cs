@@ -5,7 +5,7 @@ using SocketAddress = Hexad.Host.Sockets.SocketAddress;
 
 namespace Hexad.Simulator.RealHost;
 
-/// <summary>The descriptors of the node's process. They are few, and the lowest free one is given out, so numbers are reused often.</summary>
+/// <summary>The few descriptors of the node's process. The lowest free one is given out, so numbers are reused often.</summary>
 internal sealed class Kernel(HostWorld world)
 {
     public const int MaxDescriptors = 48;
@@ -43,6 +43,7 @@ internal sealed class Kernel(HostWorld world)
     public KernelSocket? Connect(SocketAddress target)
     {
         SocketAddress from = target.Ip is null ? SocketAddress.Unix("") : SocketAddress.Tcp(IPAddress.Loopback, ++_lastPort);
-        return Array.Find(_open, each => each is { Peer: null } && each.Address == target)?.Connect(from, world.OneOf(4096, 70_000, 300_000));
+        KernelSocket? listener = Array.Find(_open, each => each is { Peer: null } && each.Address == target);
+        return listener?.Connect(from, world.OneOf(4096, 70_000, 300_000));
     }
 }

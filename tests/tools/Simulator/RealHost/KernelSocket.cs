@@ -27,6 +27,9 @@ internal sealed class KernelSocket(SocketAddress address, int capacity)
     /// <summary>The events that have happened since an edge-triggered watch has last looked.</summary>
     public Readiness Edges { get; set; }
 
+    /// <summary>When the host has last read bytes from it.</summary>
+    public long ReadAtNs { get; set; }
+
     public bool CanRead => _length > 0 || Backlog.Count > 0 || _hasPeerEnded || _isReset;
 
     public bool CanWrite => Peer is { } peer && (_isReset || peer._isClosed || peer._length < peer._inbox.Length);

@@ -49,7 +49,12 @@ internal sealed class SimulatedSockets(HostWorld world, Kernel kernel, bool isSe
 
     public override int Finish(int socket) => 0;
 
-    public override int Receive(int socket, Span<byte> buffer) => Traced(socket, Use(socket).Receive(buffer));
+    public override int Receive(int socket, Span<byte> buffer)
+    {
+        int got = Traced(socket, Use(socket).Receive(buffer));
+        if (got > 0) kernel[socket].ReadAtNs = world.NowNs;
+        return got;
+    }
 
     public override int Peek(int socket, Span<byte> buffer) => Use(socket).Receive(buffer, keeps: true);
 

@@ -33,6 +33,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         (_process, Log) = (process, new LogWatch(process.Machine.Disk));
         _inspector = (WorldInspector)process.Machine.World.Watcher!;
         _node = new Node(options, process, chance);
+        _node.State.Segments.Buffers.Poisons = true;
     }
 
     private HexadOccupant(Process process, ulong chance, ClusterPlan plan, NodeSeat seat)
@@ -88,6 +89,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
         options.RenamedCommands.AddRange(plan.Renames.Lines);
         _node = new Node(options, process, chance);
+        _node.State.Segments.Buffers.Poisons = true;
         if (plan.InterruptsAtEachChance) _node.Migrations.PartSizes = new PartSizes(WholeBytes: 64, PartBytes: 200);
         _node.Standby!.DisabledRules = plan.DisabledRules;
         ExecutedCommands.Watch(_node);

@@ -1,0 +1,69 @@
+using System.Net.Sockets;
+
+using Hexad.Processes;
+
+using Xunit;
+
+namespace Hexad.Host.Tests;
+
+/// <summary>The times of inputs that follow a slow one in the same iteration.</summary>
+public sealed class InputTimeTests
+{
+    private const int SlowMs = 3000;
+
+    private readonly int _port = FreePorts.Take(1);
+    private readonly ManualClock _clock = new();
+
+    public static TheoryData<string> Grounds => ScriptedNode.GroundsOfClients;
+
+    public static TheoryData<string> GroundsOfLoop => ScriptedNode.Grounds;
+
+    [Theory]
+    [MemberData(nameof(Grounds))]
+    public void An_input_has_the_time_at_which_the_slow_one_before_it_has_ended(string ground)
+    {
+        using ScriptedNode node = Start(ground);
+        using Socket first = Connect(node), second = Connect(node);
+        node.OnReceived = (self, _, _) =>
+        {
+            self.Note($"{self.ReceivedAt.Monotonic.Value}");
+            _clock.Advance(SlowMs);
+        };
+        node.InOneWake(() => Assert.Equal(2, first.Send([1]) + second.Send([2])));
+        Assert.Equal(long.Parse(node.Next()) + SlowMs, long.Parse(node.Next()));
+    }
+
+    [Theory]
+    [MemberData(nameof(GroundsOfLoop))]
+    public void Timers_wait_for_what_has_come_during_a_slow_input_but_not_twice(string ground)
+    {
+        using ScriptedNode node = Start(ground);
+        using Socket client = Connect(node);
+        node.OnTick = static self => self.Note("tick");
+        node.OnReceived = (self, _, bytes) =>
+        {
+            self.Note($"got {bytes[0]}");
+            _clock.Advance(SlowMs);
+            if (bytes[0] < 3) client.Send([(byte)(bytes[0] + 1)]);
+        };
+        node.OnEndBatch = self =>
+        {
+            (self.OnEndBatch, self.Wake) = (null, default);
+            client.Send([1]);
+        };
+        node.Do(static _ => { });
+        Assert.Equal(["got 1", "got 2", "tick", "got 3"], [node.Next(), node.Next(), node.Next(), node.Next()]);
+    }
+
+    private ScriptedNode Start(string ground) => new ScriptedNode(ground, _clock, maxClients: 0, ScriptedNode.Tcp("127.0.0.1", _port))
+    {
+        OnOpened = static (self, _) => self.Note("opened"),
+    }.Start();
+
+    private Socket Connect(ScriptedNode node)
+    {
+        Socket client = ScriptedNode.Client("127.0.0.1", _port);
+        Assert.Equal("opened", node.Next());
+        return client;
+    }
+}
