@@ -15,8 +15,10 @@ hexad backup s3://backups/shop --max-age 7300d
 hexad cli -e rpush bull:mail:wait one two
 hexad cli -e hset session name alice
 hexad cli -e expireat session 7258118400
+has_settings() { [ "$(grep -c 'The backup has the users and options' a/service.log)" -ge "$1" ]; }
+eventually has_settings 1
 hexad add-user web >web-password
-eventually grep -q 'The backup has the users and options' a/service.log
+eventually has_settings 2
 
 # The backup uploads its last changes before it goes on in a directory.
 hexad backup history
