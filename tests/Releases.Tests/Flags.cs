@@ -20,7 +20,7 @@ internal static class Flags
     [
         "init", "join", "token", "status", "drain", "rotate", "backup", "restore", "service", "add-user", "address", "certificate",
         "changes", "clients", "connect", "discard", "export", "import", "key-groups", "manager", "mend", "promote", "rebalance", "recover",
-        "regions", "scale", "standby", "switch",
+        "regions", "scale", "standby", "switch", "apply", "conflicts", "create", "operations", "run",
     ];
 
     private static readonly string[] Values = ["1", "redis://localhost", "id=1", "slots"];

@@ -25,8 +25,10 @@ namespace Hexad.Releases.Tests;
 /// machines      the directories of three machines of "hexad init", with shared settings and the cluster's own backup
 /// bucket        the objects of that cluster's backup in a bucket, and their key
 /// single-shard  the same as "machines" for a single shard, after an import and in the middle of two rotations and a change of size
+/// create        three machines of "hexad create", with an operation, conflicts, and a copy that has crashed and is behind
+/// containers    the volumes of three containers of "hexad run", and their secrets
 /// </code>
-/// The last three have no transcript: a <see cref="CallScript"/> opens and reads each.
+/// The last five have no transcript: a <see cref="CallScript"/> opens and reads each.
 /// </summary>
 internal sealed class StoredFiles(Release release, string program)
 {
@@ -96,7 +98,7 @@ internal sealed class StoredFiles(Release release, string program)
 
     private void Machines()
     {
-        foreach (string script in (string[])["store-machines.sh", "store-single-shard.sh"])
+        foreach (string script in (string[])["store-machines.sh", "store-single-shard.sh", "store-containers.sh", "store-create.sh"])
         {
             using Terminal terminal = CallScript.TerminalFor(release, program);
             terminal.Require($"(set -ex; . '{CallScript.Folder}/{script}')");

@@ -8,11 +8,26 @@ server() {
 }
 
 # three_machines OPTION...: sets up the machines a, b and c, and lets the tools use the first.
-three_machines() {
-    hexad init --dir a --address 127.0.0.1 "$@" &&
+three_machines() { three_of init "$@"; }
+
+# three_created OPTION...: the same with the defaults of "hexad create".
+three_created() { three_of create "$@"; }
+
+three_of() {
+    hexad "$@" --dir a --address 127.0.0.1 &&
         hexad join "$(hexad token --dir a)" --dir b --address 127.0.0.2 &&
         hexad join "$(hexad token --dir a)" --dir c --address 127.0.0.3 &&
         export HEXAD_DIR="$PWD/a"
+}
+
+# three_containers NETWORK: runs containers with the volumes a, b and c at NETWORK.1 to NETWORK.3, and lets the tools use the first.
+three_containers() {
+    printf '%s\n' "$1.1 hexad-a" "$1.2 hexad-b" "$1.3 hexad-c" >hosts && mount --bind hosts /etc/hosts || return 1
+    while read -r address name; do
+        hexad run --name "$name" --address "$address" --dir "${name#hexad-}" --peers hexad-a,hexad-b,hexad-c --secrets secrets \
+            --node-memory 64mb --user web --stop-delay 0 </dev/null &
+    done <hosts
+    export HEXAD_DIR="$PWD/a"
 }
 
 # eventually COMMAND...: repeats a command until it succeeds, for up to two minutes.
