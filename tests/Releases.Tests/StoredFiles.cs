@@ -101,6 +101,9 @@ internal sealed class StoredFiles(Release release, string program)
         foreach (string script in (string[])["store-machines.sh", "store-single-shard.sh", "store-containers.sh", "store-create.sh"])
         {
             using Terminal terminal = CallScript.TerminalFor(release, program);
+            // A stored message can name the program's path, which must not be that of this computer.
+            terminal.Require($"mount --bind '{Path.GetDirectoryName(program)}' /usr/local/sbin");
+            terminal.Install($"/usr/local/sbin/{Path.GetFileName(program)}");
             terminal.Require($"(set -ex; . '{CallScript.Folder}/{script}')");
         }
     }
