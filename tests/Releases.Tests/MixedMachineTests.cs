@@ -1,3 +1,4 @@
+using System;
 using Hexad.Processes;
 using Xunit;
 
@@ -9,6 +10,8 @@ public sealed class MixedMachineTests
 {
     // This release keeps its own options in the operator's files, so an operator changes and deletes lines there.
     private const string WithoutReleaseConf = "0.6.0";
+
+    private const string WithoutMajorityCommits = "0.7.0";
 
     private const string ChangedLines = """
         sed -i -e 's/^logfile .*/logfile edited.log/' -e '/^tls-auto-reload-interval/d' ?/common.conf &&
@@ -47,15 +50,35 @@ public sealed class MixedMachineTests
         """;
 
     [Fact]
-    public void Three_machines_of_the_last_release_are_upgraded_try_the_new_defaults_and_go_back_without_losing_a_write()
+    public void Three_machines_that_the_last_release_has_created_are_upgraded_and_go_back_without_losing_a_write()
     {
         Terminal.SkipUnlessAvailable();
         string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
         using var terminal = new Terminal(release);
+        terminal.Require("three_created --backup history && hexad status --wait 120");
+
+        terminal.Require(Writer);
+        Upgrade(terminal, EarlierReleases.Last);
+        Assert.Equal("3", CountOfNodesWith(terminal, SourceTree.Hexad));
+        terminal.Require($"hexad cli --cluster call 127.0.0.1:6380 config rewrite && {AwaitWrites}");
+
+        TakeBack(terminal, release, "service check");
+        terminal.Require($"eventually sh -c 'hexad status | grep \"on 2 of 3 copies\"' && {AwaitWrites} && {StopWriter}");
+        Assert.Equal("3", CountOfNodesWith(terminal, release));
+        AssertWritesAndBackup(terminal);
+        terminal.Require("hexad restore --with-settings --only-definitions --yes");
+    }
+
+    [Fact, Trait("stage", "soak")]
+    public void Three_machines_without_majority_commits_are_upgraded_try_the_new_defaults_and_go_back_without_losing_a_write()
+    {
+        Terminal.SkipUnlessAvailable();
+        string release = ReleaseRows.ProgramOf(WithoutMajorityCommits);
+        using var terminal = new Terminal(release);
         terminal.Require("three_machines --single-shard --backup history && hexad status --wait 120");
 
         terminal.Require(Writer);
-        Upgrade(terminal, release);
+        Upgrade(terminal, WithoutMajorityCommits);
         Assert.Equal("3", CountOfNodesWith(terminal, SourceTree.Hexad));
 
         terminal.Require($"{SwitchOn} && eventually sh -c 'hexad status | grep \"on 2 of 3 copies\"' && {AwaitWrites}");
@@ -80,7 +103,7 @@ public sealed class MixedMachineTests
         terminal.Require(version == WithoutReleaseConf ? ChangedLines : OverridingLines);
         terminal.Require(Edits);
         terminal.Require(Writer);
-        Upgrade(terminal, release);
+        Upgrade(terminal, version);
         terminal.Require(StopWriter);
         AssertEdits(terminal);
         terminal.Require($"'{release}' server --check-config ?/node-?/node.conf");
@@ -107,8 +130,9 @@ public sealed class MixedMachineTests
         terminal.Require("hexad cli --user default --pass $old ping 2>&1 | grep WRONGPASS");
     }
 
-    private static void Upgrade(Terminal terminal, string release)
+    private static void Upgrade(Terminal terminal, string version)
     {
+        string release = ReleaseRows.ProgramOf(version);
         terminal.Install(SourceTree.Hexad);
         terminal.Require("hexad service restart --dir b && hexad status --dir b --wait 120");
 
@@ -118,8 +142,12 @@ public sealed class MixedMachineTests
         terminal.Require($"'{release}' rotate secrets --dir a");
         terminal.Require("hexad rotate secrets --dir b && hexad status --dir b --wait 120");
         terminal.Require("hexad service restart --dir a && hexad status --wait 120");
-        terminal.Require("hexad cli -p 6380 config set cluster-durable-commit majority | grep 'First upgrade.*127.0.0.3'");
-        terminal.Require("hexad restore --only-missing --pause-clients 2>&1 | grep '127.0.0.3 runs release 0.7.0 or older'");
+        if (Version.Parse(version) <= Version.Parse(WithoutMajorityCommits))
+        {
+            terminal.Require("hexad cli -p 6380 config set cluster-durable-commit majority | grep 'First upgrade.*127.0.0.3'");
+            terminal.Require("hexad restore --only-missing --pause-clients 2>&1 | grep '127.0.0.3 runs release 0.7.0 or older'");
+        }
+
         terminal.Require("hexad service restart --dir c && hexad status --wait 120");
     }
 
@@ -137,12 +165,12 @@ public sealed class MixedMachineTests
     }
 
     // "Undo an upgrade" in docs/operations/upgrades.md.
-    private static void TakeBack(Terminal terminal, string release)
+    private static void TakeBack(Terminal terminal, string release, string check = "service check --downgrade")
     {
         terminal.Install(release);
         foreach (char machine in "abc")
         {
-            terminal.Require($"eventually '{SourceTree.Hexad}' service check --downgrade --dir {machine}");
+            terminal.Require($"eventually '{SourceTree.Hexad}' {check} --dir {machine}");
             // The release's "service restart" allows the nodes only 30 seconds, however busy the machine is.
             terminal.Require($"hexad service stop --dir {machine} && hexad service start --dir {machine}");
             terminal.Require($"'{(machine == 'c' ? release : SourceTree.Hexad)}' status --dir c --wait 120");
