@@ -38,6 +38,29 @@ public sealed class TlsTests : TlsScene
         Assert.Equal(sent, Read(client, sent.Count));
     }
 
+    [Fact]
+    public void Serving_a_request_allocates_nothing()
+    {
+        const int RequestCount = 1000;
+        Assert.SkipUnless(Core.Platform.IsNative, "The portable host uses the TLS of .NET");
+        using ScriptedNode node = Start("epoll");
+        using SslStream client = Connect();
+        long before = AllocatedAfterRequests();
+        // Asking costs a few objects; a single byte for each request would be more.
+        Assert.InRange(AllocatedAfterRequests() - before, 0, RequestCount - 1);
+
+        long AllocatedAfterRequests()
+        {
+            for (int i = 0; i < RequestCount; i++)
+            {
+                client.Write(new byte[40]);
+                Read(client, 40);
+            }
+
+            return node.Ask(GC.GetAllocatedBytesForCurrentThread);
+        }
+    }
+
     [Theory]
     [MemberData(nameof(Grounds))]
     public void What_comes_during_a_long_step_follows_the_records_that_were_read_before_it(string ground)
