@@ -1,3 +1,4 @@
+using System;
 using System.Net.Sockets;
 
 using Hexad.Processes;
@@ -35,24 +36,40 @@ public sealed class InputTimeTests
 
     [Theory]
     [MemberData(nameof(GroundsOfLoop))]
-    public void Timers_wait_for_what_has_come_during_a_slow_input_but_not_twice(string ground)
+    public void Timers_run_between_slow_requests_and_only_when_the_heartbeats_of_that_time_have_been_delivered(string ground)
     {
         using ScriptedNode node = Start(ground);
         using Socket client = Connect(node);
-        node.OnTick = static self => self.Note("tick");
-        node.OnReceived = (self, _, bytes) =>
+        node.OnOpened = static (self, link) =>
         {
+            link.SendsFirst = true;
+            self.Note("opened");
+        };
+        using Socket replica = Connect(node);
+        int unheardCount = 0;
+        node.OnTick = self => self.Note($"tick with {unheardCount} unheard");
+        node.OnReceived = (self, link, bytes) =>
+        {
+            unheardCount += link.SendsFirst ? -bytes.Length : replica.Send([0]);
+            if (link.SendsFirst) return;
             self.Note($"got {bytes[0]}");
             _clock.Advance(SlowMs);
             if (bytes[0] < 3) client.Send([(byte)(bytes[0] + 1)]);
         };
-        node.OnEndBatch = self =>
+        node.Do(self =>
         {
-            (self.OnEndBatch, self.Wake) = (null, default);
+            self.Wake = default;
+            self.OnTick += FirstTick;
+        });
+        string[] expected = ["tick with 0 unheard", "got 1", "tick with 0 unheard", "got 2", "got 3"];
+        Assert.Equal(expected, Array.ConvertAll(expected, _ => node.Next()));
+
+        void FirstTick(ScriptedNode self)
+        {
+            self.OnTick -= FirstTick;
+            self.Wake = default;
             client.Send([1]);
-        };
-        node.Do(static _ => { });
-        Assert.Equal(["got 1", "got 2", "tick", "got 3"], [node.Next(), node.Next(), node.Next(), node.Next()]);
+        }
     }
 
     private ScriptedNode Start(string ground) => new ScriptedNode(ground, _clock, maxClients: 0, ScriptedNode.Tcp("127.0.0.1", _port))

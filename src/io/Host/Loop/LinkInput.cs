@@ -17,6 +17,9 @@ namespace Hexad.Host.Loop;
 /// <summary>Reads open connections, and delivers their bytes and their end in order, for <see cref="Links"/>.</summary>
 internal sealed class LinkInput(Links links, SocketLayer sockets, NodeInputs node, SegmentPool pool)
 {
+    /// <summary>Whether the bytes of ordinary clients are held although the node reads. Reports deliver them afterwards.</summary>
+    internal bool HoldsRequests { get; set; }
+
     /// <summary>Handles an event of a socket that the loop has.</summary>
     internal void Ready(LinkState state, ReadySocket ready)
     {
@@ -54,8 +57,15 @@ internal sealed class LinkInput(Links links, SocketLayer sockets, NodeInputs nod
     internal void Deliver(LinkState state, ReadOnlySpan<byte> bytes)
     {
         if (state.Phase != LinkPhase.Open || bytes.IsEmpty) return;
-        if (state is { Reading: true, HasHeldBytes: false }) node.Received(state.Link!, bytes);
-        else (state.Link!.HeldInput ??= new OutputQueue(pool)).Write(bytes);
+        bool isNext = state is { Reading: true, HasHeldBytes: false };
+        if (isNext && !MustWait(state))
+        {
+            node.Received(state.Link!, bytes);
+            return;
+        }
+
+        (state.Link!.HeldInput ??= new OutputQueue(pool)).Write(bytes);
+        if (isNext) Resume(state);
     }
 
     /// <summary>Nothing follows the bytes so far. The cause is <see cref="LinkFault.ClosedByPeer"/>, or an error.</summary>
@@ -82,6 +92,12 @@ internal sealed class LinkInput(Links links, SocketLayer sockets, NodeInputs nod
             return;
         }
 
+        if (MustWait(state))
+        {
+            Resume(state);
+            return;
+        }
+
         // The bytes are copied: in the middle of a script that they start, the queue can grow or be cleared.
         using LeasedBuffer buffer = pool.Buffers.Lease();
         int length = Math.Min(held.FirstPart.Length, BufferPool.ReadBytes);
@@ -91,6 +107,9 @@ internal sealed class LinkInput(Links links, SocketLayer sockets, NodeInputs nod
         links.Watch(state);
         node.Received(state.Link, buffer.Bytes.AsSpan(0, length));
     }
+
+    private bool MustWait(LinkState state) =>
+        HoldsRequests && state.Link is { Kind: LinkKind.Client, SendsFirst: false, CarriesCalls: false };
 
     private void DeliverEnd(LinkState state)
     {

@@ -269,21 +269,26 @@ public sealed class NodeLoop : IHost, IDisposable
         _beganAt = now.Monotonic;
         if (timeoutMs > 0) _idleNs += _time!.NowNs - waitsSinceNs;
         _watch?.BeginIteration(now, _links.Listeners);
+        _links.Input.HoldsRequests = _isTickPutOff && !_isPumping;
         if (_sockets.WasWoken) DeliverPosted();
         if (_links.HasReports) _links.DeliverReports();
         if (_mayHaveFinishedWork) DeliverFinishedWork();
         _links.Serve();
         _links.Expire(_beganAt.Value);
-        if (_isPumping || _wakeAt <= _beganAt) Tick();
+        if (_isPumping || _isTickPutOff || _wakeAt <= _beganAt) Tick();
         EndIteration();
     }
 
-    // After a slow command, the heartbeats and requests that came meanwhile are still in the sockets, and timers would take their senders
-    // for silent. So the next iteration reads those first. A series of slow commands must not stop the timers, though.
+    // After a slow command, the heartbeats that came meanwhile are still in the sockets, and timers would take their senders for silent.
+    // So the tick waits for the next iteration. That one holds the requests of clients until after the tick, since they may be slow too.
     private void Tick()
     {
         _isTickPutOff = !_isPumping && !_isTickPutOff && ReadClock(default) - _beganAt > SlowInputsMs;
-        if (!_isTickPutOff) _inputs!.Tick();
+        if (_isTickPutOff) return;
+        _inputs!.Tick();
+        if (!_links!.Input.HoldsRequests) return;
+        _links.Input.HoldsRequests = false;
+        _links.DeliverReports();
     }
 
     private void EndBatch()
