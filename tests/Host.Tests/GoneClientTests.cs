@@ -20,6 +20,8 @@ public sealed class GoneClientTests : IDisposable
 
     public static MatrixTheoryData<bool, bool, int> Clients => new([false, true], [false, true], [1, 2]);
 
+    private static ReadOnlySpan<byte> LongScript => "EVAL \"redis.log(redis.LOG_WARNING, 'looping') for i = 1, 3e7 do end\" 0\r\n"u8;
+
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Theory]
@@ -37,7 +39,7 @@ public sealed class GoneClientTests : IDisposable
         if (!hasUnreadReply) ScriptedNode.Read(leaving, "+PONG\r\n".Length);
 
         using Socket scripting = ScriptedNode.Client("127.0.0.1", _port);
-        scripting.Send("EVAL \"redis.log(redis.LOG_WARNING, 'looping') for i = 1, 3e7 do end\" 0\r\n"u8);
+        scripting.Send(LongScript);
         server.Expect("looping");
         // The node keeps the first request and stops reading, so the others stay in the socket.
         leaving.Send("RPUSH events 0\r\n"u8);
@@ -46,6 +48,32 @@ public sealed class GoneClientTests : IDisposable
 
         Patience.Until(() => Ask("LLEN events") == $":{PushCount}\r\n", "all pushes have run", explanation: () => Ask("LLEN events"));
         Patience.Until(() => Ask("INFO clients").Contains("connected_clients:2\r", StringComparison.Ordinal), "its connection is closed");
+    }
+
+    [Fact]
+    public void A_worker_that_has_reset_its_connection_during_a_script_takes_no_job()
+    {
+        Assert.SkipUnless(Core.Platform.IsNative, "The portable host notices a reset only when it reads");
+        using var server = new ServerUnderTest(null, "server", "--port", $"{_port}", "--bind", "127.0.0.1", "--save", "",
+            "--busy-reply-threshold", "0");
+        server.Expect("Ready to accept connections");
+        using Socket worker = Connect(), scripting = Connect();
+        scripting.Send(LongScript);
+        server.Expect("looping");
+        worker.Send("BLPOP jobs 0\r\n"u8);
+        worker.LingerState = new LingerOption(enable: true, seconds: 0);
+        worker.Close();
+        // A new connection is read two iterations later, when the host has noticed the reset.
+        Assert.Equal(":1\r\n", Ask("RPUSH jobs a"));
+        Assert.Equal(":1\r\n", Ask("LLEN jobs"));
+    }
+
+    private Socket Connect()
+    {
+        Socket client = ScriptedNode.Client("127.0.0.1", _port);
+        client.Send("PING\r\n"u8);
+        ScriptedNode.Read(client, "+PONG\r\n".Length);
+        return client;
     }
 
     private string Ask(string inline) => ServerUnderTest.Ask("127.0.0.1", _port, inline);

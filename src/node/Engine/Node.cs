@@ -249,6 +249,13 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void ListenerOpened(StepTime now, Listener listener, string? error)
     {
         Begin(now);
+        // It can complete a CONFIG SET, and no option may change in the middle of a script.
+        if (Serving.LongScripts.IsServing) Serving.LongScripts.Later(() => Listens(listener, error));
+        else Listens(listener, error);
+    }
+
+    private void Listens(Listener listener, string? error)
+    {
         if (ClientPorts?.IsOpening(listener) == true) ClientPorts.Opened(listener, error);
         else Listeners.Opened(listener, error);
     }

@@ -26,6 +26,9 @@ public interface ILinkOwner
     /// <summary>Whether a request has begun and its reply will follow. The link then outlasts the end of the peer's input.</summary>
     bool IsAnswering => false;
 
+    /// <summary>Whether it would still run requests of a client that is gone, given whether the host may have more of them.</summary>
+    bool HasRequestsLeft(bool hasInput) => false;
+
     /// <summary>A connection that the node requested is open.</summary>
     void Opened(Link link);
 

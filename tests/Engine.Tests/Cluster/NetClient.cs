@@ -7,6 +7,8 @@ namespace Hexad.Engine.Tests.Cluster;
 /// <summary>A client of one node: sends a command, reads the bytes of its reply.</summary>
 public sealed class NetClient(NodeNet net, NetHost host, Link link)
 {
+    public Link Link => link;
+
     /// <summary>Runs a command given as words between blanks; the reply's bytes, or an empty text while there is none.</summary>
     public string Run(string line) => Call(line.Split(' '));
 

@@ -35,6 +35,33 @@ public sealed class LongScriptTests
     }
 
     [Fact]
+    public void Neither_its_client_nor_one_that_waits_for_it_is_closed_as_idle()
+    {
+        (_host.Node.State.Options.ClientTimeoutSeconds, _host.Node.State.Options.BusyReplyThresholdMs) = (1, 0);
+        _family.Net.At(100, () => _other.Send("PING\r\n"u8.ToArray()));
+        // As in the real host, the timers run between the script and the end of its batch.
+        _host.Step(() =>
+        {
+            _host.Node.Received(_host.Time, _client.Link, "EVAL \"for i = 1, 5e6 do end return 1\" 0\r\n"u8);
+            _host.Node.Tick(_host.Time);
+        });
+        Assert.InRange(_family.Net.NowMs, 2_000, long.MaxValue);
+        Assert.Equal((":1\r\n", "+PONG\r\n"), (_client.Read(), _other.Read()));
+    }
+
+    [Fact]
+    public void A_change_of_options_that_waits_for_its_listener_takes_effect_after_the_script()
+    {
+        _host.Step(() =>
+        {
+            _host.Node.Received(_host.Time, _other.Link, "CONFIG SET port 25022 timeout 77\r\n"u8);
+            _host.OnPump = () => Assert.Equal("", _other.Read());
+            _host.Node.Received(_host.Time, _client.Link, "EVAL \"for i = 1, 2e5 do end return 1\" 0\r\n"u8);
+        });
+        Assert.Equal((":1\r\n", "+OK\r\n"), (_client.Read(), _other.Read()));
+    }
+
+    [Fact]
     public void Others_get_busy_after_a_while_and_can_kill_the_script()
     {
         NetClient early = _host.Connect();

@@ -14,7 +14,7 @@ using Hexad.Serving.Seam;
 namespace Hexad.Host.Loop;
 
 /// <summary>Ends connections and their output, for <see cref="Links"/>.</summary>
-internal sealed class LinkEndings(Links links, SocketLayer sockets, LoopClock clock)
+internal sealed class LinkEndings(Links links, SocketLayer sockets)
 {
     // An idle client does not close its side, and delays the exit of the node by this much.
     private const int LingerMs = 250;
@@ -39,7 +39,7 @@ internal sealed class LinkEndings(Links links, SocketLayer sockets, LoopClock cl
         state.Phase = LinkPhase.Ending;
         state.Reading = false;
         links.Watch(state);
-        links.SetDeadline(state, clock.NowMs + Links.LastFlushMs);
+        links.SetDeadline(state, Links.LastFlushMs);
         links.QueueFlush(link);
     }
 
@@ -48,7 +48,7 @@ internal sealed class LinkEndings(Links links, SocketLayer sockets, LoopClock cl
     {
         bool staysOpen = state.Fault is null
             ? state.Link!.Kind is LinkKind.Client or LinkKind.Web or LinkKind.Sentinel && state.ExpectsOutput
-            : HasRequestsLeft(state, isRead: false);
+            : IsKept(state, hasInput: false);
         if (!staysOpen)
         {
             links.EndNow(state, state.Fault ?? LinkFault.ClosedByPeer);
@@ -57,7 +57,7 @@ internal sealed class LinkEndings(Links links, SocketLayer sockets, LoopClock cl
 
         (state.HasInputEnded, state.Reading) = (true, false);
         links.Watch(state);
-        links.SetDeadline(state, clock.NowMs + Links.LastFlushMs);
+        links.SetDeadline(state, Links.LastFlushMs);
         links.QueueFlush(state.Link!);
     }
 
@@ -69,9 +69,9 @@ internal sealed class LinkEndings(Links links, SocketLayer sockets, LoopClock cl
     {
         if (state.Phase == LinkPhase.Ending) links.Drop(state);
         if (state is not { Phase: LinkPhase.Open, Fault: null }) return;
-        state.Fault = fault;
+        (state.Fault, state.HasInputEnded) = (fault, true);
         links.AwaitRoom(state, false);
-        links.SetDeadline(state, clock.NowMs + Links.LastFlushMs);
+        links.SetDeadline(state, Links.LastFlushMs);
         _broken.Add(state);
     }
 
@@ -83,7 +83,7 @@ internal sealed class LinkEndings(Links links, SocketLayer sockets, LoopClock cl
         {
             LinkState state = _broken[i];
             if (state.Phase != LinkPhase.Open) continue;
-            if (HasRequestsLeft(state, state.Reading)) _broken[keptCount++] = state;
+            if (IsKept(state, hasInput: state.Reading)) _broken[keptCount++] = state;
             else links.Fail(state, state.Fault!.Value);
         }
 
@@ -102,14 +102,14 @@ internal sealed class LinkEndings(Links links, SocketLayer sockets, LoopClock cl
         if (state.HasOutputEnded) return;
         if (state.Port is null) links.Tls.SendCloseNotify(state);
         EndOutput(state, OrderKind.Linger);
-        links.SetDeadline(state, clock.NowMs + LingerMs);
+        links.SetDeadline(state, LingerMs);
     }
 
     /// <summary>Ends the output to a node, which needs no close_notify of TLS.</summary>
     internal void EndOutput(LinkState state) => EndOutput(state, OrderKind.EndOutput);
 
-    private static bool HasRequestsLeft(LinkState state, bool isRead) =>
-        state is { Fault: LinkFault.Reset, Link: { Output.Length: <= MaxUnsendableBytes } link } && link.HasRequestsLeft(isRead);
+    private static bool IsKept(LinkState state, bool hasInput) =>
+        state is { Fault: LinkFault.Reset, Link: { Output.Length: <= MaxUnsendableBytes } link } && link.HasRequestsLeft(hasInput);
 
     private void EndOutput(LinkState state, OrderKind order)
     {

@@ -138,7 +138,7 @@ internal sealed class LinkListeners(
     private void PauseAccepting(LinkState listening)
     {
         sockets.Watch(listening.Socket, input: false, output: false);
-        links.SetDeadline(listening, clock.NowMs + AcceptPauseMs);
+        links.SetDeadline(listening, AcceptPauseMs);
     }
 
     private void WarnOfRefusal(Listener listener, int error)

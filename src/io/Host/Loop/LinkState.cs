@@ -52,9 +52,6 @@ internal sealed class LinkState
     /// <summary>What has broken the connection, which sends nothing more; see <see cref="LinkEndings.Break"/>.</summary>
     internal LinkFault? Fault { get; set; }
 
-    /// <summary>Whether it is open only for the last requests or replies of its peer, until <see cref="DeadlineMs"/>.</summary>
-    internal bool IsFinishing => HasInputEnded || Fault is not null;
-
     /// <summary>Whether the loop waits until the socket is writable, because its buffer was full.</summary>
     internal bool AwaitsRoom { get; set; }
 
@@ -82,7 +79,7 @@ internal sealed class LinkState
     /// <summary>Whether output is waiting to be sent, or this node or another one works on a request.</summary>
     internal bool ExpectsOutput => HasOutput || Link!.PassesEndTo is not null || Link.Owner is { IsAnswering: true };
 
-    /// <summary>Whether the peer has ended its input. The connection is closed when the replies have been sent.</summary>
+    /// <summary>Whether the peer has ended its input, or is gone. The connection is closed when the replies have been sent.</summary>
     internal bool HasInputEnded { get => Link is { HasInputEnded: true }; set => Link!.HasInputEnded = value; }
 
     /// <summary>Whether the peer is to get the end of the stream after the present output, while its own bytes are still read.</summary>

@@ -49,7 +49,7 @@ internal sealed class Links : IDisposable
         Listeners = new LinkListeners(this, sockets, clock, pool, absolutePath, host);
         Tls = new TlsLinks(this, sockets, node, clock, pool, host, handshakes);
         Input = new LinkInput(this, sockets, node, pool);
-        Endings = new LinkEndings(this, sockets, clock);
+        Endings = new LinkEndings(this, sockets);
         _group = new InputGroup(this, sockets, node, pool.Buffers);
     }
 
@@ -83,7 +83,8 @@ internal sealed class Links : IDisposable
         get
         {
             foreach (LinkState? state in _bySocket)
-                if (state is { Phase: LinkPhase.Open or LinkPhase.Ending, HasOutput: true } or { IsLingering: true }) return true;
+                if (state is { Phase: LinkPhase.Open or LinkPhase.Ending, HasOutput: true, Fault: null } or { IsLingering: true })
+                    return true;
             return false;
         }
     }
@@ -121,7 +122,7 @@ internal sealed class Links : IDisposable
         link.HostState = state;
         link.Descriptor = socket;
         Place(state);
-        if (Connector.TimeoutOf(link, rest.Length) is > 0 and var timeoutMs) SetDeadline(state, _clock.NowMs + timeoutMs);
+        if (Connector.TimeoutOf(link, rest.Length) is > 0 and var timeoutMs) SetDeadline(state, timeoutMs);
     }
 
     // The node learns nothing of this, and its output stays queued.
@@ -235,7 +236,7 @@ internal sealed class Links : IDisposable
             switch (state.Phase)
             {
                 case LinkPhase.Connecting or LinkPhase.Handshake when over:
-                case LinkPhase.Open when over && state.IsFinishing:
+                case LinkPhase.Open when over && state.HasInputEnded:
                     if (!TryNextAddress(state)) Fail(state, state.Fault ?? LinkFault.TimedOut);
                     break;
                 case LinkPhase.Ending when over:
@@ -245,7 +246,7 @@ internal sealed class Links : IDisposable
                     _sockets.Watch(state.Socket, input: true, output: false);
                     break;
                 case LinkPhase.Connecting or LinkPhase.Handshake or LinkPhase.Ending or LinkPhase.Listening:
-                case LinkPhase.Open when state.IsFinishing:
+                case LinkPhase.Open when state.HasInputEnded:
                     continue;
                 default:
                     break;
@@ -300,7 +301,7 @@ internal sealed class Links : IDisposable
         if (link.UsesTls)
         {
             // On a busy machine, beginning a slow handshake anew adds to the work, so that none might ever end.
-            SetDeadline(state, _clock.NowMs + Math.Max(link.ConnectTimeoutMs, TlsLinks.HandshakeMs));
+            SetDeadline(state, Math.Max(link.ConnectTimeoutMs, TlsLinks.HandshakeMs));
             (state.Phase, link.IsInHandshake) = (LinkPhase.Handshake, true);
             Tls.Begin(state);
             return;
@@ -491,9 +492,10 @@ internal sealed class Links : IDisposable
         state.Phase = LinkPhase.Dead;
     }
 
-    internal void SetDeadline(LinkState state, long atMs)
+    // The last reading of the clock may be from before a slow command.
+    internal void SetDeadline(LinkState state, int afterMs)
     {
-        state.DeadlineMs = atMs;
+        state.DeadlineMs = _clock.Read().Monotonic.Value + afterMs;
         _timed.Remove(state);
         _timed.Add(state);
     }

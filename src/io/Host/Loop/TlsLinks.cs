@@ -99,7 +99,7 @@ internal sealed class TlsLinks(
         LinkedList<LinkState> unfinished = Unfinished(state.Link!.Kind);
         if (unfinished.Count >= MaxHandshakes && OldestSlow(unfinished, _clock.NowMs) is { } slow)
             Fail(slow, $"the peer is slow, and {MaxHandshakes} handshakes are unfinished");
-        state.DeadlineMs = _clock.NowMs + HandshakeMs;
+        state.DeadlineMs = _clock.Read().Monotonic.Value + HandshakeMs;
         state.Handshake = unfinished.AddLast(state);
         state.AcceptedBy!.HandshakeCount++;
     }

@@ -27,7 +27,7 @@ internal sealed class IoThread
     private readonly ThreadableSockets _sockets;
     private readonly Doorbell _nodeBell;
     private readonly IBackgroundThread _thread;
-    private readonly SegmentPool _pool = new();
+    private readonly SegmentPool _pool;
     private readonly ReadySocket[] _ready = new ReadySocket[256];
     private readonly List<ThreadConnection> _toReceive = [];
     private readonly List<ThreadConnection> _toSend = [];
@@ -38,9 +38,10 @@ internal sealed class IoThread
     private volatile bool _isStopping;
 
     /// <summary>Starts the thread, which owns <paramref name="sockets"/> from now on.</summary>
-    internal IoThread(int number, ThreadableSockets sockets, Doorbell nodeBell, BackgroundThreads threads)
+    internal IoThread(int number, ThreadableSockets sockets, Doorbell nodeBell, BackgroundThreads threads, bool poisons)
     {
         (_sockets, _nodeBell) = (sockets, nodeBell);
+        _pool = new SegmentPool { Buffers = { Poisons = poisons } };
         Bell = new Doorbell(sockets.Ring);
         _thread = threads.Start(new ThreadPlan($"hexad-io-{number}", Step) { Sockets = sockets });
     }

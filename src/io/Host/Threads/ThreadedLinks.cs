@@ -62,7 +62,7 @@ internal sealed class ThreadedLinks
             for (int number = 1; number <= count; number++, sockets = null)
             {
                 (sockets = _sockets.CreateSibling()).OpenBell();
-                _ports.Add(new ThreadPort(number, new IoThread(number, sockets, _bell, threads)));
+                _ports.Add(new ThreadPort(number, new IoThread(number, sockets, _bell, threads, _pool.Buffers.Poisons)));
                 Counts.Add(_ports[^1].Counts);
             }
         }

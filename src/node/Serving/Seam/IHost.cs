@@ -47,8 +47,8 @@ public interface IHost
     void FillSecret(Span<byte> secret);
 
     /// <summary>
-    /// Called by long scripts in the middle of a step: sends output, and delivers the inputs that have arrived through <see cref="INode"/>,
-    /// followed by <see cref="INode.Tick"/>. The node buffers the inputs that it cannot process yet.
+    /// Called by long scripts in the middle of a step: delivers the inputs that have arrived through <see cref="INode"/>, calls
+    /// <see cref="INode.Tick"/>, and sends output. The node buffers the inputs that it cannot process yet.
     /// </summary>
     void Pump();
 

@@ -166,6 +166,10 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>What sends its output, if it has no socket. The host never sees such a link.</summary>
     public ILinkCarrier? Carrier { get; init; }
 
+    /// <summary>Whether the node keeps its input waiting. The silence of the peer then says nothing.</summary>
+    public bool IsKeptWaiting =>
+        HeldInput is { IsEmpty: false } || IsStoppedFor(ReadingStop.Script | ReadingStop.Owner | ReadingStop.UnsafeWrites);
+
     /// <summary>Whether it carries the output of such links, which has passed the commit point. It is also read during a script.</summary>
     public bool CarriesCalls { get; set; }
 
@@ -207,14 +211,13 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     }
 
     /// <summary>
-    /// Whether this is a client whose requests may not all have run, and wait for nothing but their turn. <paramref name="isRead"/> says
-    /// that the host still reads it. The host keeps the link of such a client open although the client is gone.
+    /// Whether this is a client with requests that wait only for their turn; <paramref name="hasInput"/> says that the host still reads
+    /// it. The host keeps the link of such a client open although the client is gone.
     /// </summary>
-    public bool HasRequestsLeft(bool isRead)
+    public bool HasRequestsLeft(bool hasInput)
     {
-        if (Kind != LinkKind.Client || Owner is not (null or Session)) return false;
-        if (IsStoppedFor(ReadingStop.WaitingRequests | ReadingStop.Dismissal)) return false;
-        return isRead || _stops != ReadingStop.None || Owner is Session { IsConsuming: true };
+        if (Kind != LinkKind.Client || IsStoppedFor(ReadingStop.WaitingRequests | ReadingStop.Dismissal)) return false;
+        return IsStoppedFor(ReadingStop.Script) || Owner?.HasRequestsLeft(hasInput || _stops != ReadingStop.None) == true;
     }
 
     /// <summary>Whether reading has been stopped for this reason.</summary>

@@ -42,8 +42,7 @@ public sealed class Session : ILinkOwner
     private readonly RequestParser _parser;
     private readonly InputBuffer _input;
     private MemberPositions _watched;
-    private long _shareEndsNs;
-    private long _shareEndsBytes;
+    private long _shareEndsNs, _shareEndsBytes;
     private bool _consuming;
     private long _countedOutput, _countedSends;
     private bool _isNewPipeline;
@@ -95,9 +94,6 @@ public sealed class Session : ILinkOwner
     /// <summary>Whether all its requests have their replies.</summary>
     public bool IsIdle => MayGoOn && !_consuming && PendingBytes == 0 && Stopped is null;
 
-    /// <summary>Whether it is in the middle of its requests, as during a long script.</summary>
-    internal bool IsConsuming => _consuming;
-
     /// <summary>Whether it may do what is off by default: never, always, or only from this machine.</summary>
     public bool MayDo(ProtectedAction action) =>
         action == ProtectedAction.Yes || (action == ProtectedAction.Local && (Link is null || Link.IsLocal));
@@ -139,7 +135,7 @@ public sealed class Session : ILinkOwner
     /// <summary>When it connected.</summary>
     public MonotonicMs CreatedAt { get; }
 
-    /// <summary>When it last sent something, or took a part of a long reply.</summary>
+    /// <summary>When it last sent something, ended a slow call, or took a part of a long reply.</summary>
     public MonotonicMs LastActive { get; set; }
 
     /// <summary>Where the replication stream stood after its last write (WAIT); negative before the first.</summary>
@@ -273,6 +269,9 @@ public sealed class Session : ILinkOwner
 
     /// <summary>Whether it may execute a request now.</summary>
     private bool MayGoOn => (Flags & (SessionFlags.Blocked | SessionFlags.Closing | SessionFlags.Yielded)) == 0;
+
+    /// <inheritdoc/>
+    public bool HasRequestsLeft(bool hasInput) => hasInput || _consuming;
 
     /// <inheritdoc/>
     public void Opened(Link link) => Invariant.Unreachable("a session's link is accepted, not opened");
@@ -415,7 +414,8 @@ public sealed class Session : ILinkOwner
     internal void CheckShare(long nowNs)
     {
         if (!_consuming || !IsClient || Link is not { } link) return;
-        if (nowNs >= _shareEndsNs || link.Output.Written >= _shareEndsBytes) Flags |= SessionFlags.Yielded;
+        if (nowNs < _shareEndsNs && link.Output.Written < _shareEndsBytes) return;
+        (Flags, LastActive) = (Flags | SessionFlags.Yielded, _node.Now.Monotonic);
     }
 
     /// <summary>Gives the memory of the input buffer back, if nothing waits in it: the client is gone or has been quiet.</summary>

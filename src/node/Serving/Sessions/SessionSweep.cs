@@ -95,7 +95,8 @@ internal sealed class SessionSweep(NodeState node, ServingModule serving)
         const SessionFlags Patient =
             SessionFlags.Replica | SessionFlags.Primary | SessionFlags.Blocked | SessionFlags.Monitor | SessionFlags.PubSub;
         long idleMs = node.Options.ClientTimeoutSeconds * 1000L;
-        bool isPatient = (session.Flags & Patient) != 0 || session.IsForwarded || session.Port is { IsAnswering: true };
+        bool isPatient = (session.Flags & Patient) != 0 || session.IsForwarded || session.Port is { IsAnswering: true }
+            || session.Link!.IsKeptWaiting;
         return idleMs == 0 || isPatient ? new MonotonicMs(long.MaxValue) : session.LastActive + (idleMs + 1);
     }
 

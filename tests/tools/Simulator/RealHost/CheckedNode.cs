@@ -72,6 +72,7 @@ internal sealed class CheckedNode(HostWorld world, Kernel kernel, Node node, Bus
 
     public void Tick(StepTime now)
     {
+        if (node.Serving.LongScripts.IsBusy) world.LastBusyNs = world.NowNs;
         node.Tick(Checked(now));
         bus.Tick();
     }

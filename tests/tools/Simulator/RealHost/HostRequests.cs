@@ -8,7 +8,7 @@ namespace Hexad.Simulator.RealHost;
 /// <summary>The requests of one client, with their right replies. Its key and each of its values have its name.</summary>
 /// <param name="world">Draws them.</param>
 /// <param name="name">Of the client.</param>
-/// <param name="mayGetBusy">Whether the schedule has an endless script, so that any request may be refused.</param>
+/// <param name="mayGetBusy">Whether the schedule has an endless script, which refuses pushes too.</param>
 internal sealed class HostRequests(HostWorld world, string name, bool mayGetBusy)
 {
     public const string EndlessScript = "while true do end";
@@ -67,7 +67,11 @@ internal sealed class HostRequests(HostWorld world, string name, bool mayGetBusy
         return Exact(value, "ECHO", value);
     }
 
-    private Predicate<Reply> OrBusy(Predicate<Reply> isRight) => reply => isRight(reply) || (mayGetBusy && reply.IsError("BUSY"));
+    private Predicate<Reply> OrBusy(Predicate<Reply> isRight)
+    {
+        long writtenNs = world.NowNs;
+        return reply => isRight(reply) || (reply.IsError("BUSY") && world.LastBusyNs >= writtenNs);
+    }
 
     private string NextValue(int maxBytes)
     {

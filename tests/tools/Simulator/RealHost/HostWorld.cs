@@ -66,6 +66,9 @@ internal sealed class HostWorld(ulong seed)
 
     public long WallUs => WallOffsetUs + (NowNs / 1000);
 
+    /// <summary>When the node has last ticked while a script was over its time.</summary>
+    public long LastBusyNs { get; set; }
+
     /// <summary>Names those that still wait, for the report of a schedule that does not end.</summary>
     public Func<string> Unfinished { get; set; } = static () => "";
 

@@ -14,9 +14,13 @@ internal sealed class SimulatedSockets(HostWorld world, Kernel kernel, bool isSe
 {
     private const Readiness Everything = Readiness.Input | Readiness.Output | Readiness.Failed;
 
+    // A schedule needs a few thousand.
+    private const int MaxWaits = 30_000;
+
     private readonly Interest?[] _watched = new Interest?[Kernel.MaxDescriptors];
     private readonly List<ReadySocket> _found = [];
     private bool _isWoken, _isRung;
+    private int _waitCount;
 
     public override bool ReportsInputOnce => !isSelect;
 
@@ -101,6 +105,7 @@ internal sealed class SimulatedSockets(HostWorld world, Kernel kernel, bool isSe
     // The world runs a thread only when its wait would return.
     public override int Wait(int timeoutMs, Span<ReadySocket> ready)
     {
+        world.Require(++_waitCount < MaxWaits, () => $"the host spins, or the schedule does not end: {world.Unfinished()}");
         world.Interleave(oneIn: 1);
         if (!isOfThread) world.Run(timeoutMs * HostWorld.Millisecond, () => HasEvents);
         if (world.OneIn(4))
