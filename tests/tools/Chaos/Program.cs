@@ -14,6 +14,7 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Chaos.Cases;
+using Hexad.Chaos.Replies;
 
 namespace Hexad.Chaos;
 
@@ -28,9 +29,10 @@ internal static class Program
         {
             if (arguments is [Inside, string server, .. string[] rest]) return RunInside(server, Settings.Parse(rest));
             if (arguments.Contains("--case")) return Case.Run(arguments);
+            if (arguments.Contains("--replies")) return ReplyRun.Run(arguments);
             if (arguments is ["--help"])
             {
-                Console.WriteLine($"{Settings.Usage}\n\n{Case.Usage}");
+                Console.WriteLine($"{Settings.Usage}\n\n{Case.Usage}\n\n{ReplySettings.Usage}");
                 return 0;
             }
 

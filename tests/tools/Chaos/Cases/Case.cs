@@ -65,7 +65,7 @@ internal static class Case
         }
     }
 
-    private static string[] CommandOf(string server)
+    public static string[] CommandOf(string server)
     {
         try
         {
