@@ -43,7 +43,7 @@ internal sealed class Operator(Scene scene, Kind[] faults, ulong seed)
         long askedAt = 0;
         _deployment.Await($"{replica} has taken over", () =>
         {
-            if (_deployment.PrimaryOf(replica) is null) return true;
+            if (_deployment.IsPrimary(replica)) return true;
             if (Environment.TickCount64 - askedAt < FailoverRetryMs) return false;
             askedAt = Environment.TickCount64;
             _deployment.Call(replica, "CLUSTER", "FAILOVER");
@@ -57,7 +57,7 @@ internal sealed class Operator(Scene scene, Kind[] faults, ulong seed)
         Endpoint primary = _deployment.PrimaryOf(AnyReplica())!;
         Endpoint[] heirs = [.. _deployment.Nodes.Where(node => _deployment.PrimaryOf(node) == primary)];
         machines.Kill(primary.Host);
-        _deployment.Await($"a replica has replaced {primary}", () => heirs.Any(heir => _deployment.PrimaryOf(heir) is null));
+        _deployment.Await($"a replica has replaced {primary}", () => heirs.Any(_deployment.IsPrimary));
         Thread.Sleep(_random.Below(QuietMs));
         machines.Start(primary.Host);
     }

@@ -44,7 +44,9 @@ internal sealed class ReplyRun(ReplySettings settings, Deployment deployment)
         deployment.Configure("CONFIG", "SET", "busy-reply-threshold", $"{Patience.UsualMs}");
         var scene = new Scene(deployment, MeasureLoopsPerMs());
         foreach (Endpoint node in deployment.Nodes) deployment.Call(node, "SLOWLOG", "RESET");
-        deployment.Configure("CONFIG", "SET", "slowlog-log-slower-than", "20", "slowlog-max-len", "1000");
+
+        // Below a millisecond, Hexad would time each call by itself, which is not its usual path.
+        deployment.Configure("CONFIG", "SET", "slowlog-log-slower-than", "1000", "slowlog-max-len", "1000");
         PredictingClient[] clients = [.. identities.Select(identity => new PredictingClient(identity, scene, _seeds.Next()))];
         try
         {

@@ -96,9 +96,17 @@ internal abstract class Deployment : IDisposable
         }
     }
 
+    public bool IsPrimary(Endpoint node) => Field(Call(node, "INFO", "replication").Text, "role") == "master";
+
     /// <summary>The node that a replica follows; null for a primary or a spare.</summary>
-    public Endpoint? PrimaryOf(Endpoint node) => Call(node, "INFO", "replication").Text is var info && Field(info, "role") == "master"
-        ? null : new Endpoint(Field(info, "master_host"), int.Parse(Field(info, "master_port")));
+    /// <exception cref="BrokenLinkException">The node is down, or knows no primary at the moment.</exception>
+    public Endpoint? PrimaryOf(Endpoint node)
+    {
+        string info = Call(node, "INFO", "replication").Text;
+        if (Field(info, "role") == "master") return null;
+        var primary = new Endpoint(Field(info, "master_host"), int.Parse(Field(info, "master_port")));
+        return Nodes.Contains(primary) ? primary : throw new BrokenLinkException($"{node} names {primary} as its primary");
+    }
 
     /// <summary>Waits for a condition, while nodes may be down. Meanwhile, the routes of the clients follow the primaries.</summary>
     public void Await(string what, Func<bool> isSo)
