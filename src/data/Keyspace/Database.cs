@@ -43,6 +43,9 @@ public sealed class Database
     /// <summary>The number that SELECT uses. SWAPDB exchanges contents, not numbers.</summary>
     public int Index { get; }
 
+    /// <summary>The number to show to clients. For a hidden database, it is that of the one to which its keys will go.</summary>
+    public int VisibleIndex => Index < _all.VisibleCount ? Index : Index - Databases.FirstHidden;
+
     /// <summary>What happens to an expired key that is looked up.</summary>
     public ExpiredKeys Expired { get; }
 

@@ -112,7 +112,8 @@ public sealed class Monitors(NodeState node, ServingModule serving)
     {
         _line.Clear();
         long wallUs = node.Now.WallUs;
-        _line.Append(CultureInfo.InvariantCulture, $"+{wallUs / 1_000_000}.{wallUs % 1_000_000:D6} [{session.Db.Index} {Peer(session)}] ");
+        _line.Append(CultureInfo.InvariantCulture,
+            $"+{wallUs / 1_000_000}.{wallUs % 1_000_000:D6} [{session.Db.VisibleIndex} {Peer(session)}] ");
     }
 
     private void SendLine(Readers readers)
