@@ -7,7 +7,7 @@ using Hexad.Core;
 
 namespace Hexad.Chaos.Replies;
 
-/// <summary>Causes the faults of a run in turn. Between two of them the servers are healthy, and nothing is excused.</summary>
+/// <summary>Causes the faults of a run in turn. Each is followed by at least as long a time in which nothing is excused.</summary>
 internal sealed class Operator(Scene scene, Kind[] faults, ulong seed)
 {
     private const int QuietMs = 3_000, FailoverRetryMs = 12_000, MovedSlots = 1_500;
@@ -16,23 +16,25 @@ internal sealed class Operator(Scene scene, Kind[] faults, ulong seed)
 
     public void Run()
     {
+        TimeSpan lastDuration = TimeSpan.FromMilliseconds(QuietMs);
         for (int turn = 0; faults.Length > 0; turn++)
         {
-            Thread.Sleep(QuietMs + _random.Below(QuietMs));
+            DateTime due = DateTime.UtcNow + lastDuration + TimeSpan.FromMilliseconds(_random.Below(QuietMs));
+            while (!scene.IsOver && DateTime.UtcNow < due) Thread.Sleep(100);
             if (scene.IsOver) return;
             Kind fault = faults[turn % faults.Length];
-            if (fault == Kind.Crashes) _deployment.AwaitRedundancy();
             DateTime start = DateTime.UtcNow;
             _deployment.Faults.During(() =>
             {
                 if (fault == Kind.Failovers) FailOver();
                 else if (fault == Kind.SlotMoves) MoveSlots();
                 else Crash();
+                _deployment.AwaitRedundancy();
                 _deployment.AwaitHealth();
             });
+            lastDuration = DateTime.UtcNow - start;
             scene.Tally.Add(fault);
             Console.WriteLine($"{start:HH:mm:ss.fff} to {DateTime.UtcNow:HH:mm:ss.fff}  {Tally.NameOf(fault)}: {scene.Tally[fault]}");
-            if (fault == Kind.Crashes) _deployment.AwaitRedundancy();
         }
     }
 

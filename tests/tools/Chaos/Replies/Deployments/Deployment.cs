@@ -150,7 +150,7 @@ internal abstract class Deployment : IDisposable
             && first.Distinct().All(owner => owner is not null && PrimaryOf(owner) is null);
     });
 
-    /// <summary>Waits until the servers themselves report that they can take the next fault.</summary>
+    /// <summary>Waits until the servers can take a crash.</summary>
     public virtual void AwaitRedundancy()
     {
     }

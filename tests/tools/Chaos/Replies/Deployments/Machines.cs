@@ -10,7 +10,7 @@ namespace Hexad.Chaos.Replies.Deployments;
 /// <summary>Three machines of "hexad create", on addresses of the loopback interface. Clients use their port for clients.</summary>
 internal sealed class Machines(ReplySettings settings) : Deployment
 {
-    private const int NodesIfSharded = 3, NodeTimeoutForCrashesMs = 10_000;
+    private const int NodesIfSharded = 3, TimeoutForCrashesMs = 10_000;
     private static readonly string[] Hosts = ["127.0.8.1", "127.0.8.2", "127.0.8.3"];
     private readonly string _folder = Directory.CreateTempSubdirectory("hexad-replies-").FullName;
     private readonly int _port = FreePorts.TakeWithSentinel(1 + NodesIfSharded);
@@ -40,13 +40,16 @@ internal sealed class Machines(ReplySettings settings) : Deployment
         string directory = DirectoryOf(Hosts[0]);
         Trust(Path.Combine(directory, "ca.crt"));
         Secrets = [.. ((string[])["password", "node-password"]).Select(name => File.ReadAllText($"{directory}/secrets/{name}").Trim())];
-        AwaitRedundancy();
+        Verb("status", "--wait", $"{2 * Patience.UsualMs / 1000}");
         AwaitHealth();
 
-        // A busy computer must not cause a failover that the run has not planned, but each crash lasts as long as this timeout.
-        int nodeTimeoutMs = settings.Faults.Contains(Kind.Crashes) ? NodeTimeoutForCrashesMs : Patience.UsualMs;
-        Configure("CONFIG", "SET", "cluster-node-timeout", $"{nodeTimeoutMs}");
+        // A busy computer must not cause a failover that the run has not planned, but each crash lasts as long as these timeouts.
+        int timeoutMs = settings.Faults.Contains(Kind.Crashes) ? TimeoutForCrashesMs : Patience.UsualMs / 2;
+        Configure("CONFIG", "SET", "cluster-node-timeout", $"{timeoutMs}", "cluster-durable-timeout", $"{timeoutMs}");
         Configure("CONFIG", "SET", "cluster-call-timeout", $"{Patience.UsualMs / 2}");
+
+        // Nor may the manager, which would even out the primaries after each fault.
+        if (IsSharded && settings.Faults.Length > 0) Verb("manager", "pause", $"{settings.Seconds + 3_600}s");
     }
 
     /// <summary>Kills all machines: a write that they have acknowledged is on disk.</summary>
@@ -72,7 +75,13 @@ internal sealed class Machines(ReplySettings settings) : Deployment
         return new Endpoint(hosts[client.Number % hosts.Length], _port);
     }
 
-    public override void AwaitRedundancy() => Verb("status", "--wait", $"{2 * Patience.UsualMs / 1000}");
+    public override void AwaitRedundancy() => Await("each shard has all its copies", () =>
+    {
+        (int shards, int copies) = IsSharded ? (Hosts.Length, 2) : (1, Hosts.Length);
+        return shards == Nodes.Select(node => Call(node, "INFO", "durability").Text).Count(info =>
+            ServerProcess.FieldOf(info, "durability_state") == "primary"
+            && ServerProcess.FieldOf(info, "durability_in_sync").Split(',').Length == copies);
+    });
 
     /// <summary>Kills the service of a machine, with its nodes.</summary>
     public void Kill(string host)
