@@ -81,6 +81,7 @@ internal sealed class PredictingClient(Identity identity, Scene scene, ulong see
             case < 18: Wake(draw); break;
             case < 24: Publish(draw); break;
             case < 32: Exchange(draw, [.. draw.Mix().Take(2), draw.PopThatTimesOut(), .. draw.Mix().Take(4)]); break;
+            case < 34: ConnectDuringScript(draw); break;
             default: Exchange(draw, draw.Mix()); break;
         }
     }
@@ -134,6 +135,18 @@ internal sealed class PredictingClient(Identity identity, Scene scene, ulong see
         Thread.Sleep(_random.Below(400));
         Receive();
         scene.Tally.Add(Kind.LateReads);
+    }
+
+    // Other clients also connect during scripts, but only by chance.
+    private void ConnectDuringScript(StepDraw draw)
+    {
+        Exchange(draw, []);
+        Send(draw, [draw.Spin(), .. draw.Mix().Take(7)]);
+        using Link second = Open();
+        Step[] steps = [draw.Login(), draw.Echo()];
+        second.Send(string.Concat(steps.Select(static step => step.Request)));
+        Receive();
+        foreach (Step step in steps) Require(step, second);
     }
 
     // A pipeline begins with a pop, and a second connection pushes the element.

@@ -42,6 +42,19 @@ internal sealed class StepDraw(KeySet keys, bool isResp3, SeededRandom random, S
     /// <summary>A large value, and more reads of it than the buffers of a socket can hold.</summary>
     public Step[] LargeReplies() => [SetText(Value(Megabyte + 1 + random.Below(2 * Megabyte))), GetText(), GetText(), GetText()];
 
+    /// <summary>A long script with a short request, so that the commands behind it are near the start of the server's input.</summary>
+    public Step Spin()
+    {
+        long loops = (LongestScriptMs / 4 + random.Below(LongestScriptMs * 3 / 4)) * scene.LoopsPerMs;
+        return new(Kind.LongScripts, [["EVAL", $"for i=1,{loops} do end return 1", "1", keys.Count]], static c => (c, Frames.Number(1)));
+    }
+
+    public Step Echo()
+    {
+        string value = Value(Skewed(40_000));
+        return Step.Reading(["ECHO", value], _ => Frames.Bulk(value));
+    }
+
     public Step PopThatTimesOut() => new(Kind.PopsThatTimeOut, [["BLPOP", keys.Named("nothing"), $"0.0{1 + random.Below(5)}"]],
         contents => (contents, isResp3 ? "_\r\n" : "*-1\r\n"));
 
@@ -73,17 +86,13 @@ internal sealed class StepDraw(KeySet keys, bool isResp3, SeededRandom random, S
             c => (c with { Count = c.Count + 1, Note = note }, Frames.Array(Frames.Number(c.Count + 1), Frames.Bulk(note))));
     }
 
-    private Step OnConnection()
+    private Step OnConnection() => random.Below(4) switch
     {
-        string value = Value(Skewed(40_000));
-        return random.Below(4) switch
-        {
-            0 => Step.Reading(["ACL", "WHOAMI"], _ => Frames.Bulk(keys.Owner.Name)),
-            1 => Step.Reading(["GET", $"forbidden:{keys.Tag}"], static _ => "-NOPERM No permissions to access a key\r\n"),
-            2 => Step.Reading(["PING"], static _ => "+PONG\r\n"),
-            _ => Step.Reading(["ECHO", value], _ => Frames.Bulk(value)),
-        };
-    }
+        0 => Step.Reading(["ACL", "WHOAMI"], _ => Frames.Bulk(keys.Owner.Name)),
+        1 => Step.Reading(["GET", $"forbidden:{keys.Tag}"], static _ => "-NOPERM No permissions to access a key\r\n"),
+        2 => Step.Reading(["PING"], static _ => "+PONG\r\n"),
+        _ => Echo(),
+    };
 
     private Step OnKeys()
     {
