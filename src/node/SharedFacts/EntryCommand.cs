@@ -32,7 +32,7 @@ public static class EntryCommand
         if (!ClusterCommands.IsReady(ref call, cluster, out _)) return;
         if (bytes > 2 * SharedDocument.MaxBytes)
         {
-            call.Reply.Error(DocumentOwner.TooLarge);
+            call.Reply.Error(DocumentShares.TooLarge);
             return;
         }
 

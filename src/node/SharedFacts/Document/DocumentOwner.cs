@@ -19,7 +19,7 @@ namespace Hexad.SharedFacts;
 internal sealed class DocumentOwner(
     NodeState node, ServingModule serving, ClusterModule cluster, CallsModule calls, StreamCopy stream, NodeCopy copy)
 {
-    public const string Topic = "facts.amend", TooLarge = "ERR Users, options and registered readers may take 1 MB together";
+    public const string Topic = "facts.amend";
 
     // The nodes whose files have the present list of holders, which they do from this version on.
     private readonly HashSet<NodeId> _withHolders = [];
@@ -80,8 +80,7 @@ internal sealed class DocumentOwner(
         if (Amendment.Decode(rpc.Body) is not { } amendment) rpc.Fail(Report.Malformed);
         else if (!node.IsDurableMember) rpc.Fail("ERR The shard of slot 0 is not durable, so it cannot keep the cluster's facts");
         else if (amendment.Values.Count == 0 ? !IsDeciding : !MayWrite) rpc.Refuse();
-        else if (Latest.With(amendment.Values).Bytes is > SharedDocument.MaxBytes and var bytes && bytes > Latest.Bytes)
-            rpc.Fail(TooLarge);
+        else if (DocumentShares.WhyTooLarge(Latest, Latest.With(amendment.Values)) is { } refusal) rpc.Fail(refusal);
         else
         {
             bool fits = amendment.Fits(Latest);

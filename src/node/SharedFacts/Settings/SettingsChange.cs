@@ -40,7 +40,7 @@ internal sealed class SettingsChange(
 
         SharedDocument planned = present.With(amendment.Values);
         if (!SettingEntries.AreShared(planned)) Commit(present, amendment);
-        else if (planned.Bytes > Math.Max(present.Bytes, SharedDocument.MaxBytes)) done(DocumentOwner.TooLarge);
+        else if (DocumentShares.WhyTooLarge(present, planned) is { } tooLarge) done(tooLarge);
         else if (WhyTooRecent(present, planned) is { } refusal) done($"ERR Nothing was changed. {refusal}");
         else
         {

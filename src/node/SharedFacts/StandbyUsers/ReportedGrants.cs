@@ -15,7 +15,7 @@ internal sealed class ReportedGrants(CallsModule calls, NodeCopy copy, Amendment
 
     private const char CommonMark = '+';
 
-    // Standbys must leave room for the users and options of this cluster.
+    // Standbys must leave room for the other entries of their share of the document.
     private const int MaxTotalLength = SharedDocument.MaxBytes / 4;
 
     private bool _isAmending;

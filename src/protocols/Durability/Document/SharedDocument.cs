@@ -42,14 +42,12 @@ public readonly record struct DocumentVersion(long Generation, long TakeoverTime
 /// <summary>One version of the document. Names and values have one character for each byte.</summary>
 public sealed record SharedDocument(DocumentVersion Version, ImmutableSortedDictionary<string, string> Entries)
 {
-    /// <summary>The limit of all names and values together.</summary>
+    /// <summary>The limit of the names and values in one share: the cluster's own entries, settings, or those of tools.</summary>
     public const int MaxBytes = 1 << 20;
 
     public const string ToolPrefix = "tool:";
 
     public static SharedDocument Empty { get; } = new(default, ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
-
-    public long Bytes => Entries.Sum(static entry => (long)entry.Key.Length + entry.Value.Length);
 
     public string? this[string name] => Entries.GetValueOrDefault(name);
 

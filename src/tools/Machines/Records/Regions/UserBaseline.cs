@@ -14,7 +14,7 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
 {
     public const string Entry = "users-of-source";
 
-    /// <summary>The shared document has 1 MB for the users, this copy of them, and the pending ones.</summary>
+    /// <summary>This copy of the users and the pending ones must fit into one share of the shared document, with other entries.</summary>
     public const int MaxFirstLength = 300_000;
 
     private const char PendingMark = '+';
