@@ -29,7 +29,7 @@ public sealed class DivisionPlanTests
 
         string refusal = machines.Type(3, "scale --shards 2 --yes", exitCode: 1);
         Assert.All(
-            [$"would refuse the script {sha}, which calls KEYS", "Larger machines", "adds ticket=ticket:,seat:", "1 instead of 2",
+            [$"would refuse the script {sha}, which calls KEYS", "Larger machines", "adds ticket=ticket:,seat:", "once, instead of 2",
                 "knows nothing of other calls", "WAITAOF for 2 or more", "Nothing was changed"],
             part => Assert.Contains(part, refusal));
         Assert.Contains($"*** Several shards would refuse the script {sha}", machines.Type(3, "scale --shards 2 --dry-run --force"));

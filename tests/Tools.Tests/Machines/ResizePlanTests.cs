@@ -62,6 +62,18 @@ public sealed class ResizePlanTests
     public void With_a_dead_node_a_size_that_holds_the_data_can_be_set_by_hand(int megabytes, bool isAdvised) =>
         Assert.Equal(isAdvised, RefusalOf(Observe("4 gone"), new(megabytes * Megabyte, null, null))!.Remedy.Advises("CONFIG"));
 
+    [Theory]
+    [InlineData("all", 3, 2, "loss of 2 of its machines at once, instead of 3.")]
+    [InlineData("all", 2, 1, "loss of 1 of its machines at once, instead of 2.")]
+    [InlineData("majority", 3, 2, "loss of 1 of its machines at once, instead of 2.")]
+    [InlineData("majority", 4, 1, "loss of 1 of its machines at once, instead of 3.")]
+    [InlineData("majority", 2, 1, "loss of 1 of its machines at once, as now, but only one copy is left then.")]
+    public void Fewer_copies_promise_only_the_losses_that_commits_survive(string commit, int present, int wanted, string promise)
+    {
+        ScaleObservation observation = With(Observe($"123456 durability_commit:{commit}"), goal => goal with { Replicas = present });
+        Assert.Contains($"The data survives the {promise}", new ResizePlan(observation, new(null, wanted, null)).Proposal().Warnings);
+    }
+
     [Fact]
     public void A_second_change_of_the_memory_keeps_the_shard_that_a_join_has_added_meanwhile()
     {

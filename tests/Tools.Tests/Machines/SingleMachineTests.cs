@@ -85,6 +85,19 @@ public sealed class SingleMachineTests
     });
 
     [Fact]
+    public void Status_promises_the_second_copy_only_while_that_is_current() => Play(static machines =>
+    {
+        const string Promise = "the other has the data";
+        FormTwo(machines);
+        Assert.Contains(Promise, machines.Type(1, "status --wait"));
+        machines[2].PowerFailure();
+        Assert.Equal("OK", machines.Type(1, "cli -e set key 2"));
+        string status = machines.Type(1, "status", exitCode: 1);
+        Assert.DoesNotContain(Promise, status);
+        Assert.Contains("acknowledged writes may be lost", status);
+    });
+
+    [Fact]
     public void Each_of_two_machines_restarts_and_the_second_can_leave() => Play(static machines =>
     {
         FormTwo(machines);

@@ -12,14 +12,14 @@ public static class CommitFindings
     /// <summary>The guarantee in force; null while no durable shard serves.</summary>
     public static string? GuaranteeOf(ObservedCluster cluster)
     {
-        KeyValuePair<string, int>[] kinds = [.. PrimariesOf(cluster).CountBy(static node => GuaranteeOf(node.Durability!))];
+        KeyValuePair<string, int>[] kinds = [.. PrimariesOf(cluster).CountBy(static node => GuaranteeOf(node.Durability!.Survival))];
         return kinds.Length <= 1 ? kinds.FirstOrDefault().Key
             : string.Join("; ", kinds.Select(static kind => $"{kind.Key} ({kind.Value} {(kind.Value == 1 ? "shard" : "shards")})"));
     }
 
     /// <summary>What an acknowledged write needs to survive, also in a shard that is about to switch to a majority.</summary>
     public static string SurvivorsOf(ObservedCluster cluster) =>
-        PrimariesOf(cluster).Any(static node => node.Durability!.CommitsByMajority || node.Durability.CommitReason.Length > 0)
+        Survival.With(DurabilityStatus.FewestForMajority, cluster).SparesOne
             ? "its shard has two or more members in sync, and only one of them loses its data"
             : "one in-sync member of its shard keeps its data";
 
@@ -35,10 +35,10 @@ public static class CommitFindings
     private static IEnumerable<ObservedNode> PrimariesOf(ObservedCluster cluster) =>
         cluster.Nodes.Where(static node => node is { Serves: true, Durability: { IsOn: true, State: "primary" } });
 
-    private static string GuaranteeOf(DurabilityStatus record) => record.InSync.Count switch
+    private static string GuaranteeOf(Survival survival) => survival.Copies switch
     {
         1 => "on the only copy in sync, whose loss loses writes",
-        int count when record.SparesOne => $"on {count - 1} of {count} copies, so a write survives while two keep their data",
+        int count when survival.SparesOne => $"on {count - 1} of {count} copies, so a write survives while two keep their data",
         int count => $"on {count} of {count} copies, so a write survives while one keeps its data",
     };
 

@@ -49,16 +49,21 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
         IEnumerable<Shard> durable = cluster.Nodes.Where(static node => node.IsMember && node.ShardSlots.Count > 0)
             .Select(static node => node.Durability!).GroupBy(static record => record.Shard)
             .Select(static records => records.MaxBy(static record => (record.Term, record.State == "primary"))!)
-            .Select(static record => new Shard(record.CaughtUp, record.Voters, record.NeededCopies));
+            .Select(static record => new Shard(record.CaughtUp, record.Voters, record.Survival));
         return durable.Concat(cluster.Nodes.Where(static node => node.Serves && !node.IsMember).Select(Asynchronous));
     }
 
-    private Shard Asynchronous(ObservedNode primary) => new(
-        [primary.Id, .. cluster.Replicas[primary.Id].Where(static node => node.IsLinkUp == true).Select(static node => node.Id)], []);
+    private Shard Asynchronous(ObservedNode primary)
+    {
+        string[] copies =
+            [primary.Id, .. cluster.Replicas[primary.Id].Where(static node => node.IsLinkUp == true).Select(static node => node.Id)];
+        return new Shard(copies, [], new Survival(copies.Length, CommitsByMajority: false));
+    }
 
     private bool LosesLastCopy(Shard shard) => shard.Copies.Any(Leaves) && !shard.Copies.Any(KeepsCopy);
 
-    private bool LosesNeededCopy(Shard shard) => shard.Copies.Any(Leaves) && shard.Copies.Count(KeepsCopy) < shard.NeededCopies;
+    private bool LosesNeededCopy(Shard shard) =>
+        shard.Copies.Any(Leaves) && !shard.Survival.HoldsWith(shard.Copies.Where(id => !Leaves(id)), cluster);
 
     private bool LosesMajority(Shard shard) => shard.Copies.Concat(shard.Voters).Any(Leaves) && !shard.Copies.All(Remains)
         && shard.Voters.Count > 0 && shard.Voters.Count(Remains) <= shard.Voters.Count / 2;
@@ -67,10 +72,8 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
 
     private bool Remains(string id) => cluster.Responds(id) && !Leaves(id);
 
-    // A record may still name a member that has just started without its data.
-    private bool KeepsCopy(string id) =>
-        Remains(id) && cluster.Find(id) is { IsLoading: false, Durability: not { IsMember: true, State: "syncing" } };
+    private bool KeepsCopy(string id) => !Leaves(id) && Survival.HasCopy(id, cluster);
 
     /// <summary>The ids of the nodes with a current copy, and of its voters.</summary>
-    private sealed record Shard(IReadOnlyList<string> Copies, IReadOnlyList<string> Voters, int NeededCopies = 1);
+    private sealed record Shard(IReadOnlyList<string> Copies, IReadOnlyList<string> Voters, Survival Survival);
 }

@@ -104,10 +104,13 @@ public sealed class DurabilityStatus
     public bool StoresMajority => Number("majority_records") > 0;
 
     /// <summary>Whether any one member may lack an acknowledged write. Then only the further of two members surely has all.</summary>
-    public bool SparesOne => CommitsByMajority && InSync.Count >= FewestForMajority;
+    public bool SparesOne => Survival.SparesOne;
 
     /// <summary>How many members of the set must keep their data for the shard to go on by itself.</summary>
-    public int NeededCopies => SparesOne ? 2 : 1;
+    public int NeededCopies => Survival.NeededCopies;
+
+    /// <summary>Which losses the writes of its record survive.</summary>
+    public Survival Survival => new(InSync.Count, CommitsByMajority);
 
     /// <summary>At the primary, why the record differs from <c>cluster-durable-commit</c>; empty if it does not.</summary>
     public string CommitReason => Text("commit_reason");

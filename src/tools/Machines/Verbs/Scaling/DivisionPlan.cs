@@ -73,7 +73,7 @@ internal sealed class DivisionPlan(
         .. Labeled("Now:", $"{ScaleObservation.Describe(_present)}, for {ScaleObservation.CapacityText(_present.CapacityBytes)} of data"),
         .. Labeled("Then:", $"{ScaleObservation.Describe(Wanted)}, for {ScaleObservation.CapacityText(Wanted.CapacityBytes)} of data"),
         .. Labeled("Machines:", $"{MachineCount} are needed, and the cluster has {observation.Staying.Length}"),
-        .. Labeled("Losses:", $"the data survives the loss of {Replicas} of them at once"),
+        .. Labeled("Losses:", $"the data survives the loss of {observation.LossesOf(Wanted)} of them at once"),
         .. Labeled("Groups:", forecast.Groups.Where(static it => it.IsChanged).Select(static it => $"adds {it.Group}{ForCalls(it)}")
             .DefaultIfEmpty("adds none")),
         .. Labeled("Largest:", forecast.Groups.Take(1).Where(static it => it.Bytes > 0)
@@ -88,7 +88,7 @@ internal sealed class DivisionPlan(
     {
         if (Replicas < _present.Replicas)
         {
-            yield return $"The new shape survives fewer losses: {Replicas} instead of {_present.Replicas}. "
+            yield return $"{ResizePlan.LossWarning(observation, Wanted)} "
                 + $"With {observation.MachinesFor(shardCount, _present.Replicas)} machines, "
                 + $"each shard would keep {_present.Copies} copies.";
             yield return ResizePlan.WaitWarning(Replicas);

@@ -46,6 +46,14 @@ internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest req
 
     public static string WaitWarning(int replicas) => $"WAIT and WAITAOF for {replicas + 1} or more replicas will run into their timeout.";
 
+    /// <summary>What fewer copies cost. Where a majority commits, two copies survive as many losses at once as three.</summary>
+    public static string LossWarning(ScaleObservation observation, ClusterSize wanted)
+    {
+        (int now, int then) = (observation.LossesOf(observation.Size), observation.LossesOf(wanted));
+        return $"The data survives the loss of {then} of its machines at once, "
+            + (then < now ? $"instead of {now}." : "as now, but only one copy is left then.");
+    }
+
     public ScaleProposal Proposal()
     {
         bool isNew = Change != _running || observation.State.Goal.IsDividing;
@@ -89,7 +97,7 @@ internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest req
     {
         if (Wanted.Replicas < _present.Replicas)
         {
-            yield return $"The data survives the loss of {Wanted.Replicas} of its machines at once, instead of {_present.Replicas}.";
+            yield return LossWarning(observation, Wanted);
             yield return WaitWarning(Wanted.Replicas);
         }
 

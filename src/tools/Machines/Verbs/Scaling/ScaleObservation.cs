@@ -92,6 +92,9 @@ internal sealed record ScaleObservation(
 
     public static string CapacityText(long bytes) => bytes == long.MaxValue ? "any amount" : SizeText.Of(bytes);
 
+    /// <summary>How many machines the data survives losing at once, when all copies of this size are in sync.</summary>
+    public int LossesOf(ClusterSize size) => Survival.With(size.Copies, State.Cluster).Losses;
+
     public long? MemoryOf(ManagedMachine machine) => Services[machine.Name].Report?.MemoryBytes;
 
     /// <summary>False for a machine that has not reported its memory.</summary>

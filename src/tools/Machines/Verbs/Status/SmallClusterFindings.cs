@@ -43,6 +43,10 @@ internal sealed class SmallClusterFindings(ManagedState state, CommandText comma
         from primary in state.Cluster.Nodes.Where(static node => node.Serves)
         from voter in primary.Views.Where(view => primary.Durability?.Voters is [var only] && only == view.Id)
         select Finding.Note(FindingCode.FewVoters, voter.Host, $"Of the two machines, only {voter.Host} votes.",
-            "If it is lost, the other has the data, but serves only after 'hexad recover'.",
-            "To survive the loss of any machine, let a third join. " + Join);
+            AfterLossOf(voter.Id, primary.Durability!), "To survive the loss of any machine, let a third join. " + Join);
+
+    private string AfterLossOf(string voter, DurabilityStatus record) =>
+        record.Survival.HoldsWith(record.CaughtUp.Except([voter]), state.Cluster)
+            ? "If it is lost, the other has the data, but serves only after 'hexad recover'."
+            : "The other is down or not in sync. If this one is lost now, acknowledged writes may be lost with it.";
 }
