@@ -14,6 +14,9 @@ public interface IShardHost
     /// <summary><c>cluster-durable-timeout</c>.</summary>
     int TimeoutMs { get; }
 
+    /// <summary>The durations that follow from it.</summary>
+    internal Waits Waits => new(TimeoutMs);
+
     /// <summary>Whether this node may replace a lost primary without an operator.</summary>
     bool MayFailOver { get; }
 

@@ -1,4 +1,4 @@
-// The safety of a durable shard rests on this folder alone. It knows no timeout and no peer: whatever calls its
+// The safety of a durable shard rests on this folder, and on the assumptions below. It knows no timeout and no peer: whatever calls its
 // methods, in any order and with answers of any age, cannot lose an acknowledged write. Decisions 120, 224 and 227 have the argument.
 //
 //   Voter        what a node has promised and stored, in memory and on disk
@@ -8,6 +8,20 @@
 //   CommitRule   how far the stream is confirmed by enough members, and the read lease
 //   MoveRule     slots pass between two shards
 //   Release      when a replica may drop its data
+//
+// The rules cannot check the following, and the exploration takes it as given. Each line names the code that must keep it true.
+//
+//   The fence     A member confirms only while Voter.MayConfirm allows it. ShardMember asks Membership.MayConfirm before each
+//                 confirmation, and Leadership.Refresh asks for the primary. Otherwise a promise could report less than the member
+//                 confirms afterwards. A candidate takes no stream at all, which Membership.CheckRole asserts.
+//   The clock     The time for Tenure.TimeClaim was read after the last promise had arrived. A step reads its time before its input, so
+//                 Leadership.TimeClaim waits for a later one, which Leadership.Begin asserts. Otherwise the old primary could still answer
+//                 reads under the lease of the second. The rates of two clocks differ by less than the margin of ReadLease.
+//   The log       Where a majority commits, a commit stands in for the primary's own file. LogProgress must pair each position of the
+//                 file with an offset that covers all its writes, in the same term. Otherwise a reply could leave before its commit.
+//   The disk      What IMemberData.Confirmable and Voter.Saved report is found after a restart, or the member has a new life.
+//   A torn end    What a member cuts off at its start was never confirmed. A disk that loses synced sectors breaks this, so Succession
+//                 first waits for a member that may have more. Those waits end: see Waits.CutEndMs and Waits.ThirdPromiseMs.
 using System;
 
 namespace Hexad.Durability;

@@ -33,9 +33,6 @@ internal sealed class Contact(MonotonicMs since)
 /// <summary>A primary's heartbeats to voters and members. They carry the newest record to each node until it has stored it.</summary>
 internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, IShardHost host, IShardRouting routing)
 {
-    private const int IntervalMs = 500;
-    private const int ForgetMs = 60_000;
-
     private readonly Dictionary<NodeId, Contact> _contacts = [];
     private readonly Dictionary<NodeId, ReplicationOffset> _entries = [];
     private News _sent;
@@ -65,12 +62,12 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
         .Select(static member => member.Node);
 
     /// <summary>Whether enough voters answer for a proposal to be decided.</summary>
-    public bool HearsMajority => HasMajority(tenure.Proposed, host.TimeoutMs / 2);
+    public bool HearsMajority => HasMajority(tenure.Proposed, host.Waits.RecentAnswerMs);
 
     /// <summary>Whether this node has been paused lately: answers that look recent may have waited in its sockets since before.</summary>
     private bool WasStalled => IsOverdue || host.Now < _stalledUntil;
 
-    private bool IsOverdue => NextAt.Value != 0 && host.Now - NextAt > host.TimeoutMs / 2;
+    private bool IsOverdue => NextAt.Value != 0 && host.Now - NextAt > host.Waits.OverdueHeartbeatMs;
 
     /// <summary>A replica has been proposed for the set.</summary>
     public void Entered(NodeId replica) => _entries[replica] = tenure.Commit.Committed;
@@ -85,18 +82,18 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
         record.HasMajority(voter => Recent(voter, maxAgeMs) is { } answer && answer.Term == tenure.Term);
 
     /// <summary>Whether a node works on a slow command, and will answer afterwards.</summary>
-    public bool IsBusy(NodeId node) => Find(node)?.BusyAt is { } at && host.Now - at < host.TimeoutMs;
+    public bool IsBusy(NodeId node) => Find(node)?.BusyAt is { } at && host.Now - at < host.Waits.BusyReportMs;
 
     /// <summary>Whether no record can be decided until busy voters answer again, as while all replicas apply a slow write.</summary>
     public bool AwaitsBusyVoters()
     {
-        bool Answers(NodeId voter) => !IsBusy(voter) && Recent(voter, host.TimeoutMs / 2) is not null;
+        bool Answers(NodeId voter) => !IsBusy(voter) && Recent(voter, host.Waits.RecentAnswerMs) is not null;
         return !tenure.Proposed.HasMajority(Answers) && tenure.Proposed.HasMajority(voter => Answers(voter) || IsBusy(voter));
     }
 
     /// <summary>Whether a majority has confirmed the term with answers that are recent, and do not only look so.</summary>
-    public bool IsConfirmed(ShardRecord record) => !WasStalled
-        && record.HasMajority(voter => Recent(voter, host.TimeoutMs / 2)?.Term == tenure.Term && host.Now >= Find(voter)!.DoubtfulUntil);
+    public bool IsConfirmed(ShardRecord record) => !WasStalled && record.HasMajority(voter =>
+        Recent(voter, host.Waits.RecentAnswerMs)?.Term == tenure.Term && host.Now >= Find(voter)!.DoubtfulUntil);
 
     public void Answered(NodeId sender, ShardMessage answer)
     {
@@ -104,8 +101,8 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
         if (answer.Term > LatestPromise) LatestPromise = answer.Term;
         IsReplaced |= answer.Stamp.Term > tenure.Term;
         if (Find(sender) is not { } contact) return;
-        bool isLate = contact.HeardAt <= contact.AskedAt && host.Now - contact.AskedAt > host.TimeoutMs / 2;
-        if (isLate) contact.DoubtfulUntil = host.Now + (host.TimeoutMs * 3L / 4);
+        bool isLate = contact.HeardAt <= contact.AskedAt && host.Now - contact.AskedAt > host.Waits.RecentAnswerMs;
+        if (isLate) contact.DoubtfulUntil = host.Now + host.Waits.DistrustMs;
         (contact.Answer, contact.HeardAt, contact.BusyAt) = (answer, host.Now, null);
     }
 
@@ -115,10 +112,10 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
         var news = new News(tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count,
             local.Health.IsSuspect, CatchingUp.Count(), tenure.IsUnfenced);
         if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
-        if (IsOverdue) _stalledUntil = host.Now + (host.TimeoutMs * 3L / 4);
-        (NextAt, _sent) = (host.Now + Math.Min(IntervalMs, host.TimeoutMs / 4), news);
+        if (IsOverdue) _stalledUntil = host.Now + host.Waits.DistrustMs;
+        (NextAt, _sent) = (host.Now + host.Waits.HeartbeatMs, news);
         foreach (NodeId node in tenure.Proposed.Nodes.Union(Replicas.Select(static peer => peer.Id)).Union(Guests)) Send(node);
-        foreach (NodeId node in _contacts.Where(entry => host.Now - entry.Value.SentAt > ForgetMs).Select(static e => e.Key).ToArray())
+        foreach ((NodeId node, _) in _contacts.Where(entry => host.Now - entry.Value.SentAt > Waits.ForgetContactMs).ToArray())
             _contacts.Remove(node);
     }
 

@@ -29,11 +29,6 @@ internal struct Lag
 internal sealed class InSyncPolicy(
     Tenure tenure, Heartbeats beats, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
 {
-    private const int GoneMs = 20;
-    private const int BehindMs = 100;
-    private const int FirstBackOffMs = 500;
-    private const int MaxBackOffMs = 30_000;
-
     private readonly Dictionary<NodeId, Replica> _replicas = [];
 
     // The clock of the lags. No confirmation is read during a script or a slow command, so the time of one counts for little.
@@ -47,7 +42,7 @@ internal sealed class InSyncPolicy(
     public bool IsUrgent { get; private set; }
 
     /// <summary>Whether a replica has left a write unconfirmed for longer than paused clients should wait.</summary>
-    public bool IsBehind(NodeId replica) => _replicas.GetValueOrDefault(replica)?.Lag.PendingMs(_lagNow) >= BehindMs;
+    public bool IsBehind(NodeId replica) => _replicas.GetValueOrDefault(replica)?.Lag.PendingMs(_lagNow) >= Waits.BehindMs;
 
     /// <summary>The claim has had to keep a member that was away or unfit.</summary>
     public void WasAbsent(Member member) => Of(member.Node).AbsentLife = member.Life;
@@ -65,7 +60,7 @@ internal sealed class InSyncPolicy(
 
     public void Step()
     {
-        _lagNow += Math.Min(host.Now - _steppedAt, _wasBusy ? host.TimeoutMs / 16 : long.MaxValue);
+        _lagNow += Math.Min(host.Now - _steppedAt, _wasBusy ? host.Waits.BusyChargeMs : long.MaxValue);
         (_steppedAt, _wasBusy) = (host.Now, false);
         IsUrgent = false;
         List<Removal> due = [];
@@ -82,10 +77,10 @@ internal sealed class InSyncPolicy(
         ReplicationOffset confirmed = tenure.Commit.OffsetOf(member);
         bool isGone = routing.Find(member.Node) is not { IsGone: false };
         // An idle shard must notice a lost replica before the next write does.
-        bool isSilent = beats.Find(member.Node) is { } contact && host.Now - contact.HeardAt > host.TimeoutMs / 2;
+        bool isSilent = beats.Find(member.Node) is { } contact && host.Now - contact.HeardAt > host.Waits.RecentAnswerMs;
         if ((isGone || isSilent) && confirmed == data.Position.Offset && host.Now >= replica.ProbeAt)
         {
-            replica.ProbeAt = host.Now + (host.TimeoutMs / 4);
+            replica.ProbeAt = host.Now + host.Waits.ProbeMs;
             data.Probe();
         }
 
@@ -96,9 +91,9 @@ internal sealed class InSyncPolicy(
         Pace(member.Node, replica, confirmed, isGone);
         // One that cannot store stays while it keeps up from memory: it is still a copy.
         bool isSick = beats.Find(member.Node)?.Answer?.Has(MessageTraits.CannotStore) == true;
-        int patienceMs = isSick ? host.TimeoutMs / 4 : host.TimeoutMs;
+        long patienceMs = isSick ? host.Waits.SickReplicaMs : host.Waits.SlowReplicaMs;
         bool isSlow = replica.Lag.PendingMs(_lagNow) >= patienceMs;
-        string? why = isGone && replica.Lag.PendingMs(_lagNow) >= GoneMs ? "its process is gone"
+        string? why = isGone && replica.Lag.PendingMs(_lagNow) >= Waits.GoneReplicaMs ? "its process is gone"
             : isSlow ? $"it {(isSick ? "cannot store, and " : "")}has not confirmed a write for {patienceMs} ms"
             : WhyItCannotConfirm(member, replica);
         return why is null ? null : new Removal(member, why, isSlow);
@@ -109,7 +104,7 @@ internal sealed class InSyncPolicy(
     {
         if (confirmed != replica.Confirmed || confirmed == data.Position.Offset)
             (replica.Confirmed, replica.AdvancedAt) = (confirmed, _lagNow);
-        bool advances = !isGone && _lagNow - replica.AdvancedAt < host.TimeoutMs / 2;
+        bool advances = !isGone && _lagNow - replica.AdvancedAt < host.Waits.StandstillMs;
         tenure.Commit.Pace(node, advances ? Math.Min(host.BacklogBytes / 2, CommitRule.MaxLeadBytes) : long.MaxValue);
     }
 
@@ -152,21 +147,22 @@ internal sealed class InSyncPolicy(
         long pendingMs = replica.Lag.PendingMs(_lagNow);
         bool isLeaving = routing.Find(node) is not { IsGone: false } || beats.Find(node)?.Answer?.Has(MessageTraits.Stopping) == true
             || tenure.Bars(progress.Member);
-        if (isLeaving || (progress.IsAwaited && pendingMs >= host.TimeoutMs / 2))
+        if (isLeaving || (progress.IsAwaited && pendingMs >= host.Waits.EnteringReplicaMs))
         {
             Dismiss(node, replica, !isLeaving);
             return;
         }
 
-        if (host.Now < replica.BackAt || beats.Recent(node, host.TimeoutMs) is not { } answer) return;
-        if (!progress.IsAwaited && (Math.Max(replica.Lag.LastMs, pendingMs) > host.TimeoutMs / 4 || !tenure.CanChange)) return;
+        if (host.Now < replica.BackAt || beats.Recent(node, host.Waits.KnownAnswerMs) is not { } answer) return;
+        if (!progress.IsAwaited && (Math.Max(replica.Lag.LastMs, pendingMs) > host.Waits.EntryLagMs || !tenure.CanChange)) return;
         if (tenure.Proposed.Quorum == CommitQuorum.Majority && QuorumPolicy.WhyUnsuited(answer.Traits) is not null) return;
         IsUrgent = true;
         tenure.Commit.Await(node, !tenure.TryAdd(progress.Member) && !tenure.Proposed.SparesOne);
         if (!tenure.Proposed.IsInSync(progress.Member)) return;
         beats.Entered(node);
         // An answer that is on its way may be from before the snapshot with which this life began.
-        (replica.LifeToRemove, replica.TrustedFrom) = (default, host.Now + (answer.Life == progress.Member.Life ? 0 : host.TimeoutMs / 2));
+        replica.TrustedFrom = host.Now + (answer.Life == progress.Member.Life ? 0 : host.Waits.FormerLifeMs);
+        replica.LifeToRemove = default;
         host.Notice($"Adding {local.Name(node)} to the in-sync set.", EventKind.Change);
     }
 
@@ -176,8 +172,8 @@ internal sealed class InSyncPolicy(
         tenure.Commit.Forget(node);
         replica.Lag = default;
         if (!isSlow) return;
-        bool isRepeated = replica.BackOffMs > 0 && host.Now - replica.BackAt < MaxBackOffMs;
-        replica.BackOffMs = isRepeated ? Math.Min(replica.BackOffMs * 2, MaxBackOffMs) : FirstBackOffMs;
+        bool isRepeated = replica.BackOffMs > 0 && host.Now - replica.BackAt < Waits.MaxBackOffMs;
+        replica.BackOffMs = isRepeated ? Math.Min(replica.BackOffMs * 2, Waits.MaxBackOffMs) : Waits.FirstBackOffMs;
         replica.BackAt = host.Now + replica.BackOffMs;
     }
 

@@ -14,9 +14,6 @@ internal sealed record Resignation(string Why, NodeId Successor = default, bool 
 /// <summary>A primary's term from its first proposal on: when it begins, which changes it proposes, and when it ends.</summary>
 internal sealed class Leadership : ITermCommit
 {
-    private const int PlanMs = 100;
-    private const int PreferenceTimeouts = 5;
-
     private readonly Voter _own;
     private readonly LocalNode _local;
     private readonly IShardHost _host;
@@ -104,7 +101,7 @@ internal sealed class Leadership : ITermCommit
 
     public ReplicationOffset Committed => Tenure.Commit.Committed;
 
-    public ReplicationOffset? CommitLimit => !HasLogFailed || (!NeedsOwnSync && CommitLagMs < _host.TimeoutMs / 4) ? null
+    public ReplicationOffset? CommitLimit => !HasLogFailed || (!NeedsOwnSync && CommitLagMs < _host.Waits.FailedLogMs) ? null
         : Tenure.Commit.Own > Committed ? Tenure.Commit.Own : Committed;
 
     /// <summary>The voters and replicas that have yet to store the first record.</summary>
@@ -166,13 +163,24 @@ internal sealed class Leadership : ITermCommit
         ? !HasBegun && Tenure.IsSettled && !IsWithdrawn && !Unprepared.Any() && IsOfferValid()
         : Tenure.Proposed.Mode != ShardMode.Offered && Tenure.MayBegin(_host.Now, _data.GrantedUntil));
 
+    /// <summary>Appends the marker of the term.</summary>
+    public void Begin()
+    {
+        Invariant.That(!HasBegun && !HasLostData);
+        Invariant.That(Tenure.Decided is not null);
+        Invariant.That(Tenure.Proposed.IsInSync(new Member(_local.Myself, _data.Life)));
+        // The rules assume that the lease of the second is measured from a time after the claim.
+        Invariant.That(!Tenure.Proposed.SparesOne || Tenure.HasWaiver || Tenure.SecondsLeaseEnd > _proposedAt + ReadLease.GrantedMs);
+        Tenure.Commit.Begin(_data.BeginTerm(Tenure.Term));
+    }
+
     /// <summary>The record with which this term ends the shard; null if it does not, or not yet.</summary>
     public ShardRecord? LastRecord()
     {
         if (HasBegun) return Tenure.Decided is { Mode: ShardMode.Off } off ? off : null;
         if (!IsFirst) return Tenure.Decided is { Mode: ShardMode.Offered } claimed ? claimed : null;
         // Nobody else can go on from an offer, so its founder needs no majority to withdraw it.
-        IsWithdrawn |= _host.Now - _proposedAt > 2L * _host.TimeoutMs || Beats.LatestPromise > Tenure.Term
+        IsWithdrawn |= _host.Now - _proposedAt > _host.Waits.OfferMs || Beats.LatestPromise > Tenure.Term
             || HasLostData || !IsOfferValid();
         return IsWithdrawn ? Tenure.Proposed : null;
     }
@@ -188,14 +196,15 @@ internal sealed class Leadership : ITermCommit
         bool isPlanned = !then.IsUnfit && !then.Successor.IsNone && then.Successor != _local.Myself;
         _preparing = isPlanned && !_host.TryPrepareHandOver() ? then : null;
         if (_preparing is not null) return;
-        _handOver =
-            (then, _host.Now + (!then.IsUnfit || !NeedsOwnSync ? _host.TimeoutMs / 2 : _local.Health.IsBlocked ? 0 : _host.TimeoutMs / 8));
+        bool mayCommitAll = !then.IsUnfit || !NeedsOwnSync;
+        long patienceMs = mayCommitAll ? _host.Waits.HandOverMs : _local.Health.IsBlocked ? 0 : _host.Waits.UnfitHandOverMs;
+        _handOver = (then, _host.Now + patienceMs);
     }
 
     /// <summary>Hands over to <see cref="PassedOver"/>, once, if that catches up soon.</summary>
     public void HandOverIfPreferred()
     {
-        if (PassedOver.IsNone || _host.Now - _proposedAt > (long)PreferenceTimeouts * _host.TimeoutMs || !Tenure.IsSettled
+        if (PassedOver.IsNone || _host.Now - _proposedAt > _host.Waits.PreferenceMs || !Tenure.IsSettled
             || !Tenure.Commit.CoversMarker || Beats.CatchingUp.Any() || !CanElect(withMyVote: true)
             || Preferred(static answer => answer.Has(MessageTraits.Eligible)) != PassedOver) return;
         HandOver(new Resignation($"replica-priority prefers {_local.Name(PassedOver)}, which has caught up", PassedOver));
@@ -226,16 +235,16 @@ internal sealed class Leadership : ITermCommit
     public void WasBusy(long durationMs)
     {
         InSync.PrimaryWasBusy();
-        _settledAt += Math.Clamp(durationMs - (_host.TimeoutMs / 16), 0, _host.Now - _settledAt);
+        _settledAt += Math.Clamp(durationMs - _host.Waits.BusyChargeMs, 0, _host.Now - _settledAt);
     }
 
     /// <summary>Why a replica cannot be released now, or null. Only copies that answer and can store count.</summary>
     public string? WhyNotReleased(NodeId replica, int copies)
     {
-        if (Beats.Recent(replica, _host.TimeoutMs / 2) is not { Life.IsNone: false } || replica == _local.Myself)
+        if (Beats.Recent(replica, _host.Waits.RecentAnswerMs) is not { Life.IsNone: false } || replica == _local.Myself)
             return $"{_local.Name(replica)} is no replica of this shard that answers and has loaded its data";
         int staying = Tenure.Proposed.InSync.Count(member => member.Node != replica && _routing.Find(member.Node) is { IsGone: false }
-            && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } own && own.Life == member.Life
+            && Beats.Recent(member.Node, _host.Waits.RecentAnswerMs) is { } own && own.Life == member.Life
             && !own.Has(MessageTraits.CannotStore | MessageTraits.Stopping));
         if (staying < copies) return $"Fewer than {copies} healthy copies would stay in sync";
         return IsHandingOver || !IsCurrent || !Tenure.CanChange || Tenure.Proposed.Mode != ShardMode.On
@@ -265,7 +274,7 @@ internal sealed class Leadership : ITermCommit
         // A candidate gets time to claim, unless it has given up and has left the writes stalled.
         if (IsFenced && Beats.Find(Beats.LatestPromise.Node)?.Answer is { } answer && answer.Term == Beats.LatestPromise
             && answer.Has(MessageTraits.HasNoTerm)) return true;
-        return _host.Now - _outbidAt.Value >= _host.TimeoutMs / 2;
+        return _host.Now - _outbidAt.Value >= _host.Waits.OutbidMs;
     }
 
     /// <summary>Proposes the change that is due, if any.</summary>
@@ -274,13 +283,13 @@ internal sealed class Leadership : ITermCommit
         if (_preparing is { } planned) HandOver(planned);
         // A change that has to wait is tried again in each step, for as long as it is wanted.
         if (_postponed.Count != Tenure.Postponements) _postponed = (Tenure.Postponements, _host.Now);
-        else if (_host.Now - _postponed.At > PlanMs) Tenure.Commit.Planned = null;
+        else if (_host.Now - _postponed.At > Waits.PlanMs) Tenure.Commit.Planned = null;
         Refresh();
         Invariant.That(HasBegun && (HasLostData || Committed <= StreamEnd));
         if (!AwaitsVoters) _settledAt = _host.Now;
         _ownLag.Update(_data.Confirmable, StreamEnd, _host.Now);
         _commitLag.Update(Committed, StreamEnd, _host.Now);
-        if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2 && !HasLogFailed && NeedsOwnSync) InSync.ResetLags();
+        if (_ownLag.PendingMs(_host.Now) > _host.Waits.SuspectWriteMs && !HasLogFailed && NeedsOwnSync) InSync.ResetLags();
         if (Tenure.Decided!.Mode == ShardMode.Offered) return;
         if (Tenure.Decided.Mode == ShardMode.On && !HasLostData) _data.NoteCommitted(new Position(Tenure.Term, Committed));
         InSync.Step();
@@ -294,21 +303,21 @@ internal sealed class Leadership : ITermCommit
     /// <summary>Null while the term may go on.</summary>
     public Resignation? WhyToEnd(bool hasOpenReplies)
     {
-        long timeoutMs = _host.TimeoutMs;
+        Waits waits = _host.Waits;
         if (!AwaitsVoters || Beats.AwaitsBusyVoters()) _settledAt = _host.Now;
         if (HasLostData) return new Resignation("this node has lost data", BestSuccessor(), IsUnfit: true);
         if (Beats.IsReplaced) return new Resignation("a later term has claimed the record");
-        bool isUndecided = _host.Now - _settledAt > 2 * timeoutMs;
+        bool isUndecided = _host.Now - _settledAt > waits.UndecidedMs;
         if (!HasBegun)
         {
             if (Tenure.Decided is null && Beats.LatestPromise > Tenure.Term) return new Resignation("a voter has promised a later term");
             return isUndecided ? new Resignation("too few voters have stored its claim") : null;
         }
 
-        if (isUndecided && CommitLagMs > 2 * timeoutMs) return new Resignation("neither its replicas nor enough voters answer");
+        if (isUndecided && CommitLagMs > waits.UndecidedMs) return new Resignation("neither its replicas nor enough voters answer");
         // Until the shard is on, a member outside the in-sync set may be elected, without this node noticing at its next commit.
-        if (Tenure.Decided!.Mode < ShardMode.On && _host.Now - _proposedAt > timeoutMs
-            && !Beats.HasMajority(Tenure.Decided, timeoutMs)) return new Resignation("too few voters answer");
+        if (Tenure.Decided!.Mode < ShardMode.On && _host.Now - _proposedAt > waits.StartingMajorityMs
+            && !Beats.HasMajority(Tenure.Decided, waits.StartingMajorityMs)) return new Resignation("too few voters answer");
         if (_handOver is not var (then, deadline)) return null;
         // Any member will do for a node that stops, and none has been told yet.
         if (_local.IsStopping && !then.IsUnfit && InSync.IsBehind(then.Successor) && BestSuccessor() is { IsNone: false } best)
@@ -319,7 +328,7 @@ internal sealed class Leadership : ITermCommit
     private NodeId Preferred(Func<ShardMessage, bool> suits) => Tenure.Proposed.InSync
         .Where(member => member.Node != _local.Myself && Tenure.Decided?.IsInSync(member) == true
             && _routing.Find(member.Node) is { IsGone: false }
-            && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } answer && suits(answer))
+            && Beats.Recent(member.Node, _host.Waits.RecentAnswerMs) is { } answer && suits(answer))
         .OrderBy(member => _routing.Find(member.Node)?.Priority ?? int.MaxValue)
         .ThenByDescending(LastRestartMs).ThenByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
 
@@ -330,7 +339,7 @@ internal sealed class Leadership : ITermCommit
     // Without an election to follow, the end of the term would also end the reads that this node still serves.
     private bool CanElect(bool withMyVote)
     {
-        bool Votes(NodeId node) => node == _local.Myself ? withMyVote : Beats.Recent(node, _host.TimeoutMs / 2) is not null;
+        bool Votes(NodeId node) => node == _local.Myself ? withMyVote : Beats.Recent(node, _host.Waits.RecentAnswerMs) is not null;
         ShardRecord record = Tenure.Proposed;
         return record.HasMajority(Votes) && (!record.SparesOne || record.InSync.Count(member => Votes(member.Node)) >= 2);
     }
@@ -339,7 +348,7 @@ internal sealed class Leadership : ITermCommit
 
     // A predecessor that did not wait for this node serves until it misses its voters: see WhyToEnd.
     private bool MaySwitchOn() =>
-        _routing.IsClaimKnown() && !Lagging.Any() && (IsFirst || _host.Now - _proposedAt > 2L * _host.TimeoutMs);
+        _routing.IsClaimKnown() && !Lagging.Any() && (IsFirst || _host.Now - _proposedAt > _host.Waits.PredecessorMs);
 
     private bool IsOfferValid() => _routing.Find(_local.Myself) is { Primary.IsNone: true } && _routing.WhyNotDurable() is null
         && _routing.OwnSlots().Ranges.SequenceEqual(Tenure.Proposed.Slots.Ranges);

@@ -4,10 +4,8 @@ using Hexad.Core;
 namespace Hexad.Durability;
 
 /// <summary>
-/// This node as a member of one shard. Messages only leave facts here; every change of the role happens in <see cref="Step"/>.
-///
-///   waiting ── a primary's heartbeat ──▶ following ── no heartbeats: this node becomes a candidate ──▶ waiting
-///      └── its claim is decided ──▶ leading ── the term ends ──▶ waiting
+/// This node as a member of one shard. Messages leave facts here, and at most start an inquiry. What the node replicates or serves changes
+/// only in <see cref="Step"/>. The transitions of its <see cref="ShardRole"/> are at the end of this file.
 /// </summary>
 internal sealed class Membership(ShardState state, Witness witness, LocalNode local, ShardPorts ports, ShardCounts counts) : IStreamRules
 {
@@ -20,7 +18,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     private Term _unfenced;
     private MessageTraits _lastBeat;
     private ShardRecord? _routed;
-    private (Resignation Resignation, Term Term, MonotonicMs Until, MonotonicMs RepeatAt)? _handedOver;
+    private HandedOver? _handedOver;
     private bool _isPaused;
     private bool _takesOver;
     private MonotonicMs _lostAt = ports.Host.Now;
@@ -31,12 +29,16 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
 
     public ShardState State => state;
 
+    public ShardRole Role { get; private set; } = ShardRole.Waiting;
+
+    /// <summary>Null unless the node is claiming or serving.</summary>
     public Leadership? Leadership { get; private set; }
 
+    /// <summary>Null unless the node is inquiring or a candidate.</summary>
     public Succession? Succession { get; private set; }
 
     /// <summary>The leadership, once its marker is in the stream.</summary>
-    public Leadership? Serving => Leadership is { HasBegun: true } serving ? serving : null;
+    public Leadership? Serving => Role == ShardRole.Serving ? Leadership : null;
 
     /// <summary>The newest record that this node knows.</summary>
     public ShardRecord Record => Leadership?.Tenure.Decided ?? Succession?.Record ?? state.Record!;
@@ -65,6 +67,9 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
 
     private Member Me => new(local.Myself, _data.Life);
 
+    // The founder of a shard serves on as a primary without a record until its first term begins.
+    private bool IsOffering => Role == ShardRole.Claiming && Leadership!.IsFirst;
+
     public bool Admit(Member replica, Position position, bool canContinue)
     {
         if (Serving is not { HasLostData: false } serving) return false;
@@ -91,28 +96,28 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     {
         IsDue = true;
         Leadership?.HasLostData = true;
-        Succession?.GiveUp();
+        if (Role.SeeksPrimary()) InquireAnew();
     }
 
     /// <summary>A member starts, before its files are loaded.</summary>
     public void Restart()
     {
         Join();
-        Wait();
+        Detach();
     }
 
     /// <summary>A replica has stored the record of its primary.</summary>
     public void Enter(Term term)
     {
         Join();
-        Follow(term);
+        BecomeFollower(term);
     }
 
     /// <summary>A primary offers the first record, with the life that begins when it joins.</summary>
     public void Found(ShardRecord first)
     {
         Join();
-        Propose(new Tenure(first with { InSync = [Me] }), replaced: null);
+        BecomeClaimant(new Tenure(first with { InSync = [Me] }), replaced: null);
     }
 
     public void Receive(NodeId sender, ShardMessage message)
@@ -144,7 +149,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
             case MessageKind.StepAside when Serving is { } serving && !serving.Tenure.Proposed.LifeOf(sender).IsNone:
                 serving.HandOver(new Resignation($"{local.Name(sender)} has asked for a failover", sender));
                 break;
-            case MessageKind.HandOver when Leadership is null && message.Term >= state.Record!.Term:
+            case MessageKind.HandOver when !Role.Leads() && message.Term >= state.Record!.Term:
                 Force(message.Term).Unfit = message.Has(MessageTraits.Unfit) ? sender : default;
                 if (message.Has(MessageTraits.WaivesLease) && message.Term.Node == sender) _waiver = new LeaseWaiver(message.Term);
                 break;
@@ -157,9 +162,9 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     /// <summary>Lets this node start an election although the primary of a term may be alive.</summary>
     public Succession Force(Term against)
     {
-        Succession ??= new Succession(state, local, _host, _routing, _data);
-        (Succession.ForcedUntil, Succession.HoldsBackUntil, _forcedAgainst) = (_host.Now + _host.TimeoutMs, default, against);
-        return Succession;
+        Succession succession = Succession ?? BeginInquiry();
+        (succession.ForcedUntil, succession.HoldsBackUntil, _forcedAgainst) = (_host.Now + _host.Waits.ForcedMs, default, against);
+        return succession;
     }
 
     public void TakeOver() => _takesOver = IsDue = true;
@@ -170,11 +175,11 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         local.Health.Update(Serving is { HasLostData: false });
         if (Leadership?.GivenUp is { } givenUp) Resign(givenUp);
         if (_takesOver) BeginTakeover();
-        if (Leadership is { } leadership) Lead(leadership);
-        if (Leadership is null && state.Last is null) Seek();
+        if (Role.Leads()) Lead(Leadership!);
+        if (!Role.Leads() && state.Last is null) Seek();
         RepeatHandOver();
-        Invariant.That(Leadership is null || Succession is null);
-        witness.HasTerm = Leadership is not null || Succession?.Election is not null;
+        CheckRole();
+        witness.HasTerm = Role.HasTerm();
         ReportChange();
         if (_isPaused != IsHandingOver) ports.Gate.Pause(_isPaused = IsHandingOver);
     }
@@ -187,7 +192,8 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         if (local.WhyStuck is { } why && leadership.TryGiveUp(why))
         {
             _host.Warn($"Leaving the durable shard to {local.Name(leadership.GivenUp!.Successor)}: {why}.");
-            (_handedOver, witness.HasTerm) = ((leadership.GivenUp, leadership.Tenure.Term, _host.Now + _host.TimeoutMs, _host.Now), false);
+            AwaitSuccessor(leadership.GivenUp, leadership.Tenure.Term);
+            witness.HasTerm = false;
         }
 
         if (leadership.GivenUp is not null) RepeatHandOver();
@@ -201,11 +207,12 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         // A shard that ends with its offer has never held a reply back.
         if (Serving is { } serving && (last is not { Mode: ShardMode.Off } || last.Term <= serving.Tenure.Term)) ports.Gate.SwitchedOff();
         else if (Serving is not null) Resign(new Resignation("a later term has switched durability off"));
-        bool servesOn = Leadership is { HasBegun: true } or { IsFirst: true };
-        if (last is { Mode: ShardMode.Off } && !servesOn && last.Primary != local.Myself && last.Term > _followed) Follow(last.Term);
-        bool isGoverned = Leadership is not { IsFirst: true, HasBegun: false };
+        bool servesOn = Role == ShardRole.Serving || IsOffering;
+        if (last is { Mode: ShardMode.Off } && !servesOn && last.Primary != local.Myself && last.Term > _followed) Replicate(last.Term);
+        bool isGoverned = !IsOffering;
         counts.Removals += Leadership?.InSync.Removals ?? 0;
-        (Leadership, Succession, witness.HasTerm, local.Joined) = (null, null, false, default);
+        Become(ShardRole.Left);
+        (witness.HasTerm, local.Joined) = (false, default);
         if (_isPaused) ports.Gate.Pause(false);
         _data.Leave();
         if (isGoverned) _routing.Leave();
@@ -216,8 +223,8 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         Tenure tenure = leadership.Tenure;
         leadership.TimeClaim();
         if (_waiver is { } waiver) tenure.Accept(waiver);
-        if (state.Last is null && leadership.MayBegin()) Begin(leadership);
-        if (leadership.HasBegun)
+        if (state.Last is null && leadership.MayBegin()) BecomePrimary(leadership);
+        if (Role == ShardRole.Serving)
         {
             Route(tenure.Decided!);
             leadership.LiftFenceIfOutbid();
@@ -231,34 +238,11 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
             leadership.Govern();
         }
 
-        bool isOffer = leadership is { IsFirst: true, HasBegun: false };
-        Resignation? resignation = isOffer ? null
+        Resignation? resignation = IsOffering ? null
             : state.Record!.Term > tenure.Term ? new Resignation("a later term has claimed the record")
             : leadership.WhyToEnd(ports.Gate.HasOpenReplies);
         if (resignation is not null) Resign(resignation);
         else leadership.Beats.Step(leadership.HasBegun);
-    }
-
-    private void Begin(Leadership leadership)
-    {
-        Tenure tenure = leadership.Tenure;
-        Invariant.That(!leadership.HasBegun && !IsFollowing && tenure.Proposed.IsInSync(Me));
-        tenure.Commit.Begin(_data.BeginTerm(tenure.Term));
-        ports.Gate.TermBegan(leadership);
-        (_handedOver, _stopReason) = (null, null);
-        _host.Notice($"This node is the primary of the durable shard in term {tenure.Term.Number}, with {tenure.Proposed.InSync.Length} " +
-            "in-sync copies.", EventKind.Change);
-        if (leadership.IsFirst)
-        {
-            bool isProposed = tenure.TryStart();
-            Invariant.That(isProposed);
-            state.Voter.Store(tenure.Proposed);
-            return;
-        }
-
-        counts.Elections++;
-        if (leadership.Predecessor == local.Myself) return;
-        _host.Replaced(leadership.Predecessor, _forcedAgainst.Node == leadership.Predecessor ? -1 : _host.Now - _lostAt);
     }
 
     private void Route(ShardRecord decided)
@@ -268,28 +252,13 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         _routing.Lead(decided);
     }
 
-    private void Resign(Resignation resignation)
-    {
-        Leadership ended = Leadership!;
-        _host.Warn($"Term {ended.Tenure.Term.Number} of the durable shard ends: {resignation.Why}.", EventKind.Change);
-        counts.Removals += ended.InSync.Removals;
-        (Leadership, _routed, witness.HasTerm, _lostAt) = (null, null, false, _host.Now);
-        // The gate keeps the clients of a term that ends in a pause.
-        if (ended.IsHandingOver && !_isPaused) ports.Gate.Pause(_isPaused = true);
-        if (ended.HasBegun) ports.Gate.TermEnded();
-        _waiver = ended.Tenure.WaiveLease();
-        Wait();
-        Succession = new Succession(state, local, _host, _routing, _data);
-        if (resignation.Successor.IsNone) return;
-        _handedOver = (resignation, ended.Tenure.Term, _host.Now + _host.TimeoutMs, _host.Now);
-        if (resignation.Successor == local.Myself) Force(ended.Tenure.Term);
-        else Succession.HoldBack(resignation.IsUnfit);
-    }
+    private void AwaitSuccessor(Resignation resignation, Term term) =>
+        _handedOver = new HandedOver(resignation, term, _host.Now + _host.Waits.SuccessorMs, RepeatAt: _host.Now);
 
     private void RepeatHandOver()
     {
         if (_handedOver is not var (resignation, term, until, repeatAt) || _host.Now < repeatAt) return;
-        _handedOver = _host.Now < until ? (resignation, term, until, _host.Now + 100) : null;
+        _handedOver = _host.Now < until ? _handedOver with { RepeatAt = _host.Now + Waits.RepeatHandOverMs } : null;
         bool holdsBack = Leadership?.GivenUp is not null || _host.Now < Succession?.HoldsBackUntil;
         if (resignation.Successor == local.Myself || !holdsBack) return;
         local.Send(resignation.Successor, new ShardMessage(MessageKind.HandOver, state.Shard)
@@ -308,39 +277,53 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         witness.Answer(state, state.Leader, MessageKind.Stored);
     }
 
+    // The step of a member that does not lead.
     private void Seek()
     {
         if (_heartbeat is { } beat && beat.Term >= state.Record!.Term && (Succession?.IsForced != true || beat.Term > _forcedAgainst))
         {
-            Follow(beat.Term);
+            BecomeFollower(beat.Term);
             _lastBeat = beat.Traits;
         }
 
         _heartbeat = null;
         bool isLost = witness.IsLeaderLost(state);
-        // A process that is gone has stopped just now, not at its last heartbeat.
-        if (isLost && Succession is null && _host.Now < state.SilentAt) _lostAt = _host.Now;
-        if (isLost) Succession ??= new Succession(state, local, _host, _routing, _data);
-        else if (Succession is { Election: null, IsForced: false } && _handedOver is null) Succession = null;
-        if (Succession is not { } succession) return;
+        if (isLost && !Role.SeeksPrimary())
+        {
+            // A process that is gone has stopped just now, not at its last heartbeat.
+            if (_host.Now < state.SilentAt) _lostAt = _host.Now;
+            BeginInquiry();
+        }
+        else if (!isLost && Role == ShardRole.Inquiring && !Succession!.IsForced && _handedOver is null)
+        {
+            EndInquiry();
+        }
+
+        if (Role.SeeksPrimary()) Succeed(Succession!);
+    }
+
+    // The step of a member that is inquiring or a candidate.
+    private void Succeed(Succession succession)
+    {
         if (succession.Election is { IsWon: true } election)
         {
-            Propose(election.Claim(succession.IsPresent), election.Newest);
-            if (!election.Newest!.SparesOne) return;
-            Leadership!.PassedOver = succession.PassedOver();
-            foreach (Member member in election.Newest.InSync)
-                if (!succession.IsPresent(member)) Leadership.InSync.WasAbsent(member);
+            ClaimAfterElection(succession, election);
             return;
         }
 
-        if (succession.Step())
-        {
-            Wait();
-            succession.StartElection();
-        }
-
+        if (Role == ShardRole.Candidate && !succession.Campaign()) InquireAnew();
+        if (Role == ShardRole.Inquiring && succession.Inquire()) BecomeCandidate(succession);
         if (succession.WhyStopped() is not var (reason, _) || reason == _stopReason) return;
         _host.Warn($"The durable shard has stopped. {_stopReason = reason}.", EventKind.Trouble);
+    }
+
+    private void ClaimAfterElection(Succession succession, Election election)
+    {
+        Leadership leadership = BecomeClaimant(election.Claim(succession.IsPresent), election.Newest);
+        if (!election.Newest!.SparesOne) return;
+        leadership.PassedOver = succession.PassedOver();
+        foreach (Member member in election.Newest.InSync)
+            if (!succession.IsPresent(member)) leadership.InSync.WasAbsent(member);
     }
 
     // With this node as its only voter, the record is decided on its own disk. More voters follow one by one.
@@ -351,8 +334,8 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         ShardRecord old = Leadership?.Tenure.Proposed ?? Record;
         Term known = Succession?.Latest ?? old.Term;
         bool dropsMoves = Serving?.IsCurrent == true;
-        if (Leadership is not null) Resign(new Resignation("an operator has asked for a takeover"));
-        Wait();
+        if (Role.Leads()) Resign(new Resignation("an operator has asked for a takeover"));
+        Detach();
         // The time orders two takeovers that know nothing of each other.
         long after = Math.Max(known.TakeoverTime, state.Voter.Memory.Promised.TakeoverTime) + 1;
         Term term = state.Voter.NextTerm(local.Myself, known with { TakeoverTime = Math.Max(after, _host.WallTime.Value / 1000) });
@@ -362,17 +345,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
             dropsMoves ? [] : old.Moves);
         _host.Warn($"Taking over the durable shard at offset {_data.Position.Offset}, as an operator has asked: later writes are lost.",
             EventKind.Change);
-        Propose(new Tenure(first), old);
-    }
-
-    /// <summary>Proposes the first record of a term. All nodes of the record that it replaces, if there is one, hear of it.</summary>
-    private void Propose(Tenure tenure, ShardRecord? replaced)
-    {
-        Invariant.That(Leadership is null && _data.IsLoaded);
-        Leadership = new Leadership(tenure, state.Voter, local, _host, _routing, _data) { Predecessor = replaced?.Primary ?? default };
-        Leadership.Beats.Guests = [.. replaced?.Nodes ?? []];
-        (Succession, _heartbeat, IsDue, state.Leader) = (null, null, true, local.Myself);
-        state.Voter.Store(tenure.Proposed);
+        BecomeClaimant(new Tenure(first), old);
     }
 
     private void Join()
@@ -381,17 +354,128 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         _data.Join(state.Shard, local.Myself, this);
     }
 
-    private void Wait()
+    // From now on, the node takes no stream, and so confirms nothing.
+    private void Detach()
     {
         (_followed, _lastBeat) = (default, default);
         _data.Detach();
         _routing.Wait(state.Shard);
     }
 
-    private void Follow(Term term)
+    private void Replicate(Term term)
     {
-        (Succession, _handedOver, _stopReason, _forcedAgainst, _lostAt) = (null, null, null, default, _host.Now);
         if (_followed.Node != term.Node) _routing.Follow(state.Shard, term.Node);
         _followed = term;
     }
+
+    // Waiting, Following, Inquiring, Candidate ─▶ Following
+    private void BecomeFollower(Term term)
+    {
+        Become(ShardRole.Following);
+        (_handedOver, _stopReason, _forcedAgainst, _lostAt) = (null, null, default, _host.Now);
+        Replicate(term);
+    }
+
+    // Waiting, Following ─▶ Inquiring
+    private Succession BeginInquiry()
+    {
+        Invariant.That(Role is ShardRole.Waiting or ShardRole.Following);
+        var succession = new Succession(state, local, _host, _routing, _data);
+        Become(ShardRole.Inquiring, succession);
+        return succession;
+    }
+
+    // Inquiring ─▶ Waiting, Following: a primary or another candidate has been heard.
+    private void EndInquiry() => Become(_followed.IsNone ? ShardRole.Waiting : ShardRole.Following);
+
+    // Inquiring ─▶ Candidate
+    private void BecomeCandidate(Succession succession)
+    {
+        Detach();
+        succession.StartElection();
+        Become(ShardRole.Candidate, succession);
+    }
+
+    // Inquiring, Candidate ─▶ Inquiring: the answers so far no longer count.
+    private void InquireAnew()
+    {
+        Succession!.GiveUp();
+        Become(ShardRole.Inquiring, Succession);
+    }
+
+    // Candidate ─▶ Claiming; for a founder or a takeover, from any role that does not lead.
+    // It proposes the first record of a term. All nodes of the record that it replaces, if there is one, hear of it.
+    private Leadership BecomeClaimant(Tenure tenure, ShardRecord? replaced)
+    {
+        Invariant.That(_data.IsLoaded);
+        var leadership = new Leadership(tenure, state.Voter, local, _host, _routing, _data) { Predecessor = replaced?.Primary ?? default };
+        leadership.Beats.Guests = [.. replaced?.Nodes ?? []];
+        Become(ShardRole.Claiming, leadership: leadership);
+        (_heartbeat, IsDue, state.Leader) = (null, true, local.Myself);
+        state.Voter.Store(tenure.Proposed);
+        return leadership;
+    }
+
+    // Claiming ─▶ Serving
+    private void BecomePrimary(Leadership leadership)
+    {
+        Tenure tenure = leadership.Tenure;
+        leadership.Begin();
+        Become(ShardRole.Serving, leadership: leadership);
+        ports.Gate.TermBegan(leadership);
+        (_handedOver, _stopReason) = (null, null);
+        _host.Notice($"This node is the primary of the durable shard in term {tenure.Term.Number}, with {tenure.Proposed.InSync.Length} " +
+            "in-sync copies.", EventKind.Change);
+        if (leadership.IsFirst)
+        {
+            bool isProposed = tenure.TryStart();
+            Invariant.That(isProposed);
+            state.Voter.Store(tenure.Proposed);
+            return;
+        }
+
+        counts.Elections++;
+        if (leadership.Predecessor == local.Myself) return;
+        _host.Replaced(leadership.Predecessor, _forcedAgainst.Node == leadership.Predecessor ? -1 : _host.Now - _lostAt);
+    }
+
+    // Claiming, Serving ─▶ Waiting ─▶ Inquiring
+    private void Resign(Resignation resignation)
+    {
+        Leadership ended = Leadership!;
+        _host.Warn($"Term {ended.Tenure.Term.Number} of the durable shard ends: {resignation.Why}.", EventKind.Change);
+        counts.Removals += ended.InSync.Removals;
+        Become(ShardRole.Waiting);
+        (_routed, witness.HasTerm, _lostAt) = (null, false, _host.Now);
+        // The gate keeps the clients of a term that ends in a pause.
+        if (ended.IsHandingOver && !_isPaused) ports.Gate.Pause(_isPaused = true);
+        if (ended.HasBegun) ports.Gate.TermEnded();
+        _waiver = ended.Tenure.WaiveLease();
+        Detach();
+        Succession succession = BeginInquiry();
+        if (resignation.Successor.IsNone) return;
+        AwaitSuccessor(resignation, ended.Tenure.Term);
+        if (resignation.Successor == local.Myself) Force(ended.Tenure.Term);
+        else succession.HoldBack(resignation.IsUnfit);
+    }
+
+    private void Become(ShardRole next, Succession? succession = null, Leadership? leadership = null)
+    {
+        Invariant.That(Role.MayBecome(next));
+        (Role, Succession, Leadership) = (next, succession, leadership);
+        CheckRole();
+    }
+
+    private void CheckRole()
+    {
+        Invariant.That(Role.SeeksPrimary() == (Succession is not null));
+        Invariant.That(Role.Leads() == (Leadership is not null));
+        Invariant.That((Role == ShardRole.Candidate) == (Succession?.Election is not null));
+        Invariant.That((Role == ShardRole.Serving) == (Leadership?.HasBegun == true));
+        // The rules assume that a member with a term of its own confirms nothing of another primary.
+        Invariant.That(!Role.HasTerm() || _followed.IsNone);
+    }
+
+    /// <summary>A term that this node has left to a successor, which it asks again and again until it hears that one.</summary>
+    private sealed record HandedOver(Resignation Resignation, Term Term, MonotonicMs Until, MonotonicMs RepeatAt);
 }

@@ -9,9 +9,6 @@ namespace Hexad.Durability;
 /// </summary>
 internal sealed class MoveExchange(Tenure tenure, MoveRule moves, LocalNode local, IShardHost host)
 {
-    private const int RepeatMs = 20;
-    private const int BroadcastMs = 250;
-
     private MonotonicMs _repeatAt;
     private MonotonicMs _broadcastAt;
     private Stamp _sent;
@@ -26,9 +23,9 @@ internal sealed class MoveExchange(Tenure tenure, MoveRule moves, LocalNode loca
         moves.TryRecordReceiving();
         ShardRecord decided = tenure.Decided!;
         if (decided.Moves.IsEmpty || (host.Now < _repeatAt && _sent == decided.Stamp)) return;
-        if (_sent != decided.Stamp) (_sent, _broadcastAt) = (decided.Stamp, host.Now + BroadcastMs);
+        if (_sent != decided.Stamp) (_sent, _broadcastAt) = (decided.Stamp, host.Now + Waits.BroadcastMoveMs);
         bool isLate = host.Now >= _broadcastAt;
-        _repeatAt = host.Now + (isLate ? BroadcastMs : RepeatMs);
+        _repeatAt = host.Now + (isLate ? Waits.BroadcastMoveMs : Waits.RepeatMoveMs);
         foreach (Move move in moves.Questions()) Send(isLate ? default : move.Id.Term.Node, MessageKind.Receiving, move);
         foreach (Move move in decided.Moves.Where(move => move.Source == decided.Shard))
             Send(isLate ? default : move.Received.Term.Node, MessageKind.Gave, move);

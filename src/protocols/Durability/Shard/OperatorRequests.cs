@@ -8,8 +8,6 @@ namespace Hexad.Durability;
 /// <summary>An operator's changes of the record. Each is tried until it is decided, the term ends, or its time is up.</summary>
 internal sealed class OperatorRequests(LocalNode local, IShardHost host)
 {
-    private const int Timeouts = 5;
-
     private readonly List<Request> _open = [];
 
     public bool IsEmpty => _open.Count == 0;
@@ -53,7 +51,7 @@ internal sealed class OperatorRequests(LocalNode local, IShardHost host)
     }
 
     private void Add(Action<string?> done, Func<ShardRecord?, bool> isDone, Action<Tenure> propose) =>
-        _open.Add(new Request(done, isDone, propose, host.Now + ((long)Timeouts * host.TimeoutMs)));
+        _open.Add(new Request(done, isDone, propose, host.Now + host.Waits.OperatorRequestMs));
 
     private string WhyLate(Leadership? leadership)
     {

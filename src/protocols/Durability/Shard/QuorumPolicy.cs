@@ -46,7 +46,7 @@ internal sealed class QuorumPolicy(Tenure tenure, Heartbeats beats, LocalNode lo
             // Any node of the cluster may be needed as a voter.
             MessageTraits? traits = peer.LacksMajorityCommits ? MessageTraits.None
                 : peer.Id == local.Myself ? local.Traits | MessageTraits.KnowsMajority
-                : tenure.Proposed.LifeOf(peer.Id).IsNone ? beats.Recent(peer.Id, host.TimeoutMs)?.Traits
+                : tenure.Proposed.LifeOf(peer.Id).IsNone ? beats.Recent(peer.Id, host.Waits.KnownAnswerMs)?.Traits
                 : beats.Find(peer.Id)?.Answer?.Traits;
             if (traits is { } known && WhyUnsuited(known) is { } why) return $"{local.Name(peer.Id)} {why}";
         }
@@ -59,6 +59,6 @@ internal sealed class QuorumPolicy(Tenure tenure, Heartbeats beats, LocalNode lo
         && set.CountBy(member => routing.Find(member.Node)?.Machine ?? "").Any(machine => machine.Value == set.Length - 1);
 
     private string? Uncertainty() =>
-        tenure.Proposed.Nodes.FirstOrDefault(node => beats.Recent(node, host.TimeoutMs) is null) is { IsNone: false } silent
+        tenure.Proposed.Nodes.FirstOrDefault(node => beats.Recent(node, host.Waits.KnownAnswerMs) is null) is { IsNone: false } silent
             ? $"{local.Name(silent)} does not answer" : null;
 }

@@ -13,11 +13,6 @@ namespace Hexad.Durability;
 /// </summary>
 public sealed class ShardMachine : IShardDecisions
 {
-    private const int PausedTickMs = 1;
-    private const int UrgentTickMs = 10;
-    private const int MemberTickMs = 50;
-    private const int WitnessTickMs = 1000;
-    private const int StoppedTogetherMs = 5000;
     private const string NoPrimary = "This node is not the primary of a durable shard";
 
     private readonly ShardPorts _ports;
@@ -103,7 +98,7 @@ public sealed class ShardMachine : IShardDecisions
         }
 
         var machine = new ShardMachine(ports, random, file);
-        foreach (ShardState state in file.Shards) state.SilentAt = ports.Host.Now + ports.Host.TimeoutMs;
+        foreach (ShardState state in file.Shards) state.SilentAt = ports.Host.Now + ports.Host.Waits.PrimarySilenceMs;
         if (file.Find(file.Membership) is not { } own) return machine;
         if (own is { Last: null, Record: { Mode: ShardMode.Offered } offer } && offer.Primary == file.Node && offer.Term.Number == 1)
             file.Finish(own, offer);
@@ -154,7 +149,7 @@ public sealed class ShardMachine : IShardDecisions
     public string? SwitchOn(Action<string?> done)
     {
         FollowId();
-        if (_member is { Leadership: null } || _routing.Find(_file.Node) is not { Primary.IsNone: true })
+        if (_member?.Role.Leads() == false || _routing.Find(_file.Node) is not { Primary.IsNone: true })
             return "Durability is switched at the primary of a shard";
         if (_member is { State.Last: not null } or { Leadership.Tenure.Proposed.Mode: ShardMode.Off }
             || (_member is null && !_file.Membership.IsNone))
@@ -169,7 +164,7 @@ public sealed class ShardMachine : IShardDecisions
     public string? SwitchOff(Action<string?> done)
     {
         FollowId();
-        if (_member is { Leadership: null } || _routing.Find(_file.Node) is not { Primary.IsNone: true })
+        if (_member?.Role.Leads() == false || _routing.Find(_file.Node) is not { Primary.IsNone: true })
             return "Durability is switched at the primary of a shard";
         if (HasOpenMoves) return "Slots of this shard are moving. Try again when that has ended";
         if (_member?.Leadership is { IsFirst: true, HasBegun: false } offer) offer.IsWithdrawn = true;
@@ -224,8 +219,8 @@ public sealed class ShardMachine : IShardDecisions
         // A primary that works commits on without a candidate that it can spare, which then finds no second. So it is asked first.
         bool asksPrimary = kind == FailoverKind.Planned || member is { IsFollowing: true, Record.SparesOne: true };
         if (asksPrimary) _local.Send(member.State.Leader, new ShardMessage(MessageKind.StepAside, Shard));
-        if (kind == FailoverKind.Force && member.Leadership is null)
-            member.Force(member.Record.Term).HoldsBackUntil = asksPrimary ? _host.Now + (_host.TimeoutMs / 4) : default;
+        if (kind == FailoverKind.Force && !member.Role.Leads())
+            member.Force(member.Record.Term).HoldsBackUntil = asksPrimary ? _host.Now + _host.Waits.StepAsideMs : default;
         return null;
     }
 
@@ -234,7 +229,7 @@ public sealed class ShardMachine : IShardDecisions
         if (_member is { } member)
         {
             ShardRecord record = member.Leadership?.Tenure.Proposed ?? member.Record;
-            bool mayBeNeeded = member.Leadership is not null || (!member.IsFollowing && !record.LifeOf(_file.Node).IsNone
+            bool mayBeNeeded = member.Role.Leads() || (!member.IsFollowing && !record.LifeOf(_file.Node).IsNone
                 && (!_ports.Data.IsLoaded || record.LifeOf(_file.Node) == _ports.Data.Life));
             if (mayBeNeeded && (!_routing.WithoutOutdated(record.Slots).IsEmpty || !record.Moves.IsEmpty || HasOpenMoves))
                 return "This node may have the only copy of a durable shard. Move its slots away, or let another member become the primary";
@@ -418,7 +413,7 @@ public sealed class ShardMachine : IShardDecisions
     {
         if (_member is { State: { IsLastSaved: true, Last: { } last } } finished)
         {
-            if (finished.Leadership is not null) _local.Broadcast(new ShardMessage(MessageKind.Finished, last.Shard) { Record = last });
+            if (finished.Role.Leads()) _local.Broadcast(new ShardMessage(MessageKind.Finished, last.Shard) { Record = last });
             Leave(finished, last);
         }
         else if (_member is null && _file.Membership == _file.SavedMembership && _file.Find(_file.Membership) is { } state)
@@ -437,19 +432,18 @@ public sealed class ShardMachine : IShardDecisions
     private MonotonicMs NextStep()
     {
         if (_member is not { } member)
-            return _routing.HoldsRecords || !_file.Membership.IsNone ? _host.Now + WitnessTickMs : new(long.MaxValue);
-        // Clients wait, and neither the primary's own sync nor the release of its last replies causes a step.
-        if (member.Leadership is { IsHandingOver: true }) return _host.Now + PausedTickMs;
+            return _routing.HoldsRecords || !_file.Membership.IsNone ? _host.Now + Waits.WitnessTickMs : new(long.MaxValue);
+        if (member.Leadership is { IsHandingOver: true }) return _host.Now + Waits.PausedTickMs;
         bool isUrgent = member.IsHandingOver || !_requests.IsEmpty || member.Leadership?.IsUrgent == true
             || member.Succession?.IsUrgent == true;
-        MonotonicMs next = _host.Now + (isUrgent ? UrgentTickMs : MemberTickMs), leaseEnd = _ports.Data.GrantedUntil;
+        MonotonicMs next = _host.Now + (isUrgent ? Waits.UrgentTickMs : Waits.MemberTickMs), leaseEnd = _ports.Data.GrantedUntil;
         if (member.Leadership?.Tenure.SecondsLeaseEnd is { } later && later > leaseEnd) leaseEnd = later;
         return member.Leadership is { HasBegun: false } && leaseEnd > _host.Now && leaseEnd < next ? leaseEnd : next;
     }
 
     // A replica that is away may come back in time. That is worth waiting for only if the data would otherwise be lost.
     private bool MaySucceed(Leadership serving, Peer replica) =>
-        (serving.Beats.Recent(replica.Id, StoppedTogetherMs) is not { } answer || answer.IsAble
+        (serving.Beats.Recent(replica.Id, Waits.StoppedTogetherMs) is not { } answer || answer.IsAble
             || (answer.Life.IsNone && !answer.Has(MessageTraits.Stopping)))
         && (replica.IsReachable && !replica.IsGone ? replica.KnowsRecords : !_host.HasPersistence);
 }

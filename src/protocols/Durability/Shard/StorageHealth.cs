@@ -29,13 +29,7 @@ public enum StorageState
 internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberData data)
 {
     private const string Log = "the append-only file", Records = "the file of the records", Config = "the cluster configuration file";
-    private const int FirstProbationTimeouts = 2, MaxProbationTimeouts = 15, ForgivenAfterTimeouts = 60;
-
-    // No client waits for the sync of each second, which often takes seconds on a busy disk.
-    private const int SyncTimeouts = 10;
-
-    // An election can wait for a member that loads, so a load that has stopped must be told from a long one.
-    private const int LoadTimeouts = 5;
+    private const int FirstProbationTimeouts = 2, MaxProbationTimeouts = 15;
 
     // A large write gets the time that it needs at 50 MB a second.
     private const int BytesPerMs = 50_000;
@@ -61,21 +55,23 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
     public bool IsBlocked { get; private set; }
 
     /// <summary>Whether it cannot store, or may soon find that.</summary>
-    public bool IsSuspect => CannotStore || Math.Max(_log.PendingMs(_waitNow), _confirmation.PendingMs(_waitNow)) > host.TimeoutMs / 2;
+    public bool IsSuspect =>
+        CannotStore || Math.Max(_log.PendingMs(_waitNow), _confirmation.PendingMs(_waitNow)) > host.Waits.SuspectWriteMs;
 
     /// <summary>Whether the file of the records has been written within the timeout.</summary>
-    public bool IsTested => _storedAt is { } at && host.Now - at < host.TimeoutMs;
+    public bool IsTested => _storedAt is { } at && host.Now - at < host.Waits.TestedMs;
 
     /// <summary>Writes the file of the records, unless that has just been done.</summary>
     public void Test()
     {
-        if (!file.IsWriting && (_storedAt is not { } at || host.Now - at >= host.TimeoutMs / 2)) file.Touch();
+        if (!file.IsWriting && (_storedAt is not { } at || host.Now - at >= host.Waits.RepeatTestMs)) file.Touch();
     }
 
     /// <summary>Updates the state. Only a primary must be able to confirm its whole stream.</summary>
     public void Update(bool isServing)
     {
-        _waitNow += Math.Min(host.Now - _updatedAt, Math.Max(100, host.TimeoutMs / 8));
+        Waits waits = host.Waits;
+        _waitNow += Math.Min(host.Now - _updatedAt, waits.DiskChargeMs);
         _updatedAt = host.Now;
         FileState records = host.RecordsFile;
         if (records.Done != _recordWrites && records.Error.Length == 0) _storedAt = host.Now;
@@ -86,15 +82,15 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
         _records.Update(records, _waitNow);
         _config.Update(host.ConfigFile, _waitNow);
         _load.Update(data.FirstLoad, _waitNow);
-        bool isLogStalled = IsOverdue(_log, 1) || IsOverdue(_confirmation, 1);
+        bool isLogStalled = IsOverdue(_log, waits.StalledWriteMs) || IsOverdue(_confirmation, waits.StalledWriteMs);
         IsBlocked = isLogStalled || !data.CanConfirm;
         (StorageState fault, Error) = FaultOf(data.Log, Log) ?? FaultOf(records, Records) ?? FaultOf(host.ConfigFile, Config)
             ?? (data.HasSnapshotFailed ? (StorageState.SnapshotFailed, "the last snapshot has failed")
                 : isLogStalled ? (StorageState.Stalled, Log + " has stalled")
-                : IsOverdue(_sync, SyncTimeouts) ? (StorageState.Stalled, "the sync of " + Log + " has stalled")
-                : IsOverdue(_records, 1) ? (StorageState.Stalled, Records + " has stalled")
-                : IsOverdue(_config, 2) ? (StorageState.Stalled, Config + " has stalled")
-                : IsOverdue(_load, LoadTimeouts) ? (StorageState.Stalled, "the loading of its files has stalled")
+                : IsOverdue(_sync, waits.StalledSyncMs) ? (StorageState.Stalled, "the sync of " + Log + " has stalled")
+                : IsOverdue(_records, waits.StalledWriteMs) ? (StorageState.Stalled, Records + " has stalled")
+                : IsOverdue(_config, waits.StalledConfigMs) ? (StorageState.Stalled, Config + " has stalled")
+                : IsOverdue(_load, waits.StalledLoadMs) ? (StorageState.Stalled, "the loading of its files has stalled")
                 : (StorageState.Ok, ""));
         if (fault != StorageState.Ok) Worsen(fault);
         else if (State != StorageState.Ok) Improve();
@@ -103,14 +99,13 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
     private static (StorageState, string)? FaultOf(FileState state, string name) => state.Error.Length == 0 ? null
         : (state.IsFull ? StorageState.Full : StorageState.Failing, $"{name} cannot be written ({state.Error.ReplaceLineEndings(" ")})");
 
-    private bool IsOverdue(in Wait wait, long timeouts) =>
-        wait.PendingMs(_waitNow) >= (timeouts * host.TimeoutMs) + (wait.Size / BytesPerMs);
+    private bool IsOverdue(in Wait wait, long limitMs) => wait.PendingMs(_waitNow) >= limitMs + (wait.Size / BytesPerMs);
 
     private void Worsen(StorageState fault)
     {
         if (State == StorageState.Ok)
         {
-            bool isRepeated = _probationTimeouts > 0 && host.Now - _troubleAt < (long)ForgivenAfterTimeouts * host.TimeoutMs;
+            bool isRepeated = _probationTimeouts > 0 && host.Now - _troubleAt < host.Waits.ForgivenMs;
             _probationTimeouts = isRepeated ? Math.Min(2 * _probationTimeouts, MaxProbationTimeouts) : FirstProbationTimeouts;
         }
 
@@ -123,7 +118,7 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
     private void Improve()
     {
         State = StorageState.Recovering;
-        if (host.Now - _troubleAt < (long)_probationTimeouts * host.TimeoutMs) return;
+        if (host.Now - _troubleAt < host.Waits.ProbationMs(_probationTimeouts)) return;
         State = _logged = StorageState.Ok;
         host.Notice("This member of a durable shard can store again.");
     }

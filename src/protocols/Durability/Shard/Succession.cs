@@ -16,19 +16,14 @@ namespace Hexad.Durability;
 /// </summary>
 internal sealed class Succession(ShardState state, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
 {
-    private const int EagerMs = 40;
-    private const int PatientMs = 250;
-    private const int SiblingsMs = 100;
-    private const int PlannedHeadStartMs = 500;
-    private const int HealthierTimeouts = 4;
-    private const int CutEndTimeouts = 5;
+    private const int MostCountedFailures = 4;
 
     private readonly Dictionary<NodeId, (ShardMessage Report, MonotonicMs At)> _reports = [];
     private readonly MonotonicMs _began = host.Now;
     private MonotonicMs _inquiringSince = host.Now;
     private MonotonicMs? _possibleSince;
     private MonotonicMs _askAt;
-    private MonotonicMs _broadcastAt = host.Now + host.TimeoutMs;
+    private MonotonicMs _broadcastAt = host.Now + host.Waits.BroadcastInquiryMs;
     private MonotonicMs _stoodAt;
     private MonotonicMs _giveUpAt;
     private Stamp _asked;
@@ -52,7 +47,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
 
     public bool IsForced => host.Now < ForcedUntil;
 
-    public bool IsUrgent => Election is not null || host.Now - _began < host.TimeoutMs;
+    public bool IsUrgent => Election is not null || host.Now - _began < host.Waits.UrgentSuccessionMs;
 
     /// <summary>The newest record that this node has seen. Its own promise may keep it from storing that one.</summary>
     public ShardRecord Record => _newest is { } newest && newest.Stamp > state.Record!.Stamp ? newest : state.Record!;
@@ -70,8 +65,11 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
 
     // Its term would serve nothing, and its claim would drop the members that can help when they return. A claim that keeps the set
     // is of use: the term passes on the writes that the others lack, and then hands over.
-    private bool IsUseless => local.Health.IsBlocked && Record.Mode >= ShardMode.On && !IsForced && !Record.SparesOne
-        && Record.InSync.Any(member => member.Node != local.Myself && MayHaveData(member));
+    private bool IsUseless => local.Health.IsBlocked && !IsForced && ClaimDropsOthers && AnotherMayHaveData;
+
+    private bool ClaimDropsOthers => Record.Mode >= ShardMode.On && !Record.SparesOne;
+
+    private bool AnotherMayHaveData => Record.InSync.Any(member => member.Node != local.Myself && MayHaveData(member));
 
     // No election can be won without the record of that takeover, and a candidate would keep the others from saying so.
     private bool LacksTakeover => Latest.TakeoverTime > Record.Term.TakeoverTime;
@@ -80,13 +78,12 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
 
     /// <summary>
     /// This node has handed over to another. Its inquiry would tell all members that the term has ended, and one of them could overtake
-    /// the successor, so that gets a head start. It is longer in a planned handover, where the choice of the successor matters.
+    /// the successor, so that gets a head start.
     /// </summary>
     public void HoldBack(bool isUnfit)
     {
-        int durationMs = isUnfit ? host.TimeoutMs : host.TimeoutMs / 2;
-        int headStartMs = Math.Min(durationMs, isUnfit ? SiblingsMs : PlannedHeadStartMs);
-        (HoldsBackUntil, _askAt, _asked) = (host.Now + durationMs, host.Now + headStartMs, Record.Stamp);
+        HoldsBackUntil = host.Now + host.Waits.HoldBackMs(isUnfit);
+        (_askAt, _asked) = (host.Now + host.Waits.HeadStartMs(isUnfit), Record.Stamp);
     }
 
     public void Answered(NodeId sender, ShardMessage answer)
@@ -98,25 +95,27 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
             Election?.Answered(sender, new Register(answer.Term, answer.Record), answer.DataOf(sender));
     }
 
-    /// <summary>Asks what is due. True if the node is to start an election now.</summary>
-    public bool Step()
+    /// <summary>The step of a candidate: asks for the promises that are missing. False if it cannot win, and is to give up.</summary>
+    public bool Campaign()
     {
-        if (Election is { } election)
+        Election election = Election!;
+        if (host.Now - _stoodAt >= host.Waits.ThirdPromiseMs && !IsOvertaken(election)) election.AcceptDoubt();
+        if (IsHopeless(election))
         {
-            // A third member has reported no more data than this one, but may be unable to store its promise.
-            if (host.Now - _stoodAt >= host.TimeoutMs / 4 && !IsOvertaken(election)) election.AcceptDoubt();
-            if (!IsHopeless(election))
-            {
-                if (state.Voter.MayAnnounce(election.Term))
-                    Ask(new ShardMessage(MessageKind.Candidacy, state.Shard) { Term = election.Term, Traits = Traits });
-                return false;
-            }
-
-            _failures = Math.Min(_failures + 1, 4);
-            GiveUp();
+            _failures = Math.Min(_failures + 1, MostCountedFailures);
+            return false;
         }
 
-        Inquire();
+        if (state.Voter.MayAnnounce(election.Term))
+            Ask(new ShardMessage(MessageKind.Candidacy, state.Shard) { Term = election.Term, Traits = Traits });
+        return true;
+    }
+
+    /// <summary>The step of an inquiring member: asks whether the voters would promise. True if it is to stand now.</summary>
+    public bool Inquire()
+    {
+        Invariant.That(Election is null);
+        SendInquiry();
         if (!IsEligible() || !HasSecond || !Record.HasMajority(voter => Recent(voter)?.Has(MessageTraits.Willing) == true))
         {
             _possibleSince = null;
@@ -126,7 +125,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         _possibleSince ??= host.Now;
         long waitedMs = host.Now - _possibleSince.Value;
         // While the shard is starting, members outside the set may have more data, and are known only by their reports.
-        if (Record.Mode == ShardMode.Starting && waitedMs < SiblingsMs) return false;
+        if (Record.Mode == ShardMode.Starting && waitedMs < Waits.SiblingsMs) return false;
         IEnumerable<Member> siblings = Record.Mode != ShardMode.Starting ? Record.InSync
             : _reports.Keys.Where(node => Recent(node) is not null).Select(node => new Member(node, LifeOf(node)));
         return !siblings.Any(sibling => sibling.Node != local.Myself && DefersTo(sibling, waitedMs));
@@ -138,8 +137,9 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         Invariant.That(Election is null && data.IsLoaded);
         Election = new Election(state.Voter.NextTerm(local.Myself, Latest), OwnData);
         if (SupportOf(local.Myself) == Support.Doubtful) Election.AcceptDoubt();
+        Invariant.That(state.Voter.Memory.Promised == Election.Term);
         _stoodAt = host.Now;
-        (state.Leader, _askAt, _giveUpAt) = (local.Myself, default, host.Now + ((long)host.TimeoutMs << _failures));
+        (state.Leader, _askAt, _giveUpAt) = (local.Myself, default, host.Now + host.Waits.CandidacyMs(_failures));
         host.Notice($"Standing for term {Election.Term.Number} of the durable shard, at offset {data.Position.Offset}.");
     }
 
@@ -175,13 +175,13 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
                 $"that one may lack the last acknowledged writes. {Remedy}", Recent(last.Node) is null ? [last.Node] : []);
         }
 
-        if (LacksTakeover && host.Now - _began >= host.TimeoutMs)
+        if (LacksTakeover && host.Now - _began >= host.Waits.TakeoverRecordMs)
         {
             return ($"This shard has had a takeover, but no node that answers has its record. Start the absent ones. {Remedy}",
                 [.. Record.Nodes.Where(node => Recent(node) is null)]);
         }
 
-        if (Election is not null || host.Now - _inquiringSince < host.TimeoutMs / 2) return null;
+        if (Election is not null || host.Now - _inquiringSince < host.Waits.StopVerdictMs) return null;
         // A node that would not promise hears a primary or a candidate: only this node is cut off.
         if (_reports.Keys.Any(node => Recent(node)?.Has(MessageTraits.Willing) == false)) return null;
         NodeId[] absent = [.. possible.Where(member => Recent(member.Node) is null).Select(static member => member.Node)];
@@ -221,7 +221,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
 
     private bool IsHopeless(Election election) =>
         _latest > election.Term || state.Voter.Memory.Promised != election.Term || host.Now >= _giveUpAt || local.IsStopping
-        || (election.HasMajority && !election.IsNamed) || (host.Now - _stoodAt >= SiblingsMs && IsOvertaken(election));
+        || (election.HasMajority && !election.IsNamed) || (host.Now - _stoodAt >= Waits.SiblingsMs && IsOvertaken(election));
 
     // A member has received more since its report, so that it is the one to stand.
     private bool IsOvertaken(Election election) => Record.SparesOne
@@ -255,15 +255,15 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         if (Recent(sibling.Node) is not { } report)
         {
             bool isLost = (sibling.Node == Record.Primary && !IsForced) || routing.Find(sibling.Node) is not { IsGone: false };
-            return !isLost && waitedMs < (local.Health.CannotStore ? Math.Max(SiblingsMs, host.TimeoutMs / 2) : SiblingsMs);
+            return !isLost && waitedMs < (local.Health.CannotStore ? host.Waits.SickCandidateMs : Waits.SiblingsMs);
         }
 
         if (report.Life != sibling.Life || !report.Has(MessageTraits.Eligible | MessageTraits.LastResort)) return false;
         if (SupportOf(sibling.Node) < support) return false;
         // While the shard is starting, only the furthest member is sure to have all data.
         if (FitnessOf(report) != OwnFitness && Record.Mode >= ShardMode.On)
-            return FitnessOf(report) < OwnFitness && waitedMs < (long)HealthierTimeouts * host.TimeoutMs;
-        if (IsForced || waitedMs >= host.TimeoutMs) return false;
+            return FitnessOf(report) < OwnFitness && waitedMs < host.Waits.HealthierSiblingMs;
+        if (IsForced || waitedMs >= host.Waits.PreferredSiblingMs) return false;
         int preference = routing.Find(sibling.Node)?.Priority - routing.Find(local.Myself)?.Priority ?? 0;
         if (preference != 0 && Record.Mode >= ShardMode.On) return preference < 0;
         if (report.Position != data.Position) return report.Position > data.Position;
@@ -277,26 +277,26 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         if (!MayHaveData(sibling)) return false;
         ShardMessage? report = Recent(sibling.Node);
         if (report is { Life.IsNone: true } && !report.Has(MessageTraits.CannotStore)) return true;
-        return waitedMs < (long)CutEndTimeouts * host.TimeoutMs && (report is null || report.Position > data.Position);
+        return waitedMs < host.Waits.CutEndMs && (report is null || report.Position > data.Position);
     }
 
     private static Fitness FitnessOf(ShardMessage report) =>
         report.Has(MessageTraits.Eligible) ? Fitness.Healthy : report.IsAble ? Fitness.Recovering : Fitness.CannotStore;
 
-    private void Inquire()
+    private void SendInquiry()
     {
         var inquiry = new ShardMessage(MessageKind.Inquiry, state.Shard) { Stamp = Record.Stamp, Traits = Traits };
         Ask(inquiry);
         // All voters that this node knows may have been replaced while it was away.
         if (host.Now < _broadcastAt) return;
-        _broadcastAt = host.Now + host.TimeoutMs;
+        _broadcastAt = host.Now + host.Waits.BroadcastInquiryMs;
         local.Broadcast(inquiry);
     }
 
     private void Ask(ShardMessage request)
     {
         if (host.Now < _askAt && _asked == Record.Stamp) return;
-        (_askAt, _asked) = (host.Now + (IsUrgent ? EagerMs : PatientMs), Record.Stamp);
+        (_askAt, _asked) = (host.Now + (IsUrgent ? Waits.EagerRequestMs : Waits.PatientRequestMs), Record.Stamp);
         local.SendToShard(Record, request);
         if (!Record.Voters.Contains(local.Myself) && Record.LifeOf(local.Myself).IsNone) local.Send(local.Myself, request);
     }
@@ -304,7 +304,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     private Life LifeOf(NodeId node) => Recent(node)?.Life ?? default;
 
     private ShardMessage? Recent(NodeId node) =>
-        _reports.TryGetValue(node, out (ShardMessage Report, MonotonicMs At) known) && host.Now - known.At <= 3 * PatientMs
+        _reports.TryGetValue(node, out (ShardMessage Report, MonotonicMs At) known) && host.Now - known.At <= Waits.ReportMs
             ? known.Report : null;
 
     private enum Fitness

@@ -13,9 +13,6 @@ namespace Hexad.Durability;
 /// </summary>
 internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, LocalNode local, IShardHost host, IShardRouting routing)
 {
-    private const int LostMs = 30_000;
-    private const int IntervalMs = 1000;
-
     private MonotonicMs _lookAt;
     private Stamp _looked;
 
@@ -53,8 +50,8 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, LocalNode loc
         ImmutableArray<NodeId> wanted = KeepsSingleVoter(record) ? record.Voters
             : Choose(record.Shard, local.Myself, routing.Peers(), record.Voters, IsLost);
         beats.Guests = [.. wanted.Except(record.Voters)];
-        (_lookAt, _looked) = (host.Now + IntervalMs, record.Stamp);
-        NodeId added = beats.Guests.FirstOrDefault(guest => beats.Recent(guest, host.TimeoutMs / 2)?.Stamp == record.Stamp);
+        (_lookAt, _looked) = (host.Now + Waits.ChooseVotersMs, record.Stamp);
+        NodeId added = beats.Guests.FirstOrDefault(guest => beats.Recent(guest, host.Waits.RecentAnswerMs)?.Stamp == record.Stamp);
         NodeId removed = record.Voters.Length <= wanted.Length ? default
             : record.Voters.Except(wanted).MinBy(voter => beats.Find(voter)?.HeardAt ?? default);
         if (!removed.IsNone && Propose(record.Voters.Remove(removed))) host.Notice($"{local.Name(removed)} is no voter any more.");
@@ -65,20 +62,20 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, LocalNode loc
     private bool KeepsSingleVoter(ShardRecord record)
     {
         if (!host.AllowsSingleVoter || record.Voters.Length > 1) return false;
-        int inSync = record.InSync.Count(it => it.Node == local.Myself || beats.Recent(it.Node, host.TimeoutMs / 2) is not null);
+        int inSync = record.InSync.Count(it => it.Node == local.Myself || beats.Recent(it.Node, host.Waits.RecentAnswerMs) is not null);
         return routing.Peers().Count(peer => !IsLost(peer)) < 3 || inSync < Math.Min(3, host.WantedCopies ?? 3);
     }
 
     // A proposal cannot be taken back, and no other change is possible until it is decided.
     private bool Propose(ImmutableArray<NodeId> voters) =>
-        beats.HasMajority(tenure.Proposed with { Voters = voters }, host.TimeoutMs / 2) && tenure.TrySetVoters(voters);
+        beats.HasMajority(tenure.Proposed with { Voters = voters }, host.Waits.RecentAnswerMs) && tenure.TrySetVoters(voters);
 
     private bool IsLost(Peer peer)
     {
         if (peer.Id == local.Myself) return false;
         Contact? contact = beats.Find(peer.Id);
         long silentMs = contact?.SilentMs ?? 0;
-        return tenure.Proposed.Voters.Contains(peer.Id) ? silentMs > LostMs
-            : peer.IsGone || !peer.IsReachable || (silentMs > host.TimeoutMs && host.Now - contact!.SentAt < LostMs);
+        return tenure.Proposed.Voters.Contains(peer.Id) ? silentMs > Waits.LostVoterMs
+            : peer.IsGone || !peer.IsReachable || (silentMs > host.Waits.KnownAnswerMs && host.Now - contact!.SentAt < Waits.LostVoterMs);
     }
 }

@@ -10,8 +10,6 @@ namespace Hexad.Durability;
 /// </summary>
 internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host, IShardRouting routing)
 {
-    private const int InquiryMs = 5000;
-
     /// <summary>Whether this node works on a term of its shard, as a candidate or as the primary.</summary>
     public bool HasTerm { get; set; }
 
@@ -58,7 +56,7 @@ internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host,
             && IsWilling(state, sender, request))
         {
             state.Voter.Promise(request.Term);
-            (state.Leader, state.SilentAt, state.TermHeardAt) = (sender, host.Now + (host.TimeoutMs / 2), null);
+            (state.Leader, state.SilentAt, state.TermHeardAt) = (sender, host.Now + host.Waits.CandidateSilenceMs, null);
         }
 
         AnswerWhenSaved(state, sender, MessageKind.Promise);
@@ -76,8 +74,8 @@ internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host,
     {
         foreach (ShardState state in file.Shards)
         {
-            if (state.TermHeardAt is not { } heardAt || host.Now - heardAt >= durationMs + host.TimeoutMs) continue;
-            long missingMs = host.Now + (host.TimeoutMs / 2) - state.SilentAt;
+            if (state.TermHeardAt is not { } heardAt || host.Now - heardAt >= durationMs + host.Waits.PrimarySilenceMs) continue;
+            long missingMs = host.Now + host.Waits.AfterBusyMs - state.SilentAt;
             state.SilentAt += Math.Clamp(missingMs, 0, durationMs);
         }
     }
@@ -103,7 +101,7 @@ internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host,
         foreach (ShardState state in file.Shards)
         {
             if (state.Shard == file.Membership || host.Now < state.SilentAt || host.Now < state.InquireAt || !IsAlive(state)) continue;
-            state.InquireAt = host.Now + InquiryMs;
+            state.InquireAt = host.Now + Waits.WitnessInquiryMs;
             local.SendToShard(state.Record!, new ShardMessage(MessageKind.Inquiry, state.Shard) { Stamp = state.Record!.Stamp });
         }
     }
@@ -126,7 +124,7 @@ internal sealed class Witness(RecordFile file, LocalNode local, IShardHost host,
             || (record is not { Mode: ShardMode.Off, Slots.IsEmpty: true } && record.InSync.Any(m => routing.Find(m.Node) is not null)));
 
     private void Hear(ShardState state, NodeId primary) =>
-        (state.Leader, state.SilentAt, state.TermHeardAt) = (primary, host.Now + host.TimeoutMs, host.Now);
+        (state.Leader, state.SilentAt, state.TermHeardAt) = (primary, host.Now + host.Waits.PrimarySilenceMs, host.Now);
 
     private bool IsWilling(ShardState state, NodeId candidate, ShardMessage request) =>
         request.Has(MessageTraits.Forced) || state.Leader == candidate || IsLeaderLost(state);
