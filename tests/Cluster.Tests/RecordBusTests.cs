@@ -1,4 +1,5 @@
 using System;
+using Hexad.Durability;
 using Hexad.Wire.Bus;
 using Xunit;
 
@@ -35,6 +36,23 @@ public sealed class RecordBusTests
         Assert.True(One.Routing.HoldsRecords);
         One.Routing.HoldsRecords = false;
         Assert.Equal(before[..40], One.Machine.DescribeConfig()[..40]);
+    }
+
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(false, false, false)]
+    [InlineData(true, true, false)]
+    public void A_stranger_that_pings_is_met_if_the_record_names_it(bool isNamed, bool isForgotten, bool isMet)
+    {
+        var network = new TestNetwork();
+        TestNode member = network.Add(), stranger = network.Add();
+        Assert.Null(member.Do(op => op.Meet(TestNode.Address, stranger.Port)));
+        network.Run(500);
+        Assert.Null(member.Do(op => isForgotten ? op.Forget($"{stranger.Id}") : op.Reset(hard: false)));
+        member.Shards.Record = new ShardRecord(default, default, ShardMode.On, [], [isNamed ? stranger.Id : member.Id],
+            member.Routing.OwnSlots(), []);
+        network.Run(10_000);
+        Assert.Equal(isMet, member.Routing.Find(stranger.Id) is not null);
     }
 
     [Fact]

@@ -11,6 +11,7 @@ internal sealed class ScriptedShards : IShardDecisions
 {
     public ShardId Shard { get; set; }
     public ShardRecord? Leading { get; set; }
+    public ShardRecord? Record { get; set; }
     public bool IsCurrent { get; set; }
     public bool IsReady => true;
 

@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Cluster;
 using Hexad.Clustering;
-using Hexad.Core;
 using Hexad.Serving;
 
 namespace Hexad.Web;
@@ -48,15 +47,10 @@ internal sealed class CopyProbe(NodeState node, ClusterModule cluster, Readiness
         ClusterNode[] own = [.. Neighbors];
         if (own.Any(static neighbor => !neighbor.IsMyself && !(neighbor.IsInService && neighbor.IsInTouch))) return "synchronizing";
         if (cluster.Shards?.Record is { InSync.Length: >= FewestVoters, Voters.Length: < FewestVoters }) return "waiting for its vote";
-        if (cluster.Shards?.Record?.InSync.Any(member => MayBeStranger(member.Node)) == true) return "synchronizing";
         bool hasSpare = own.Any(static neighbor => neighbor is { IsPrimary: true, ServesSlots: false });
         return hasSpare && cluster.Machine.Nodes.All.Any(primary => primary.ServesSlots && LacksCopy(primary)
             && !own.Any(neighbor => neighbor.Root == primary)) ? "a shard lacks a copy" : null;
     }
-
-    // Replicas learn of each other from the gossip of their primary. If that dies before, they can never elect its successor.
-    private bool MayBeStranger(NodeId member) =>
-        cluster.Machine.Nodes.Find(member) is null or { IsMyself: false, InboundLink: null, IsSuspected: false, IsFailed: false };
 
     private bool LacksCopy(ClusterNode primary)
     {

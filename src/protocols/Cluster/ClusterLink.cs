@@ -47,6 +47,9 @@ public sealed class ClusterLink
     /// <summary>Whether a PING, PONG or MEET has been sent on it. Before that, the other end accepts only short packets.</summary>
     internal bool HasIntroduced { get; set; }
 
+    /// <summary>The nodes that <see cref="Introductions"/> has named on it; null for none.</summary>
+    internal HashSet<NodeId>? Introduced { get; set; }
+
     /// <summary>The description in the last full packet that has come on it; null if the other end has no short packets.</summary>
     internal SelfDescription? HeardDescription { get; set; }
 

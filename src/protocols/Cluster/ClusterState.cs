@@ -38,6 +38,7 @@ internal sealed class ClusterState
         SingleShard = new SingleShardRules(this);
         KeyGroups = new GroupMembership(this);
         Rejoin = new Rejoin(this);
+        Introductions = new Introductions(this);
         DurableSlots = new DurableSlots(this);
         Refusals = new DurableRefusals(this);
         Voters = new Electorate(this);
@@ -87,6 +88,7 @@ internal sealed class ClusterState
     public SingleShardRules SingleShard { get; }
     public GroupMembership KeyGroups { get; }
     public Rejoin Rejoin { get; }
+    public Introductions Introductions { get; }
     public DurableSlots DurableSlots { get; }
     public DurableRefusals Refusals { get; }
     public DurableRole Role { get; set; } = null!;

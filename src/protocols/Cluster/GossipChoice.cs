@@ -83,10 +83,10 @@ internal sealed class GossipChoice(ClusterState state)
         return _entries;
     }
 
-    public List<GossipEntry> Only(ClusterNode node)
+    public List<GossipEntry> Only(params IEnumerable<ClusterNode> nodes)
     {
         Begin();
-        Add(node);
+        foreach (ClusterNode node in nodes) Add(node);
         return _entries;
     }
 

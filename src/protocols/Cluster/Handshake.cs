@@ -8,7 +8,7 @@ namespace Hexad.Cluster;
 /// <summary>
 /// How two nodes get to know each other. Whoever is told to meet an address makes up an id, connects and sends MEET;
 /// whoever gets MEET from a stranger does the same with PING. The answer carries the true id, and the strangers are
-/// nodes of one cluster from then on. Nobody else's PING introduces anyone.
+/// nodes of one cluster from then on. A PING introduces only a node that a durable shard expects (<see cref="Introductions"/>).
 /// </summary>
 internal sealed class Handshake(ClusterState state, FailureDetector failures, GossipReader gossip)
 {
@@ -25,7 +25,7 @@ internal sealed class Handshake(ClusterState state, FailureDetector failures, Go
         return true;
     }
 
-    /// <summary>MEET from a stranger.</summary>
+    /// <summary>MEET from a stranger, or PING from one that is expected.</summary>
     public void Met(ClusterLink link, in BusPacket packet)
     {
         string address = packet.Address.Length > 0 ? packet.Address : link.PeerAddress;

@@ -158,7 +158,7 @@ internal sealed class Inbox(
     {
         bool meet = packet.Type == PacketType.Meet;
         handshake.LearnOwnAddress(link, meet);
-        if (sender is null && meet) handshake.Met(link, packet);
+        if (sender is null && (meet || state.Introductions.Expects(packet.Sender))) handshake.Met(link, packet);
         else if (sender is null) state.Rejoin.Pinged(link, packet, handshake);
         state.Packets.SendGossip(link, PacketType.Pong);
         HandleGossip(link, sender, packet);

@@ -41,6 +41,10 @@ internal sealed class PacketBuilder(ClusterState state)
         else SendGossip(link, PacketType.Pong);
     }
 
+    /// <summary>Sends an unasked PONG with gossip about these nodes.</summary>
+    public void SendIntroduction(ClusterLink link, List<ClusterNode> nodes) =>
+        Send(link, PacketType.Pong, HexadFlags.None, state.Gossip.Only(nodes));
+
     /// <summary>Updates <see cref="NewsVersion"/> by what the next packet on a link would say.</summary>
     public void LookForNews(ClusterLink link)
     {

@@ -56,7 +56,7 @@ public sealed class ContainerTests
         Assert.Equal("2", pods.Type(1, "cli -e incr key"));
     });
 
-    // With the second seed, a new replica is in sync before the other has heard of it.
+    // With the second seed, a new replica is in sync before regular gossip has named it to the other.
     [Theory]
     [InlineData(1UL)]
     [InlineData(10378021UL)]

@@ -67,6 +67,13 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
     }
 
     /// <inheritdoc/>
+    public void Introduce(NodeId node, IEnumerable<NodeId> others)
+    {
+        List<ClusterNode> news = _state.Introductions.NewsFor(node, others);
+        if (news.Count > 0) Step(() => _state.Introductions.Send(node, news));
+    }
+
+    /// <inheritdoc/>
     public SlotRanges OwnSlots() => _state.DurableSlots.WithNextGeneration(_state.Myself.Slots, takesOver: false);
 
     /// <inheritdoc/>

@@ -44,6 +44,9 @@ public interface IShardRouting
     /// <summary>Sends a message of up to 1 MB to another node that knows records. It may be lost.</summary>
     void Send(NodeId node, ReadOnlySpan<byte> message);
 
+    /// <summary>Lets a node learn the addresses of others, ahead of the next message to it. A repeated call sends nothing new.</summary>
+    void Introduce(NodeId node, IEnumerable<NodeId> others);
+
     /// <summary>The slots of this node for a first record, each with a generation above all that are known for it.</summary>
     SlotRanges OwnSlots();
 

@@ -125,6 +125,8 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
         if (Find(node) is not { } contact) _contacts.Add(node, contact = new Contact(host.Now));
         if (contact.HeardAt >= contact.SentAt) contact.AskedAt = host.Now;
         contact.SentAt = host.Now;
+        // A record has no addresses, and its nodes need each other just when this one is gone.
+        routing.Introduce(node, tenure.Proposed.Nodes);
         local.Send(node, new ShardMessage(MessageKind.Heartbeat, tenure.Proposed.Shard)
         {
             Traits = (_sent.IsServing ? MessageTraits.Serving : 0) | (_sent.AsksForTest ? MessageTraits.AsksForTest : 0)
