@@ -12,7 +12,7 @@ public sealed class RoomTests
     private static readonly string[] OwnEntries =
     [
         ClusterGoal.Entry, ManagerStatus.Entry, Roster.Entry, Operation.EntryPrefix + "1", OperationNote.Entry, KeyLoss.Entry,
-        ClusterOperations.ImportEntry, Resize.MemoryEntry, "region-roles",
+        ClusterOperations.ImportEntry, Resize.MemoryEntry, "region-roles", "region:other",
     ];
 
     private readonly Region _region = new(new NodeNet(), 7001, shards: 1, change: Scenes.Configure);

@@ -22,7 +22,7 @@ internal static class DocumentShares
 
     private static readonly string[] OwnPrefixes =
     [
-        Holders.Entry, SettingEntries.Revision, Tool + "manager", Tool + "operation", Tool + "region-",
+        Holders.Entry, SettingEntries.Revision, Tool + "manager", Tool + "operation", Tool + "region",
         Tool + Control.Resize.MemoryEntry, Tool + "unprinted-password",
     ];
 
