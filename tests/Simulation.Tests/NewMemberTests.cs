@@ -24,6 +24,19 @@ public sealed class NewMemberTests
         scene.AwaitValue("old", 10 * Second, 1, 2);
     }
 
+    // Its PINGs would bring it back if the record went on naming it.
+    [Fact]
+    public void A_replica_that_is_forgotten_while_it_runs_stays_out()
+    {
+        using var scene = new DurableScene(new ClusterPlan { Primaries = 1 }.WithMajority());
+        string forgotten = scene.Id(2);
+        Assert.Equal("OK", scene.Ask(0, "CLUSTER", "FORGET", forgotten));
+        scene.World.RunFor(70 * Second);
+        Assert.All([0, 1], seat => Assert.DoesNotContain(forgotten, scene.Ask(seat, "CLUSTER", "NODES")));
+        Assert.Equal(2, scene[0].Shards!.Leading!.InSync.Length);
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "new"));
+    }
+
     private static void TakeOut(DurableScene scene, int seat)
     {
         string former = scene.Id(seat);

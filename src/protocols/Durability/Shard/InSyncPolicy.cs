@@ -131,6 +131,8 @@ internal sealed class InSyncPolicy(
 
     private string? WhyItCannotConfirm(Member member, Replica replica)
     {
+        // It may still confirm, but it cannot be elected, and the members would meet it again for as long as the record names it.
+        if (routing.Find(member.Node) is null) return "this node has forgotten it, or has never met it";
         if (replica.LifeToRemove == member.Life) return "it needs a snapshot";
         if (replica.AbsentLife == member.Life && !HasConfirmed(member.Node)) return "it was away or unfit during the election";
         if (tenure.Commit.OffsetOf(member) == CommitRule.None && HasConfirmed(member.Node)) return "it has lost data";
