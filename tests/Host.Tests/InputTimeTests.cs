@@ -21,7 +21,7 @@ public sealed class InputTimeTests
 
     [Theory]
     [MemberData(nameof(Grounds))]
-    public void An_input_has_the_time_at_which_the_slow_one_before_it_has_ended(string ground)
+    public void Bytes_behind_a_slow_input_get_a_later_time_and_a_batch_of_their_own(string ground)
     {
         using ScriptedNode node = Start(ground);
         using Socket first = Connect(node), second = Connect(node);
@@ -29,9 +29,15 @@ public sealed class InputTimeTests
         {
             self.Note($"{self.ReceivedAt.Monotonic.Value}");
             _clock.Advance(SlowMs);
+            self.OnEndBatch = static ended =>
+            {
+                ended.OnEndBatch = null;
+                ended.Note("end of batch");
+            };
         };
         node.InOneWake(() => Assert.Equal(2, first.Send([1]) + second.Send([2])));
-        Assert.Equal(long.Parse(node.Next()) + SlowMs, long.Parse(node.Next()));
+        long firstMs = long.Parse(node.Next());
+        Assert.Equal(["end of batch", $"{firstMs + SlowMs}"], [node.Next(), node.Next()]);
     }
 
     [Theory]
@@ -54,22 +60,12 @@ public sealed class InputTimeTests
             if (link.SendsFirst) return;
             self.Note($"got {bytes[0]}");
             _clock.Advance(SlowMs);
+            self.Wake = self.ReceivedAt.Monotonic + 1;
             if (bytes[0] < 3) client.Send([(byte)(bytes[0] + 1)]);
         };
-        node.Do(self =>
-        {
-            self.Wake = default;
-            self.OnTick += FirstTick;
-        });
-        string[] expected = ["tick with 0 unheard", "got 1", "tick with 0 unheard", "got 2", "got 3"];
+        client.Send([1]);
+        string[] expected = ["got 1", "tick with 0 unheard", "got 2", "tick with 0 unheard", "got 3", "tick with 0 unheard"];
         Assert.Equal(expected, Array.ConvertAll(expected, _ => node.Next()));
-
-        void FirstTick(ScriptedNode self)
-        {
-            self.OnTick -= FirstTick;
-            self.Wake = default;
-            client.Send([1]);
-        }
     }
 
     private ScriptedNode Start(string ground) => new ScriptedNode(ground, _clock, maxClients: 0, ScriptedNode.Tcp("127.0.0.1", _port))

@@ -1,6 +1,6 @@
 // A thread that speaks for a node while one iteration takes long, so that other nodes can tell slow from dead (decision 223).
 //
-//   loop    ── sockets ──┤ in the node: a slow command ├── INode.WasBusy ── the next input
+//   loop    ── sockets ──┤ in the node: a slow command ├── sockets ──▶ next iteration: INode.WasBusy
 //   watch        look        look      sign      sign
 //
 // The sockets and their TLS state belong to the thread that holds the lock. That is the loop, except while NodeInputs has passed an input
@@ -29,7 +29,7 @@ internal sealed class BusyWatch : IDisposable
     private volatile BusyPlan _plan;
     private volatile bool _isEnding;
     private MonotonicMs _plannedAt;
-    private long _iterationBeganMs, _reportedUntilMs;
+    private long _iterationBeganMs;
     private bool _isBusy;
 
     // The iteration that the last look has found. Only for the thread of the watch.
@@ -38,7 +38,7 @@ internal sealed class BusyWatch : IDisposable
     internal BusyWatch(INode node, SocketLayer sockets, Lock socketLock, TimeProvider clock, BackgroundThreads threads)
     {
         (_node, _sockets, SocketLock, _clock, _plan) = (node, sockets, socketLock, clock, node.BusyPlan!);
-        _iterationBeganMs = _reportedUntilMs = NowMs;
+        _iterationBeganMs = NowMs;
         _hasLoopWorked = threads.WatchCaller();
         Probes = new BusyProbes(sockets);
         _thread = threads.Start(new ThreadPlan("hexad-busy", Look) { PeriodMs = () => _plan.IntervalMs });
@@ -63,23 +63,19 @@ internal sealed class BusyWatch : IDisposable
         if (link.Kind is LinkKind.BusInbound or LinkKind.BusOutbound) _busLinks.Add((LinkState)link.HostState!);
     }
 
-    /// <summary>For how long the node has been busy without being told so; null if it has not.</summary>
-    internal long? TakeBusyMs(StepTime now)
+    /// <summary>
+    /// The loop has read its clocks, and delivers inputs next. A long script does that every few milliseconds. Returns the duration of the
+    /// last iteration if the node was busy in it.
+    /// </summary>
+    internal long? BeginIteration(StepTime now)
     {
-        if (!_isBusy) return null;
-        long durationMs = now.Monotonic.Value - _reportedUntilMs;
-        (_isBusy, _reportedUntilMs) = (false, now.Monotonic.Value);
-        return durationMs;
-    }
-
-    /// <summary>The loop has read its clocks, and delivers inputs next. A long script does that every few milliseconds.</summary>
-    internal void BeginIteration(StepTime now, LinkListeners listeners)
-    {
-        Volatile.Write(ref _iterationBeganMs, _reportedUntilMs = now.Monotonic.Value);
-        Probes.HandOver(listeners);
-        if (now.Monotonic - _plannedAt < _plan.IntervalMs) return;
+        long? busyMs = _isBusy ? now.Monotonic.Value - _iterationBeganMs : null;
+        _isBusy = false;
+        Volatile.Write(ref _iterationBeganMs, now.Monotonic.Value);
+        if (now.Monotonic - _plannedAt < _plan.IntervalMs) return busyMs;
         (_plan, _plannedAt) = (_node.BusyPlan!, now.Monotonic);
         _busLinks.RemoveAll(static link => link.Phase == LinkPhase.Dead);
+        return busyMs;
     }
 
     private AfterStep Look()

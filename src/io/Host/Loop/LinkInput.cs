@@ -1,7 +1,7 @@
 // The way of a connection's input to the node.
 //
 //   socket ─▶ leased buffer ─▶ (decrypted into a second one) ─┬─▶ the node
-//   I/O thread ─▶ its block ──────────────────────────────────┴─▶ held, while the node does not read ─▶ leased buffer ─▶ the node
+//   I/O thread ─▶ its block ──────────────────────────────────┴─▶ held, while the node cannot take it ─▶ leased buffer ─▶ the node
 //
 // What one read returns is delivered whole, or held whole. A script that these bytes start may therefore let the next read in: nothing
 // of the earlier one is left behind, in a buffer or in OpenSSL. The end of the input waits behind the held bytes.
@@ -58,7 +58,7 @@ internal sealed class LinkInput(Links links, SocketLayer sockets, NodeInputs nod
     {
         if (state.Phase != LinkPhase.Open || bytes.IsEmpty) return;
         bool isNext = state is { Reading: true, HasHeldBytes: false };
-        if (isNext && !MustWait(state))
+        if (isNext && MayDeliver(state))
         {
             node.Received(state.Link!, bytes);
             return;
@@ -92,7 +92,7 @@ internal sealed class LinkInput(Links links, SocketLayer sockets, NodeInputs nod
             return;
         }
 
-        if (MustWait(state))
+        if (!MayDeliver(state))
         {
             Resume(state);
             return;
@@ -108,8 +108,8 @@ internal sealed class LinkInput(Links links, SocketLayer sockets, NodeInputs nod
         node.Received(state.Link, buffer.Bytes.AsSpan(0, length));
     }
 
-    private bool MustWait(LinkState state) =>
-        HoldsRequests && state.Link is { Kind: LinkKind.Client, SendsFirst: false, CarriesCalls: false };
+    private bool MayDeliver(LinkState state) =>
+        !(HoldsRequests && state.Link is { Kind: LinkKind.Client, SendsFirst: false, CarriesCalls: false }) && node.TryAdmitBytes();
 
     private void DeliverEnd(LinkState state)
     {

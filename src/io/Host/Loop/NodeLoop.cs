@@ -21,8 +21,8 @@ namespace Hexad.Host.Loop;
 /// <code>
 ///   wait ─▶ signals, reports, finished work ─▶ sockets ─▶ tick if due ─▶ end of batch ─▶ send
 /// </code>
-/// Each input has its own reading of the clocks. All output is sent at the end. The loop sleeps until there is input, finished work or a
-/// signal, or until <see cref="INode.NextWake"/>. A long script runs iterations too, through <see cref="Pump"/>.
+/// <see cref="NodeInputs"/> gives each input its time. All output is sent at the end. The loop sleeps until there is input, finished
+/// work or a signal, or until <see cref="INode.NextWake"/>. A long script runs iterations too, through <see cref="Pump"/>.
 /// <para>Only <see cref="RequestStop"/>, <see cref="RequestReload"/> and <see cref="Post"/> may be called from other threads.</para>
 /// </summary>
 public sealed class NodeLoop : IHost, IDisposable
@@ -31,9 +31,6 @@ public sealed class NodeLoop : IHost, IDisposable
     public const int StackBytes = 8 << 20;
 
     private const int LastOutputMs = 2_000;
-
-    // Inputs that take longer than this put the tick off by one iteration.
-    private const int SlowInputsMs = 100;
 
     private readonly SocketLayer _sockets;
     private readonly ILogSink _log;
@@ -52,9 +49,9 @@ public sealed class NodeLoop : IHost, IDisposable
     private INode? _node;
     private NodeInputs? _inputs;
     private LoopClock? _time;
-    private MonotonicMs _beganAt, _wakeAt;
+    private MonotonicMs _wakeAt;
     private NodePhase _phase;
-    private bool _mayHaveFinishedWork, _isPumping, _isTickPutOff;
+    private bool _mayHaveFinishedWork, _isPumping, _areRequestsOverdue;
     private long _pumps;
     private int? _exitCode;
     private long _exitAtMs;
@@ -114,9 +111,9 @@ public sealed class NodeLoop : IHost, IDisposable
         _links = new Links(_sockets, _inputs, _time, pool, _files.Absolute, this, _handshakes);
         _connector = new Connector(_links, Resolver, Post);
         if (ThreadCount > 1) StartThreads();
-        _time.Read();
+        StepTime now = _inputs.BeginIteration();
         _idleNs = _time.NowNs;
-        node.Start(_time.Now);
+        node.Start(now);
         EndIteration();
         while (!IsOver()) RunIteration();
         return _exitCode!.Value;
@@ -260,35 +257,37 @@ public sealed class NodeLoop : IHost, IDisposable
             host.Log(LogLevel.Notice, $"io-threads is {ThreadCount}: it should not exceed the {Environment.ProcessorCount} CPUs");
     }
 
+    // After a slow command, the heartbeats of that time are still in the sockets, and timers would take their senders for silent. So an
+    // iteration that has refused bytes does not tick. The next one delivers all but the requests of clients, which may be slow too, ticks,
+    // and then runs those. If it is late before it gets to them, the one after it lets them go first.
     private void RunIteration()
     {
-        int timeoutMs = _isPumping ? 0 : TimeoutMs();
-        long waitsSinceNs = timeoutMs > 0 ? Clock.GetTimestamp() : 0;
-        _links!.Wait(timeoutMs);
-        StepTime now = _inputs!.Begin();
-        _beganAt = now.Monotonic;
-        if (timeoutMs > 0) _idleNs += _time!.NowNs - waitsSinceNs;
-        _watch?.BeginIteration(now, _links.Listeners);
-        _links.Input.HoldsRequests = _isTickPutOff && !_isPumping;
+        bool followsSlowOne = Wait();
+        bool holdsRequests = _links!.Input.HoldsRequests = followsSlowOne && !_areRequestsOverdue && !_isPumping;
+        _watch?.Probes.HandOver(_links.Listeners);
         if (_sockets.WasWoken) DeliverPosted();
         if (_links.HasReports) _links.DeliverReports();
         if (_mayHaveFinishedWork) DeliverFinishedWork();
         _links.Serve();
-        _links.Expire(_beganAt.Value);
-        if (_isPumping || _isTickPutOff || _wakeAt <= _beganAt) Tick();
+        _links.Expire(_inputs!.BeganAt.Value);
+        if (_isPumping || (_wakeAt <= _inputs.BeganAt && (holdsRequests || !_inputs.IsLate))) _inputs.Tick();
+        _areRequestsOverdue = holdsRequests && _inputs.IsLate;
+        _links.Input.HoldsRequests = false;
+        if (holdsRequests) _links.DeliverReports();
         EndIteration();
     }
 
-    // After a slow command, the heartbeats that came meanwhile are still in the sockets, and timers would take their senders for silent.
-    // So the tick waits for the next iteration. That one holds the requests of clients until after the tick, since they may be slow too.
-    private void Tick()
+    // Begins an iteration. Returns whether the last one has been slow.
+    private bool Wait()
     {
-        _isTickPutOff = !_isPumping && !_isTickPutOff && ReadClock(default) - _beganAt > SlowInputsMs;
-        if (_isTickPutOff) return;
-        _inputs!.Tick();
-        if (!_links!.Input.HoldsRequests) return;
-        _links.Input.HoldsRequests = false;
-        _links.DeliverReports();
+        int timeoutMs = _isPumping ? 0 : TimeoutMs();
+        long waitsSinceNs = timeoutMs > 0 ? Clock.GetTimestamp() : 0;
+        _links!.Wait(timeoutMs);
+        MonotonicMs lastBeganAt = _inputs!.BeganAt;
+        long sinceLastMs = _inputs.BeginIteration().Monotonic - lastBeganAt;
+        long waitedNs = timeoutMs > 0 ? _time!.NowNs - waitsSinceNs : 0;
+        _idleNs += waitedNs;
+        return sinceLastMs - (waitedNs / 1_000_000) > NodeInputs.LateMs;
     }
 
     private void EndBatch()

@@ -122,7 +122,10 @@ public interface IHost
     IReadOnlyList<IoThreadCounts> IoThreads => [];
 }
 
-/// <summary>The inputs of a node. Each has the time of its step.</summary>
+/// <summary>
+/// The inputs of a node. Each has the time of its step. That of bytes is later than their arrival. Within a batch, the monotonic clock
+/// advances by a tenth of a second at most, except through <see cref="IHost.Pump"/>.
+/// </summary>
 public interface INode
 {
     /// <summary>The first input: the node opens its listeners and files.</summary>
@@ -172,7 +175,7 @@ public interface INode
     {
     }
 
-    /// <summary>The first input after one that has kept the node busy. It has read and sent nothing for this long.</summary>
+    /// <summary>The first input after an iteration in which the node was busy. It has read and sent nothing for this long.</summary>
     void WasBusy(StepTime now, long durationMs)
     {
     }

@@ -9,8 +9,13 @@ namespace Hexad.Simulator.RealHost;
 /// <summary>Passes the inputs of the real host to a real node, and checks what <see cref="INode"/> promises about them.</summary>
 internal sealed class CheckedNode(HostWorld world, Kernel kernel, Node node, BusEcho bus) : INode
 {
+    private const long LongestBatchUs = 101_000;
+
     private readonly HashSet<Link> _open = [];
     private long _lastUs;
+
+    // Null before the first input of a batch. The clock may move on while a script lets inputs in.
+    private long? _batchBeganUs;
     private bool _hasBus;
 
     /// <summary>Whether clients may connect.</summary>
@@ -48,6 +53,7 @@ internal sealed class CheckedNode(HostWorld world, Kernel kernel, Node node, Bus
         if (link.HeldInput is not null) world.Count(HostEvent.HeldInput);
         if (link.IoThread > 0) world.Count(HostEvent.InputFromThread);
         world.Require(now.MonotonicUs >= kernel[link.Descriptor].ReadAtNs / 1000, static () => "an input is older than its bytes");
+        world.Require(!bus.HasSigned, static () => "the node gets bytes before it learns that it was busy");
         int before = HashOf(bytes);
         if (BusEcho.Owns(link)) bus.Received(link, bytes);
         else node.Received(Checked(now), link, bytes);
@@ -81,6 +87,7 @@ internal sealed class CheckedNode(HostWorld world, Kernel kernel, Node node, Bus
     {
         world.Require(!IsInScript, static () => "a batch ends in the middle of a script");
         node.EndBatch(now);
+        _batchBeganUs = null;
         if (_hasBus || node.Phase != NodePhase.Ready) return;
         _hasBus = true;
         node.State.Host.Listen(bus.Listener);
@@ -104,8 +111,10 @@ internal sealed class CheckedNode(HostWorld world, Kernel kernel, Node node, Bus
     private StepTime Checked(StepTime now)
     {
         world.Require(now.MonotonicUs >= _lastUs, static () => "an input is older than the one before it");
-        world.Require(now.WallUs - now.MonotonicUs == world.WallOffsetUs, static () => "an input does not follow the wall clock");
-        world.Require(!bus.HasSigned, static () => "the node gets an input before it learns that it was busy");
+        world.Require(world.WallUs - now.WallUs is >= 0 and < 1000, static () => "an input does not follow the wall clock");
+        if (IsInScript) _batchBeganUs = null;
+        else _batchBeganUs ??= now.MonotonicUs;
+        world.Require(!(now.MonotonicUs - _batchBeganUs > LongestBatchUs), static () => "the clock jumps within a batch");
         _lastUs = now.MonotonicUs;
         return now;
     }
