@@ -72,6 +72,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     private long _numbers;
     private long _readings;
     private bool _isPumping;
+    private long _sleptUntilUs;
 
     public int Port => port;
     public Node Node { get; private set; } = null!;
@@ -302,6 +303,10 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     }
 
     long IHost.Ticks() => net.NowMs * 1_000_000 + TickNs * _readings++;
+
+    long IHost.ReadWallUs(long lastUs) => Math.Max(lastUs, _sleptUntilUs);
+
+    void IHost.Sleep(int durationMs) => _sleptUntilUs = Time.WallUs + (durationMs * 1000L);
 
     int IHost.StepUnits() => InterruptsAtEachChance ? 16 : StepUnits;
 
