@@ -47,6 +47,20 @@ public sealed class CommitPointTests
     }
 
     [Fact]
+    public void A_worker_is_idle_only_from_the_time_at_which_its_job_has_left()
+    {
+        (_host.TickNs, _host.Node.State.Options.ClientTimeoutSeconds) = (0, 2);
+        _client.Send("BLPOP jobs 0\r\n"u8.ToArray());
+        _family.Net.Run(5_000);
+        _host.SyncMs = 3_000;
+        _host.Connect().Send("RPUSH jobs a\r\n"u8.ToArray());
+        _family.Net.Run(4_500);
+        Assert.Equal(("*2\r\n$4\r\njobs\r\n$1\r\na\r\n", false), (_client.Read(), _client.IsClosed));
+        _family.Net.Run(1_000);
+        Assert.True(_client.IsClosed);
+    }
+
+    [Fact]
     public void Writes_that_arrive_during_a_sync_share_the_next_one()
     {
         int syncs = _host.Syncs;

@@ -199,7 +199,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         {
             Link link = _clear[i];
             Invariant.That(link.Commit.IsClear && (link.Commit.IsListed || !link.Commit.IsHeld));
-            link.Commit.IsClear = false;
+            (link.Commit.IsClear, link.Commit.ReleasedAtUs) = (false, nowUs);
             link.Timer.Released(link, link.Commit.ClearTo, node, nowUs);
             Release(link, link.Commit.ClearTo);
         }

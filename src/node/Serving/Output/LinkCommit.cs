@@ -26,6 +26,9 @@ internal struct LinkCommit
     /// <summary>Whether the link is in the list of those with holds.</summary>
     public bool IsListed;
 
+    /// <summary>When output was last released, in monotonic microseconds.</summary>
+    public long ReleasedAtUs;
+
     /// <summary>Whether its output may have messages among the replies.</summary>
     public bool HasPushes;
 

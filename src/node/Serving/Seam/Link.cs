@@ -166,9 +166,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>What sends its output, if it has no socket. The host never sees such a link.</summary>
     public ILinkCarrier? Carrier { get; init; }
 
-    /// <summary>Whether the node keeps its input waiting. The silence of the peer then says nothing.</summary>
-    public bool IsKeptWaiting =>
-        HeldInput is { IsEmpty: false } || IsStoppedFor(ReadingStop.Script | ReadingStop.Owner | ReadingStop.UnsafeWrites);
+    /// <summary>Whether the node holds its input or output back. The silence of the peer then says nothing.</summary>
+    public bool IsKeptWaiting => HeldInput is { IsEmpty: false } || Output.Sendable < Output.Length
+        || IsStoppedFor(ReadingStop.Script | ReadingStop.Owner | ReadingStop.UnsafeWrites);
 
     /// <summary>Whether it carries the output of such links, which has passed the commit point. It is also read during a script.</summary>
     public bool CarriesCalls { get; set; }

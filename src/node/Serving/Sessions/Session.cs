@@ -135,7 +135,7 @@ public sealed class Session : ILinkOwner
     /// <summary>When it connected.</summary>
     public MonotonicMs CreatedAt { get; }
 
-    /// <summary>When it last sent something, ended a slow call, or took a part of a long reply.</summary>
+    /// <summary>When it last sent something, or took a part of a long reply.</summary>
     public MonotonicMs LastActive { get; set; }
 
     /// <summary>Where the replication stream stood after its last write (WAIT); negative before the first.</summary>
@@ -414,8 +414,7 @@ public sealed class Session : ILinkOwner
     internal void CheckShare(long nowNs)
     {
         if (!_consuming || !IsClient || Link is not { } link) return;
-        if (nowNs < _shareEndsNs && link.Output.Written < _shareEndsBytes) return;
-        (Flags, LastActive) = (Flags | SessionFlags.Yielded, _node.Now.Monotonic);
+        if (nowNs >= _shareEndsNs || link.Output.Written >= _shareEndsBytes) Flags |= SessionFlags.Yielded;
     }
 
     /// <summary>Gives the memory of the input buffer back, if nothing waits in it: the client is gone or has been quiet.</summary>

@@ -97,7 +97,9 @@ internal sealed class SessionSweep(NodeState node, ServingModule serving)
         long idleMs = node.Options.ClientTimeoutSeconds * 1000L;
         bool isPatient = (session.Flags & Patient) != 0 || session.IsForwarded || session.Port is { IsAnswering: true }
             || session.Link!.IsKeptWaiting;
-        return idleMs == 0 || isPatient ? new MonotonicMs(long.MaxValue) : session.LastActive + (idleMs + 1);
+        if (idleMs == 0 || isPatient) return new MonotonicMs(long.MaxValue);
+        // A client that has waited long for a reply cannot send its next request before that.
+        return new MonotonicMs(Math.Max(session.LastActive.Value, session.Link!.Commit.ReleasedAtUs / 1000) + idleMs + 1);
     }
 
     /// <summary>Of one pass: the sessions that do not rest, their longest buffers, and the unfinished requests of strangers.</summary>
