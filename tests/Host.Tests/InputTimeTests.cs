@@ -2,6 +2,8 @@ using System;
 using System.Net.Sockets;
 
 using Hexad.Processes;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
 
 using Xunit;
 
@@ -68,6 +70,63 @@ public sealed class InputTimeTests
         Assert.Equal(expected, Array.ConvertAll(expected, _ => node.Next()));
     }
 
+    [Theory]
+    [MemberData(nameof(Grounds))]
+    public void Requests_run_although_every_tick_is_slow(string ground)
+    {
+        using ScriptedNode node = Start(ground);
+        using Socket client = Connect(node);
+        int tickCount = 0;
+        node.Do(self => (self.Wake, self.OnTick) = (default, SlowTick));
+        Assert.Equal("ticking", node.Next());
+        client.Send([1]);
+        Assert.Equal([1], ScriptedNode.Read(client, 1));
+
+        void SlowTick(ScriptedNode self)
+        {
+            if (++tickCount == 1) self.Note("ticking");
+            _clock.Advance(SlowMs);
+            self.Wake = default;
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(GroundsOfLoop))]
+    public void A_read_that_has_waited_for_a_slow_input_is_delivered_whole(string ground)
+    {
+        const int Length = 40_000;
+        using ScriptedNode node = Start(ground);
+        using Socket client = Connect(node);
+        node.OnReceived = static (self, _, bytes) => self.Note($"got {bytes.Length}");
+        node.Do(_ =>
+        {
+            client.Send(new byte[Length]);
+            _clock.Advance(SlowMs);
+        });
+        Assert.Equal($"got {Length}", node.Next());
+    }
+
+    [Theory]
+    [MemberData(nameof(GroundsOfLoop))]
+    public void The_first_bytes_of_a_client_without_a_session_do_not_wait_for_the_timers(string ground)
+    {
+        using ScriptedNode node = Start(ground);
+        node.OnOpened = static (self, link) =>
+        {
+            link.Owner = new Undecided();
+            self.Note("opened");
+        };
+        using Socket client = Connect(node);
+        node.OnReceived = static (self, _, _) => self.Note("received");
+        node.Do(self =>
+        {
+            client.Send([1]);
+            _clock.Advance(SlowMs);
+            (self.Wake, self.OnTick) = (default, static ticked => ticked.Note("tick"));
+        });
+        Assert.Equal(["received", "tick"], [node.Next(), node.Next()]);
+    }
+
     private ScriptedNode Start(string ground) => new ScriptedNode(ground, _clock, maxClients: 0, ScriptedNode.Tcp("127.0.0.1", _port))
     {
         OnOpened = static (self, _) => self.Note("opened"),
@@ -78,5 +137,17 @@ public sealed class InputTimeTests
         Socket client = ScriptedNode.Client("127.0.0.1", _port);
         Assert.Equal("opened", node.Next());
         return client;
+    }
+
+    /// <summary>Like the owner of a connection that may be relayed. The scripted node calls none of this.</summary>
+    private sealed class Undecided : ILinkOwner
+    {
+        public void Opened(Link link) => Assert.Fail();
+
+        public void Received(Link link, ReadOnlySpan<byte> bytes) => Assert.Fail();
+
+        public void Drained(Link link) => Assert.Fail();
+
+        public void Closed(Link link, LinkFault fault) => Assert.Fail();
     }
 }

@@ -274,7 +274,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// </summary>
     public bool EndIteration(long tookNs)
     {
-        if (_iterationBegan + tookNs / 1_000_000 < Machine.LeaseEnd) return false;
+        if (_node.Host.ReadClock(_iterationBegan + tookNs / 1_000_000) < Machine.LeaseEnd) return false;
         // With an append-only file, an iteration may release the replies to earlier writes.
         if (_serving.Services.Changes != _changesBefore || _serving.Commit.HasDue) _serving.Commit.DropAllReplies();
         return true;

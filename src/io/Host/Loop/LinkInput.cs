@@ -65,7 +65,10 @@ internal sealed class LinkInput(Links links, SocketLayer sockets, NodeInputs nod
         }
 
         (state.Link!.HeldInput ??= new OutputQueue(pool)).Write(bytes);
-        if (isNext) Resume(state);
+        if (!isNext) return;
+        Resume(state);
+        // An I/O thread would read on.
+        if (state.Port is not null) links.Watch(state);
     }
 
     /// <summary>Nothing follows the bytes so far. The cause is <see cref="LinkFault.ClosedByPeer"/>, or an error.</summary>
@@ -100,16 +103,19 @@ internal sealed class LinkInput(Links links, SocketLayer sockets, NodeInputs nod
 
         // The bytes are copied: in the middle of a script that they start, the queue can grow or be cleared.
         using LeasedBuffer buffer = pool.Buffers.Lease();
-        int length = Math.Min(held.FirstPart.Length, BufferPool.ReadBytes);
-        held.FirstPart[..length].CopyTo(buffer.Bytes);
-        held.Consume(length);
+        int length = 0;
+        for (int part; (part = Math.Min(held.FirstPart.Length, BufferPool.ReadBytes - length)) > 0; length += part)
+        {
+            held.FirstPart[..part].CopyTo(buffer.Bytes.AsSpan(length));
+            held.Consume(part);
+        }
+
         Resume(state);
         links.Watch(state);
         node.Received(state.Link, buffer.Bytes.AsSpan(0, length));
     }
 
-    private bool MayDeliver(LinkState state) =>
-        !(HoldsRequests && state.Link is { Kind: LinkKind.Client, SendsFirst: false, CarriesCalls: false }) && node.TryAdmitBytes();
+    private bool MayDeliver(LinkState state) => !(HoldsRequests && state.Link!.CarriesRequests) && node.TryAdmitBytes();
 
     private void DeliverEnd(LinkState state)
     {

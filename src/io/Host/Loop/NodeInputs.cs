@@ -21,6 +21,7 @@ internal sealed class NodeInputs(INode node, LoopClock clock, BusyWatch? watch)
 
     private readonly Lock? _socketLock = watch?.SocketLock;
     private StepTime _last;
+    private bool _hasReading;
 
     internal MonotonicMs BeganAt { get; private set; }
 
@@ -31,8 +32,8 @@ internal sealed class NodeInputs(INode node, LoopClock clock, BusyWatch? watch)
     internal StepTime BeginIteration()
     {
         _last = clock.Read();
-        (BeganAt, IsLate) = (_last.Monotonic, false);
-        if (watch?.BeginIteration(_last) is { } busyMs) node.WasBusy(_last, busyMs);
+        (BeganAt, IsLate, _hasReading) = (_last.Monotonic, false, false);
+        if (watch?.BeginIteration(_last) is { } busyMs) node.WasBusy(Read(), busyMs);
         return _last;
     }
 
@@ -103,6 +104,8 @@ internal sealed class NodeInputs(INode node, LoopClock clock, BusyWatch? watch)
     private StepTime Read()
     {
         StepTime now = clock.Read();
+        // For the node, the iteration begins with its first input, which is therefore never late.
+        if (!_hasReading) (BeganAt, _hasReading) = (now.Monotonic, true);
         IsLate = now.Monotonic - BeganAt > LateMs;
         return _last = IsLate ? now with { MonotonicUs = _last.MonotonicUs } : now;
     }

@@ -19,7 +19,7 @@ namespace Hexad.Host.Loop;
 /// <summary>
 /// The event loop of a node, on the thread that calls <see cref="Run"/>. An iteration:
 /// <code>
-///   wait ─▶ signals, reports, finished work ─▶ sockets ─▶ tick if due ─▶ end of batch ─▶ send
+///   wait ─▶ reports, signals, finished work ─▶ sockets ─▶ tick if due ─▶ end of batch ─▶ send
 /// </code>
 /// <see cref="NodeInputs"/> gives each input its time. All output is sent at the end. The loop sleeps until there is input, finished
 /// work or a signal, or until <see cref="INode.NextWake"/>. A long script runs iterations too, through <see cref="Pump"/>.
@@ -265,13 +265,14 @@ public sealed class NodeLoop : IHost, IDisposable
         bool followsSlowOne = Wait();
         bool holdsRequests = _links!.Input.HoldsRequests = followsSlowOne && !_areRequestsOverdue && !_isPumping;
         _watch?.Probes.HandOver(_links.Listeners);
-        if (_sockets.WasWoken) DeliverPosted();
         if (_links.HasReports) _links.DeliverReports();
+        if (_sockets.WasWoken) DeliverPosted();
         if (_mayHaveFinishedWork) DeliverFinishedWork();
         _links.Serve();
         _links.Expire(_inputs!.BeganAt.Value);
-        if (_isPumping || (_wakeAt <= _inputs.BeganAt && (holdsRequests || !_inputs.IsLate))) _inputs.Tick();
-        _areRequestsOverdue = holdsRequests && _inputs.IsLate;
+        bool putsTickOff = _inputs.IsLate && !holdsRequests;
+        if (_isPumping || (_wakeAt <= _inputs.BeganAt && !putsTickOff)) _inputs.Tick();
+        _areRequestsOverdue = holdsRequests && !_inputs.TryAdmitBytes();
         _links.Input.HoldsRequests = false;
         if (holdsRequests) _links.DeliverReports();
         EndIteration();

@@ -166,6 +166,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>What sends its output, if it has no socket. The host never sees such a link.</summary>
     public ILinkCarrier? Carrier { get; init; }
 
+    /// <summary>Whether its input is requests of a client, not of a replica, another node, or a connection that may be relayed.</summary>
+    public bool CarriesRequests => Kind == LinkKind.Client && !SendsFirst && !CarriesCalls && Owner is null or Session or ISessionProxy;
+
     /// <summary>Whether the node holds its input or output back. The silence of the peer then says nothing.</summary>
     public bool IsKeptWaiting => HeldInput is { IsEmpty: false } || Output.Sendable < Output.Length
         || IsStoppedFor(ReadingStop.Script | ReadingStop.Owner | ReadingStop.UnsafeWrites);
