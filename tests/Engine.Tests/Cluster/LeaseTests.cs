@@ -25,6 +25,16 @@ public sealed class LeaseTests
     }
 
     [Fact]
+    public void A_write_whose_time_was_read_before_a_pause_is_not_acknowledged()
+    {
+        NetHost host = NetScene.Three().Hosts[0];
+        NetClient writer = host.Connect();
+        host.PausedMs = 3_000;
+        Assert.Equal("", writer.Run($"SET {NetScene.KeyOf(host)} value"));
+        Assert.True(writer.IsClosed);
+    }
+
+    [Fact]
     public void A_write_whose_reply_waits_for_the_log_is_not_acknowledged_after_a_pause()
     {
         NodeNet net = NetScene.Three(options => (options.AppendOnly, options.AppendFsync) = (true, AppendFsync.Always));

@@ -304,6 +304,11 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
     long IHost.Ticks() => net.NowMs * 1_000_000 + TickNs * _readings++;
 
+    /// <summary>A pause of the process between the reading of an input's time and its delivery.</summary>
+    public long PausedMs { get; set; }
+
+    MonotonicMs IHost.ReadClock(MonotonicMs estimate) => estimate + PausedMs;
+
     long IHost.ReadWallUs(long lastUs) => Math.Max(lastUs, _sleptUntilUs);
 
     void IHost.Sleep(int durationMs) => _sleptUntilUs = Time.WallUs + (durationMs * 1000L);
