@@ -108,7 +108,7 @@ pack_machines() {
     copy=$recorded/$1
     shift
     for machine in a b c; do hexad service stop --dir $machine; done
-    find a b c \( -name service.log -o -name node.log \) -delete
+    find a b c \( -name service.log -o -name node.log -o -type s \) -delete
     find a b c "$@" -printf '%m %p\n' | sort -k 2 >modes.txt
     mkdir "$copy"
     cp -R a b c "$@" modes.txt "$copy"
