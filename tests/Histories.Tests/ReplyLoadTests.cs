@@ -27,7 +27,8 @@ public sealed class ReplyLoadTests : IDisposable
     [InlineData("relayed", "native")]
     [InlineData("sharded", "native")]
     public void Failovers_and_slot_moves_cause_no_wrong_reply(string setUp, string host) =>
-        AssertPasses("--replies", setUp, "--host", host, "--with", "all", "--seconds", "60");
+        AssertPasses("--replies", setUp, "--host", host, "--with", "all", "--seconds", "60",
+            "--server", host == "portable" ? SourceTree.RuntimeBuild : SourceTree.Hexad);
 
     [Theory, Trait("length", "long"), Trait("stage", "soak")]
     [InlineData("plain")]

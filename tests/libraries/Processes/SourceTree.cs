@@ -12,9 +12,11 @@ public static class SourceTree
     /// <summary>The folder of the whole tree.</summary>
     public static string Root { get; } = FindRoot();
 
+    /// <summary>The build for the .NET runtime. Only that has TLS on the portable host.</summary>
+    public static string RuntimeBuild { get; } = PathTo("src/Hexad/bin/Release/net10.0/hexad");
+
     /// <summary>The program under test: the one that HEXAD_BINARY names, else the build for the .NET runtime.</summary>
-    public static string Hexad { get; } = Environment.GetEnvironmentVariable(BinaryVariable)
-        ?? PathTo("src/Hexad/bin/Release/net10.0/hexad");
+    public static string Hexad { get; } = Environment.GetEnvironmentVariable(BinaryVariable) ?? RuntimeBuild;
 
     /// <summary>A path within the tree.</summary>
     public static string PathTo(string relative) => Path.Combine(Root, relative);

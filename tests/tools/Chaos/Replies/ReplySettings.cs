@@ -27,7 +27,7 @@ internal sealed class ReplySettings
           --server SERVER    hexad, a name in tests/libraries/Processes/versions.txt, or the path of a program (hexad)
           --seconds N        the least duration; the load goes on until each kind of action has happened (60)
           --io-threads N     (1)
-          --host HOST        native or portable (native)
+          --host HOST        native, or portable with a build for the .NET runtime (native)
           --with A,B         the faults that take turns: failovers (planned), crashes (of a machine), moves (of slots); or all that apply
           --clients N        (30)
           --seed N           chooses the load and the faults (1)
