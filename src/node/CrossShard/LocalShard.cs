@@ -193,7 +193,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     {
         var rpc = (IncomingRpc)request.Sender!;
         if (onceReplicated && MayBeReplaced) rpc.RespondAtOnce(Response.Unknown("a primary has lost its role during a script").Encode());
-        else if (_node.Options.MinReplicasToWrite > 0 && ReportsWrites(request, response))
+        else if ((_node.Options.MinReplicasToWrite > 0 || _node.IsDurableMember) && ReportsWrites(request, response))
             RespondIfCopied(rpc, request, response, onceReplicated);
         else if (onceReplicated) rpc.Respond(response.Encode());
         else rpc.RespondAtOnce(response.Encode());
@@ -226,7 +226,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
             !isCommitted ? Response.Unknown("a primary has lost its role or its log")
             : !_serving.Commit.Gate.HasTooFewReplicas ? response
             : request.Verb == Verb.Commit ? Response.Yes
-            : Response.Unknown("a shard has fewer replicas than min-replicas-to-write")).Encode());
+            : Response.Unknown("a shard has too few replicas in sync")).Encode());
     }
 
     private void Receive(IncomingRpc rpc)

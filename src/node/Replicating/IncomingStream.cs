@@ -1,4 +1,5 @@
 using System;
+using Hexad.Core;
 using Hexad.Replication;
 using Hexad.Serving;
 using Hexad.Storage;
@@ -23,9 +24,11 @@ internal sealed class IncomingStream(
     private StreamApplier? _applier;
     private SpooledStream? _spool;
     private byte[] _spoolPart = [];
+    private MonotonicMs _receivedAt;
 
     public bool HasSpool => _spool is not null;
 
+    /// <summary>Whether the snapshot has been loaded, and the stream that arrived meanwhile has not been applied yet.</summary>
     public bool IsCatchingUp => _spool is not null && _applier is not null;
 
     /// <summary>Whether the disk of the spool is behind the link.</summary>
@@ -35,6 +38,9 @@ internal sealed class IncomingStream(
 
     /// <summary>The bytes of commands that are incomplete, or may not run yet.</summary>
     public long PendingBytes => _applier?.Pending ?? 0;
+
+    /// <summary>The same, and when bytes have last arrived.</summary>
+    public (long Bytes, MonotonicMs At) Unapplied => (PendingBytes, _receivedAt);
 
     /// <summary>The data is that of the stream's start, so commands may be applied.</summary>
     public void Begin() => _applier = new StreamApplier(target);
@@ -87,6 +93,7 @@ internal sealed class IncomingStream(
         StreamApplier applier = _applier!;
         if (applier.Pending == 0)
             while (bytes.Length > 0 && bytes[0] == '\n') bytes = bytes[1..];
+        _receivedAt = node.Now.Monotonic;
         applier.Receive(bytes);
         EndIfFailed(applier);
     }

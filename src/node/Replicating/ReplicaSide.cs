@@ -124,13 +124,13 @@ public sealed class ReplicaSide : ILinkOwner
     /// <summary>Milliseconds since the last data from the primary, or, with the link down, since it was lost.</summary>
     public long AgeMs => _node.Now.Monotonic - (IsLinkUp ? _lastInteraction : _downSince);
 
-    internal MonotonicMs NextWake => IsCatchingUp ? _node.Now.Monotonic + 1
+    internal MonotonicMs NextWake => _stream.IsCatchingUp ? _node.Now.Monotonic + 1
         : Stage == FollowStage.Waits && _storage.Persistence.IsReady && _tls.IsReady ? _retryAt : new MonotonicMs(long.MaxValue);
 
     private NodeOptions Options => _node.Options;
 
-    /// <summary>Whether the snapshot has been loaded, and the stream that arrived meanwhile has not been applied yet.</summary>
-    public bool IsCatchingUp => _stream.IsCatchingUp;
+    /// <summary>What has arrived from the primary, and has not been applied.</summary>
+    internal IncomingStream Stream => _stream;
 
     /// <summary>Whether the primary refused the last connection: no process listens there.</summary>
     public bool IsRefused { get; private set; }
@@ -173,7 +173,7 @@ public sealed class ReplicaSide : ILinkOwner
     /// <summary>Ends the stream or the handshake, and connects again. A snapshot that is on its way goes on.</summary>
     internal void Reconnect()
     {
-        if (Stage is not (FollowStage.Handshake or FollowStage.Connected) && !IsCatchingUp) return;
+        if (Stage is not (FollowStage.Handshake or FollowStage.Connected) && !_stream.IsCatchingUp) return;
         Disconnect();
         Fail("");
     }
@@ -193,7 +193,7 @@ public sealed class ReplicaSide : ILinkOwner
 
     internal void Tick()
     {
-        if (IsCatchingUp) ApplySpooled();
+        if (_stream.IsCatchingUp) ApplySpooled();
         if (Stage == FollowStage.Waits && _node.Now.Monotonic >= _retryAt) Connect();
         _stream.Resume();
     }
@@ -387,7 +387,7 @@ public sealed class ReplicaSide : ILinkOwner
             return;
         }
 
-        if (!_storage.Persistence.IsReady || IsCatchingUp || !_tls.IsReady) return;
+        if (!_storage.Persistence.IsReady || _stream.IsCatchingUp || !_tls.IsReady) return;
         _attempts++;
         _readingStopped = false;
         _lastInteraction = _node.Now.Monotonic;
@@ -536,7 +536,7 @@ public sealed class ReplicaSide : ILinkOwner
         if (why.Length > 0) _node.Host.Log(wasUp ? LogLevel.Notice : LogLevel.Warning, why);
         bool isLoading = Stage == FollowStage.Loading && _intake is not null;
         // What has arrived is still good.
-        if (isLoading || IsCatchingUp) CloseLink();
+        if (isLoading || _stream.IsCatchingUp) CloseLink();
         else Disconnect();
         if (wasUp || _downSince.Value == 0) _downSince = _node.Now.Monotonic;
         if (isLoading)

@@ -33,7 +33,7 @@ public static class ReplicationCommands
         {
             if (replication.IsReplica)
             {
-                if (replication.Replica.IsCatchingUp && call.MayBlock)
+                if (replication.Replica.Stream.IsCatchingUp && call.MayBlock)
                 {
                     replication.Replica.LeadWhenCaughtUp(session);
                     return;

@@ -86,6 +86,9 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         + ReadLease.GrantedMs;
 
     /// <inheritdoc/>
+    public (long Bytes, MonotonicMs At) Unapplied => replication.Replica.Stream.Unapplied;
+
+    /// <inheritdoc/>
     public FileState Log => storage.Aof.Writer.Appends;
 
     /// <inheritdoc/>

@@ -133,6 +133,9 @@ public sealed class ClusterNode
     /// <summary>Whether it is known to have version 0.8.0 or newer.</summary>
     public bool HasVersion08Features => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
 
+    /// <summary>Whether it is known to be newer than version 0.8.0.</summary>
+    public bool HasVersion09Features => IsMyself || (HasVersion08Features && Is(HexadFlags.HasVersion09Features));
+
     /// <summary>Whether it can parse the record of a durable shard in which a majority commits.</summary>
     public bool KnowsMajorityCommits => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
 

@@ -227,7 +227,8 @@ internal sealed class PacketBuilder(ClusterState state)
     public HexadFlags MyStanding()
     {
         HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts
-            | HexadFlags.TakesCalls | HexadFlags.HasVersion05Features | HexadFlags.HasVersion06Features | HexadFlags.HasVersion08Features;
+            | HexadFlags.TakesCalls | HexadFlags.HasVersion05Features | HexadFlags.HasVersion06Features | HexadFlags.HasVersion08Features
+            | HexadFlags.HasVersion09Features;
         if (state.Stopping) standing |= HexadFlags.Stopping;
         if (state.KeepsFacts) standing |= HexadFlags.KeepsFacts;
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;

@@ -32,6 +32,8 @@ public sealed class ReplyGateTests : ITermCommit
 
     public ReplicationOffset StreamEnd => _host.Node.Replication.Offset;
 
+    public FloorState Floor { get; private set; }
+
     public ReplicationOffset? CommitLimit => null;
 
     public int InSyncReplicas => 1;

@@ -80,6 +80,9 @@ public enum HexadFlags : uint
     /// <summary>A member of a durable shard: the record decides its role and its slots.</summary>
     Member = 1 << 20,
 
+    /// <summary>It can parse the record of a durable shard that has a floor.</summary>
+    HasVersion09Features = 1 << 21,
+
     /// <summary>It reads the data and the writes of Redis 8.8. Without this, a node has the features of 8b1ad4b1 at most.</summary>
     HasRedis88Features = 1 << 22,
 

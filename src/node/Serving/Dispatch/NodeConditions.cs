@@ -56,4 +56,6 @@ public enum NodeConditions : uint
     ApplicationsPaused = 1 << 21,
     /// <summary>The node has started, and does not know yet whether a standby was promoted meanwhile.</summary>
     Returning = 1 << 22,
+    /// <summary>Writes are refused: the primary of a durable shard with a floor has the only copy in sync.</summary>
+    BelowFloor = 1 << 23,
 }

@@ -38,6 +38,9 @@ public enum RefusalCause
 
     /// <summary>The region has restarted, and asks its standby whether that was promoted.</summary>
     Returning,
+
+    /// <summary>The shard acknowledges no write on one copy, and has no other in sync.</summary>
+    Floor,
 }
 
 /// <summary>The one table of refusals, for calls, transactions and the calls of scripts.</summary>
@@ -52,6 +55,9 @@ public sealed class Refusals(NodeState node)
     /// <summary>The error for sessions that are <see cref="SessionFlags.Unconfirmed"/>.</summary>
     public const string IsUnconfirmed = "LOADING This node has yet to compare its users with those of the cluster. Start the other nodes. "
         + "If they are lost, send it CLUSTER SETTINGS ADMIT on its Unix socket";
+
+    /// <summary>The error of <see cref="RefusalCause.Floor"/>. Workers of job queues retry after this code, and end at NOREPLICAS.</summary>
+    public const string IsBelowFloor = "LOADING This shard has only one copy in sync, and accepts writes when a second has caught up";
 
     private const string IsInheriting = "LOADING This shard has yet to take the role of its cluster. In a standby, it must be durable";
     private const string IsReturning = "LOADING This region has restarted, and is asking its standby whether that was promoted";
@@ -77,6 +83,7 @@ public sealed class Refusals(NodeState node)
         (NodeConditions.Standby, Flags.Write | Flags.ReadOnly),
         (NodeConditions.Inheriting, Flags.Write | Flags.ReadOnly),
         (NodeConditions.Returning, Flags.Write),
+        (NodeConditions.BelowFloor, Flags.Write),
     ];
 
     /// <summary>The refusals that depend on the arguments of a call.</summary>
@@ -101,13 +108,13 @@ public sealed class Refusals(NodeState node)
     private static ReadOnlySpan<RefusalCause> ForCalls =>
     [
         RefusalCause.Memory, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Role, RefusalCause.Lease,
-        RefusalCause.Standby, RefusalCause.Inheriting, RefusalCause.Returning,
+        RefusalCause.Standby, RefusalCause.Inheriting, RefusalCause.Returning, RefusalCause.Floor,
     ];
 
     private static ReadOnlySpan<RefusalCause> ForScripts =>
     [
         RefusalCause.Role, RefusalCause.Lease, RefusalCause.Standby, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas,
-        RefusalCause.Memory, RefusalCause.Inheriting, RefusalCause.Returning,
+        RefusalCause.Memory, RefusalCause.Inheriting, RefusalCause.Returning, RefusalCause.Floor,
     ];
 
     /// <summary>The error for a client's call or transaction with these flags, or null. <paramref name="cause"/> is its cause.</summary>
@@ -117,8 +124,8 @@ public sealed class Refusals(NodeState node)
     public string? OfScriptCall(Flags does, bool isShortOfMemory, out RefusalCause cause) =>
         First(ForScripts, does & ~Flags.HealthCheck, isShortOfMemory, out cause);
 
-    /// <summary>Whether an error holds for the whole cluster, although its code is that of a failover or a restart.</summary>
-    internal static bool IsOfCluster(string error) => error is IsStandby or IsSealed or IsImporting or IsCopying;
+    /// <summary>Whether no other node would run the call, although the code of the error is that of a failover or a restart.</summary>
+    internal static bool IsOfCluster(string error) => error is IsStandby or IsSealed or IsImporting or IsCopying or IsBelowFloor;
 
     /// <summary>Whether a cause is that this node is not the primary.</summary>
     internal static bool IsAboutRole(RefusalCause cause) => cause is RefusalCause.Role or RefusalCause.Lease;
@@ -133,7 +140,8 @@ public sealed class Refusals(NodeState node)
     {
         const NodeConditions Refusing =
             NodeConditions.DiskFailed | NodeConditions.AofFailed | NodeConditions.FewReplicas | NodeConditions.Replica
-            | NodeConditions.NotPrimary | NodeConditions.Standby | NodeConditions.Inheriting | NodeConditions.Returning;
+            | NodeConditions.NotPrimary | NodeConditions.Standby | NodeConditions.Inheriting | NodeConditions.Returning
+            | NodeConditions.BelowFloor;
         cause = default;
         if (!isShortOfMemory && (node.Conditions & (uint)Refusing) == 0) return null;
         for (int i = 0; i < order.Length; i++)
@@ -164,6 +172,7 @@ public sealed class Refusals(NodeState node)
         RefusalCause.Standby => OfStandby!(does),
         RefusalCause.Inheriting => IsInheriting,
         RefusalCause.Returning => IsReturning,
+        RefusalCause.Floor => IsBelowFloor,
         _ => throw new ArgumentOutOfRangeException(nameof(cause)),
     };
 }

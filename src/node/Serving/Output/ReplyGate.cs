@@ -34,11 +34,13 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     private const long Open = long.MaxValue;
 
     private readonly PauseSwitch _pause = new(serving.Pause, "failover_in_progress");
+    private readonly PauseSwitch _floorPause = new(serving.Pause, "waiting_for_second_copy");
     private readonly List<int> _openSlots = [];
     private readonly OffsetTimer _commitTimer = new();
     private long[] _writtenBySlot = [];
     private long _writtenAnywhere;
     private ITermCommit? _term;
+    private FloorState _followedFloor;
 
     // While the last write to any slot is committed, a read saves the look into the table, which misses the processor's cache.
     private long _writtenToSlots;
@@ -75,9 +77,10 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// <summary>The offset that output waits for if it depends on all writes that have been propagated.</summary>
     public long StreamEnd => _term is null ? Nothing : _term.StreamEnd.Value;
 
-    /// <summary>Whether a write is committed with fewer copies than <c>min-replicas-to-write</c> asks for.</summary>
-    public bool HasTooFewReplicas => node.Options is { MinReplicasToWrite: > 0, MinReplicasMaxLagSeconds: > 0 }
-        && _term?.InSyncReplicas < node.Options.MinReplicasToWrite;
+    /// <summary>Whether a write is committed with fewer copies than the floor or <c>min-replicas-to-write</c> asks for.</summary>
+    public bool HasTooFewReplicas => _term is { Floor: FloorState.Refusing }
+        || (node.Options is { MinReplicasToWrite: > 0, MinReplicasMaxLagSeconds: > 0 }
+            && _term?.InSyncReplicas < node.Options.MinReplicasToWrite);
 
     /// <summary>Whether output that waits for an offset may leave.</summary>
     public bool IsCommitted(long offset) => offset <= Committed;
@@ -100,11 +103,26 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
         if (_term is null) return;
         EndedTerms++;
         serving.Commit.FailUncommitted();
-        _term = null;
+        SwitchedOff();
     }
 
     /// <inheritdoc/>
-    public void SwitchedOff() => _term = null;
+    public void SwitchedOff()
+    {
+        _term = null;
+        FollowFloor();
+    }
+
+    /// <inheritdoc/>
+    public void FollowFloor()
+    {
+        FloorState floor = _term?.Floor ?? FloorState.Met;
+        if (floor == _followedFloor) return;
+        _followedFloor = floor;
+        node.Set(NodeConditions.BelowFloor, floor == FloorState.Refusing);
+        if (floor == FloorState.Waiting) _floorPause.HoldWrites();
+        else _floorPause.End();
+    }
 
     /// <inheritdoc/>
     public void Pause(bool isPaused)

@@ -93,7 +93,8 @@ public sealed class Transactions
         if (row is not null && IsExec(row))
         {
             Discard(session);
-            if (isRedirection) return error;
+            // Clients retry by the code of these errors, which EXECABORT would hide.
+            if (isRedirection || error == Refusals.IsBelowFloor) return error;
             return "EXECABORT Transaction discarded because of: " + (error.StartsWith("ERR ", StringComparison.Ordinal)
                 ? error[4..]
                 : error);

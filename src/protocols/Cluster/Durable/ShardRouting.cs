@@ -133,6 +133,8 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
     {
         Zone = node.Zone,
         LacksMajorityCommits = node is { KnowsRecords: true, KnowsMajorityCommits: false },
+        LacksFloor = node is { KnowsRecords: true, HasVersion09Features: false },
+        IsOfThisShard = node.ShardId == _state.Myself.ShardId,
         Priority = node.Services?.Priority is > 0 and int priority ? priority : null,
     };
 

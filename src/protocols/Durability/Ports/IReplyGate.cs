@@ -2,6 +2,19 @@ using Hexad.Core;
 
 namespace Hexad.Durability;
 
+/// <summary>What becomes of clients' writes, given the floor of two copies.</summary>
+public enum FloorState
+{
+    /// <summary>The set has enough members, or no floor is in force.</summary>
+    Met,
+
+    /// <summary>The primary has just become the only copy. Writes wait, those that have run and those that arrive.</summary>
+    Waiting,
+
+    /// <summary>No replica has entered in time. The writes that have run have an unknown outcome, and new ones are refused.</summary>
+    Refusing,
+}
+
 /// <summary>The commit point, as the shard's rules use it. They never call it while a command is half done.</summary>
 public interface IReplyGate
 {
@@ -19,6 +32,9 @@ public interface IReplyGate
 
     /// <summary>Holds the commands of all clients, or lets them go on: for a hand-over, so that no client gets an error.</summary>
     void Pause(bool isPaused);
+
+    /// <summary><see cref="ITermCommit.Floor"/> may have changed.</summary>
+    void FollowFloor();
 }
 
 /// <summary>What replies wait for in one term. No member allocates.</summary>
@@ -32,6 +48,12 @@ public interface ITermCommit
     /// file, and what it covers needs no further sync. It waits for a member that lags too far, the primary too, which bounds memory.
     /// </summary>
     ReplicationOffset Committed { get; }
+
+    /// <summary>
+    /// Whether clients may write. While they wait, <see cref="Committed"/> stands still. While they are refused, it covers what only the
+    /// primary has, and so acknowledges no write of theirs.
+    /// </summary>
+    FloorState Floor { get; }
 
     /// <summary>
     /// While the primary's log has failed, and the replicas do not commit without it: the offset beyond which replies wait in vain.

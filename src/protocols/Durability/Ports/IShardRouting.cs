@@ -21,6 +21,12 @@ public readonly record struct Peer(
     /// <summary>Whether it knows records, but not those in which a majority commits.</summary>
     public bool LacksMajorityCommits { get; init; }
 
+    /// <summary>Whether it knows records, but not those with a floor.</summary>
+    public bool LacksFloor { get; init; }
+
+    /// <summary>Whether it was last in the shard of this node, as its primary or a replica. That stays so while it is down.</summary>
+    public bool IsOfThisShard { get; init; }
+
     public Location Location => new(Zone, Machine);
 
     /// <summary>Its <c>replica-priority</c> in a single shard: the lowest is preferred. Null if it is unknown or 0.</summary>

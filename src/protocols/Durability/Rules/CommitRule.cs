@@ -24,6 +24,7 @@ internal sealed class CommitRule(Term term, Rule without)
     private Progress[] _replicas = [];
     private ShardRecord[] _required = [];
     private bool _isAlone = true;
+    private ReplicationOffset _committedAtFloor = None;
 
     /// <summary>The offset after the term's marker.</summary>
     public ReplicationOffset Marker { get; private set; } = None;
@@ -33,6 +34,15 @@ internal sealed class CommitRule(Term term, Rule without)
 
     /// <summary>The commit offset; <see cref="None"/> until it covers the marker.</summary>
     public ReplicationOffset Committed { get; private set; } = None;
+
+    /// <summary>Whether the decided set is too small for its floor.</summary>
+    public bool IsBelowFloor { get; private set; }
+
+    /// <summary>
+    /// How far writes may be acknowledged: the commit offset, or what that was when the set fell below its floor. A replica that enters
+    /// has the commit offset, so the writes in between then have their second copy.
+    /// </summary>
+    public ReplicationOffset Acknowledgeable => IsBelowFloor ? _committedAtFloor : Committed;
 
     /// <summary>The mark that the commit offset has not passed yet; its offset is <see cref="None"/> if there is none.</summary>
     public (ReplicationOffset Offset, MonotonicMs Time) Mark { get; private set; } = (None, default);
@@ -121,6 +131,7 @@ internal sealed class CommitRule(Term term, Rule without)
         _required = ReferenceEquals(decided, proposed) || (without & Rule.WaitOld) != 0 ? [proposed]
             : (without & Rule.WaitNew) != 0 ? [decided] : [decided, proposed];
         _isAlone = Array.TrueForAll(_required, static record => record.InSync.Length == 1);
+        (_committedAtFloor, IsBelowFloor) = (Acknowledgeable, decided.IsBelowFloor && (without & Rule.Floor) == 0);
         (SparesPrimary, Planned) = (decided.SparesOne && proposed.SparesOne, null);
         Advance();
     }

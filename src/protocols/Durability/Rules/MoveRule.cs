@@ -59,12 +59,12 @@ internal sealed class MoveRule(Tenure tenure, Rule without = Rule.None)
         return true;
     }
 
-    /// <summary>At the target: proposes "receiving" for a move whose keys are committed.</summary>
+    /// <summary>At the target: proposes "receiving" for a move whose keys are as safe as an acknowledged write.</summary>
     public bool TryRecordReceiving()
     {
         foreach ((Move move, ReplicationOffset end) in Begun)
         {
-            if (move.Target != Proposed.Shard || (_tenure.Commit.Committed < end && (without & Rule.StagedFirst) == 0)) continue;
+            if (move.Target != Proposed.Shard || (_tenure.Commit.Acknowledgeable < end && (without & Rule.StagedFirst) == 0)) continue;
             return _tenure.TrySetSlots(Proposed.Slots, Proposed.Moves.Add(move)) && TryTake(move);
         }
 

@@ -5,7 +5,7 @@
 //   Election     a candidate collects promises, and claims the newest record
 //   DataReport   whether a candidate has all writes, if a commit spares one member
 //   Tenure       the primary of a term changes the record, one decided change at a time
-//   CommitRule   how far the stream is confirmed by enough members, and the read lease
+//   CommitRule   how far the stream is confirmed by enough members, how far on two copies, and the read lease
 //   MoveRule     slots pass between two shards
 //   Release      when a replica may drop its data
 //
@@ -157,4 +157,7 @@ internal enum Rule : long
 
     /// <summary>A term that has waived its lease never has one again, even if its handover is cancelled.</summary>
     WaiverIsFinal = 1L << 41,
+
+    /// <summary>What a set commits below its floor is not acknowledged.</summary>
+    Floor = 1L << 42,
 }

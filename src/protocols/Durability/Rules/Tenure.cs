@@ -113,12 +113,16 @@ internal sealed class Tenure
         !replicas.IsEmpty && replicas.All(replica => replica.Node != Term.Node && Proposed.IsInSync(replica))
         && TryPropose(Proposed with { InSync = Proposed.InSync.RemoveRange(replicas) });
 
-    /// <summary>Proposes a record without a replica, and bars it, if at least <paramref name="copies"/> members stay.</summary>
+    /// <summary>
+    /// Proposes a record without a replica, and bars it, if at least <paramref name="copies"/> members stay. Whoever asks for one copy
+    /// has chosen to do without the floor.
+    /// </summary>
     public bool TryRelease(Member replica, int copies)
     {
         ImmutableArray<Member> staying = Proposed.InSync.RemoveAll(member => member.Node == replica.Node);
         if (replica.Node == Term.Node || Proposed.Mode != ShardMode.On || (staying.Length < copies && (_without & Rule.EnoughCopies) == 0)
-            || !TryPropose(Proposed with { InSync = staying })) return false;
+            || !TryPropose(Proposed with { InSync = staying, HasFloor = Proposed.HasFloor && staying.Length >= ShardRecord.FloorCopies }))
+            return false;
         Releases = Releases.Add(new Release(replica, Proposed.Stamp));
         return true;
     }
@@ -144,8 +148,11 @@ internal sealed class Tenure
     public bool TrySwitchOn() =>
         Proposed.Mode == ShardMode.Starting && Commit.CoversMarker && TryPropose(Proposed with { Mode = ShardMode.On });
 
-    public bool TrySwitchOff() =>
-        Commit.HasBegun && Proposed.Moves.IsEmpty && TryPropose(Proposed with { Mode = ShardMode.Off, Quorum = CommitQuorum.All });
+    public bool TrySwitchOff() => Commit.HasBegun && Proposed.Moves.IsEmpty
+        && TryPropose(Proposed with { Mode = ShardMode.Off, Quorum = CommitQuorum.All, HasFloor = false });
+
+    public bool TrySetFloor(bool hasFloor) =>
+        Proposed.Mode == ShardMode.On && Proposed.HasFloor != hasFloor && TryPropose(Proposed with { HasFloor = hasFloor });
 
     public bool TrySetQuorum(CommitQuorum quorum) =>
         Commit.HasBegun && Proposed.Mode == ShardMode.On && Proposed.Quorum != quorum && TryPropose(Proposed with { Quorum = quorum });

@@ -43,6 +43,9 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     /// <summary>Nodes that get heartbeats although they are neither voters nor replicas: those that are to become voters.</summary>
     public IReadOnlyList<NodeId> Guests { get; set; } = [];
 
+    /// <summary>Whether members are to test their disks, since no replica confirms and one of them may have to take over.</summary>
+    public bool AsksForTest { get; set; }
+
     /// <summary>Whether no more are sent, so that the voters regard the primary as lost.</summary>
     public bool HasEnded { get; set; }
 
@@ -110,7 +113,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     public void Step(bool isServing)
     {
         var news = new News(tenure.Proposed.Stamp, tenure.IsSettled, isServing, Guests.Count,
-            local.Health.IsSuspect, CatchingUp.Count(), tenure.IsUnfenced);
+            AsksForTest || local.Health.IsSuspect, CatchingUp.Count(), tenure.IsUnfenced);
         if ((host.Now < NextAt && _sent == news) || !MayAnnounce()) return;
         if (IsOverdue) _stalledUntil = host.Now + host.Waits.DistrustMs;
         (NextAt, _sent) = (host.Now + host.Waits.HeartbeatMs, news);

@@ -30,6 +30,7 @@ internal sealed class InSyncPolicy(
     Tenure tenure, Heartbeats beats, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
 {
     private readonly Dictionary<NodeId, Replica> _replicas = [];
+    private readonly List<Removal> _due = [];
 
     // The clock of the lags. No confirmation is read during a script or a slow command, so the time of one counts for little.
     private MonotonicMs _lagNow;
@@ -40,6 +41,14 @@ internal sealed class InSyncPolicy(
 
     /// <summary>Whether a replica is about to enter or to leave the set.</summary>
     public bool IsUrgent { get; private set; }
+
+    /// <summary>Whether the set has replicas, and each of them has stood still for a while.</summary>
+    public bool DoAllStall => Replicas.Any() && Replicas.All(member => Of(member.Node).Lag.PendingMs(_lagNow) >= host.Waits.StandstillMs);
+
+    /// <summary>Whether a replica is to be removed because writes have waited for it too long.</summary>
+    public bool HasRunOutOfPatience => _due.Exists(static removal => removal.IsSlow);
+
+    private IEnumerable<Member> Replicas => tenure.Proposed.InSync.Where(member => member.Node != local.Myself);
 
     /// <summary>Whether a replica has left a write unconfirmed for longer than paused clients should wait.</summary>
     public bool IsBehind(NodeId replica) => _replicas.GetValueOrDefault(replica)?.Lag.PendingMs(_lagNow) >= Waits.BehindMs;
@@ -58,15 +67,21 @@ internal sealed class InSyncPolicy(
 
     public void PrimaryWasBusy() => _wasBusy = true;
 
-    public void Step()
+    /// <summary>Measures the lags, and finds the replicas that are to leave.</summary>
+    public void Watch()
     {
         _lagNow += Math.Min(host.Now - _steppedAt, _wasBusy ? host.Waits.BusyChargeMs : long.MaxValue);
         (_steppedAt, _wasBusy) = (host.Now, false);
         IsUrgent = false;
-        List<Removal> due = [];
-        foreach (Member member in tenure.Proposed.InSync)
-            if (member.Node != local.Myself && Watch(member) is { } removal) due.Add(removal);
-        if (due.Count > 0) Remove(due);
+        _due.Clear();
+        foreach (Member member in Replicas)
+            if (Watch(member) is { } removal) _due.Add(removal);
+    }
+
+    /// <summary>After <see cref="Watch()"/>: proposes the change that is due, if any.</summary>
+    public void Step()
+    {
+        if (_due.Count > 0) Remove(_due);
         foreach (CommitRule.Progress progress in tenure.Commit.Replicas.ToArray())
             if (tenure.Proposed.LifeOf(progress.Member.Node).IsNone) Consider(progress);
     }
@@ -86,9 +101,10 @@ internal sealed class InSyncPolicy(
 
         // Its removal would free no write, and would take effect just when it has caught up.
         if (beats.IsBusy(member.Node) && beats.AwaitsBusyVoters()) replica.Lag = default;
+        Pace(member.Node, replica, confirmed, isGone);
+        if (!isGone && IsSlowAndNeeded(member, replica)) replica.Lag = default;
         replica.Lag.Update(confirmed, data.Position.Offset, _lagNow);
         IsUrgent |= isGone;
-        Pace(member.Node, replica, confirmed, isGone);
         // One that cannot store stays while it keeps up from memory: it is still a copy.
         bool isSick = beats.Find(member.Node)?.Answer?.Has(MessageTraits.CannotStore) == true;
         long patienceMs = isSick ? host.Waits.SickReplicaMs : host.Waits.SlowReplicaMs;
@@ -97,6 +113,15 @@ internal sealed class InSyncPolicy(
             : isSlow ? $"it {(isSick ? "cannot store, and " : "")}has not confirmed a write for {patienceMs} ms"
             : WhyItCannotConfirm(member, replica);
         return why is null ? null : new Removal(member, why, isSlow);
+    }
+
+    // Slow is not dead. While no other replica is further, this one is the second copy that writes will have soonest. Without a floor,
+    // only a large write excuses it: a replica that is too slow for the load itself would set the pace for good.
+    private bool IsSlowAndNeeded(Member member, Replica replica)
+    {
+        bool advances = tenure.Proposed.HasFloor && replica.Confirmed != CommitRule.None && replica.AdvancedAt == _lagNow;
+        bool takesLargeWrite = beats.Recent(member.Node, host.Waits.RecentAnswerMs)?.Has(MessageTraits.TakesLargeWrite) == true;
+        return (advances || takesLargeWrite) && !Replicas.Any(other => tenure.Commit.OffsetOf(other) > replica.Confirmed);
     }
 
     // A replica that falls out of the backlog needs a full copy after the next break. One that stands still is left to the timeout.
@@ -155,7 +180,9 @@ internal sealed class InSyncPolicy(
             return;
         }
 
-        if (host.Now < replica.BackAt || beats.Recent(node, host.Waits.KnownAnswerMs) is not { } answer) return;
+        // Below the floor, an attempt that fails stalls no write.
+        bool backsOff = host.Now < replica.BackAt && !tenure.Proposed.IsBelowFloor;
+        if (backsOff || beats.Recent(node, host.Waits.KnownAnswerMs) is not { } answer) return;
         if (!progress.IsAwaited && (Math.Max(replica.Lag.LastMs, pendingMs) > host.Waits.EntryLagMs || !tenure.CanChange)) return;
         if (tenure.Proposed.Quorum == CommitQuorum.Majority && QuorumPolicy.WhyUnsuited(answer.Traits) is not null) return;
         IsUrgent = true;

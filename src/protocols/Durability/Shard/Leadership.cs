@@ -40,6 +40,7 @@ internal sealed class Leadership : ITermCommit
         InSync = new InSyncPolicy(tenure, Beats, local, host, routing, data);
         _voters = new VoterPolicy(tenure, Beats, local, host, routing);
         Quorum = new QuorumPolicy(tenure, Beats, local, host, routing);
+        Floor = new FloorPolicy(tenure, Beats, local, host, routing);
         Moves = new MoveRule(tenure);
         Exchange = new MoveExchange(tenure, Moves, local, host);
         _proposedAt = _settledAt = host.Now;
@@ -53,6 +54,8 @@ internal sealed class Leadership : ITermCommit
 
     public QuorumPolicy Quorum { get; }
 
+    public FloorPolicy Floor { get; }
+
     public MoveRule Moves { get; }
 
     public MoveExchange Exchange { get; }
@@ -65,6 +68,9 @@ internal sealed class Leadership : ITermCommit
 
     /// <summary>The member that its priority would have made the primary, had it not lacked writes; else none.</summary>
     public NodeId PassedOver { get; set; }
+
+    /// <summary>Whether the predecessor has handed over because it could not go on.</summary>
+    public bool FollowsUnfit { get; set; }
 
     /// <summary>Whether the life that the record names has ended.</summary>
     public bool HasLostData { get; set; }
@@ -100,6 +106,10 @@ internal sealed class Leadership : ITermCommit
     public bool NeedsOwnSync => !Tenure.Commit.SparesPrimary;
 
     public ReplicationOffset Committed => Tenure.Commit.Committed;
+
+    ReplicationOffset ITermCommit.Committed => Floor.State == FloorState.Waiting ? Tenure.Commit.Acknowledgeable : Committed;
+
+    FloorState ITermCommit.Floor => Floor.State;
 
     public ReplicationOffset? CommitLimit => !HasLogFailed || (!NeedsOwnSync && CommitLagMs < _host.Waits.FailedLogMs) ? null
         : Tenure.Commit.Own > Committed ? Tenure.Commit.Own : Committed;
@@ -217,7 +227,7 @@ internal sealed class Leadership : ITermCommit
         StorageHealth health = _local.Health;
         _failedAt = HasLogFailed ? _failedAt ?? StreamEnd : null;
         if (!health.CannotStore || !CanElect(withMyVote: health.IsTested)) return;
-        NodeId successor = Preferred(static answer => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested));
+        NodeId successor = Preferred(IsFit);
         // The write that has not fitted here may fit nowhere. A successor could then commit nothing, and would serve no read at all.
         if (successor.IsNone || OffsetOf(successor) < _failedAt) return;
         HandOver(new Resignation(health.Error, successor, IsUnfit: true));
@@ -292,9 +302,13 @@ internal sealed class Leadership : ITermCommit
         if (_ownLag.PendingMs(_host.Now) > _host.Waits.SuspectWriteMs && !HasLogFailed && NeedsOwnSync) InSync.ResetLags();
         if (Tenure.Decided!.Mode == ShardMode.Offered) return;
         if (Tenure.Decided.Mode == ShardMode.On && !HasLostData) _data.NoteCommitted(new Position(Tenure.Term, Committed));
+        Floor.Watch();
+        InSync.Watch();
+        if (TryHandOverIfCutOff()) return;
         InSync.Step();
         if (IsHandingOver) return;
         if (Tenure.Proposed.Mode == ShardMode.Starting && MaySwitchOn()) Tenure.TrySwitchOn();
+        Floor.Step();
         Quorum.Step();
         Exchange.Step();
         _voters.Step();
@@ -324,6 +338,26 @@ internal sealed class Leadership : ITermCommit
             then = then with { Successor = best };
         return hasOpenReplies && _host.Now < deadline ? null : FinishHandOver(then, deadline);
     }
+
+    // No replica confirms, although they vote and can store, so the fault is likely to be this node's. Removing them would stop the
+    // writes at the floor. If this term is the result of such a hand-over and has fared no better, the fault is everywhere.
+    private bool TryHandOverIfCutOff()
+    {
+        Beats.AsksForTest = Tenure.Proposed.HasFloor && InSync.DoAllStall;
+        if (!Beats.AsksForTest || !InSync.HasRunOutOfPatience || (FollowsUnfit && !Tenure.Commit.CoversMarker)) return false;
+        ShardMessage[] answers = [.. Tenure.Proposed.InSync.Where(member => member.Node != _local.Myself)
+            .Select(member => Beats.Recent(member.Node, _host.Waits.RecentAnswerMs) is { } own && own.Life == member.Life ? own : null)
+            .OfType<ShardMessage>()];
+        // This node is further than any of them, so it is nobody's second.
+        if (answers.Length < (Tenure.Proposed.SparesOne ? 2 : 1) || !CanElect(withMyVote: true)) return false;
+        Position furthest = answers.Max(static answer => answer.Position);
+        NodeId successor = Preferred(answer => IsFit(answer) && answer.Position == furthest && answers.Contains(answer));
+        if (successor.IsNone) return false;
+        _handOver = (new Resignation("no replica gets its writes, although they answer on the bus", successor, IsUnfit: true), _host.Now);
+        return true;
+    }
+
+    private static bool IsFit(ShardMessage answer) => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested);
 
     private NodeId Preferred(Func<ShardMessage, bool> suits) => Tenure.Proposed.InSync
         .Where(member => member.Node != _local.Myself && Tenure.Decided?.IsInSync(member) == true

@@ -7,6 +7,9 @@ namespace Hexad.Durability;
 /// <summary>This node as the sender of messages, which carry its state. Those to the node itself wait in a queue.</summary>
 internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberData data, StorageHealth health)
 {
+    // A smaller write passes any usable link and disk well within the timeout.
+    private const int LargeWriteBytes = 64 << 10;
+
     /// <summary>The shard that the node's data has joined.</summary>
     public ShardId Joined { get; set; }
 
@@ -30,7 +33,7 @@ internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberD
                 | (!isEligible ? 0 : health.State == StorageState.Ok ? MessageTraits.Eligible : MessageTraits.LastResort)
                 | (health.CannotStore ? MessageTraits.CannotStore : 0)
                 | (host.SyncsAlways ? 0 : MessageTraits.SyncsLate) | (host.MayFailOver ? 0 : MessageTraits.Barred)
-                | (data.HasCutEnd ? MessageTraits.CutEnd : 0)
+                | (data.HasCutEnd ? MessageTraits.CutEnd : 0) | (TakesLargeWrite ? MessageTraits.TakesLargeWrite : 0)
                 | (health.IsTested && !health.IsSuspect ? 0 : MessageTraits.Untested);
         }
     }
@@ -38,6 +41,9 @@ internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberD
     public Queue<ShardMessage> ToMyself { get; } = new();
 
     public NodeId Myself => routing.Myself;
+
+    private bool TakesLargeWrite => (data.Unapplied.Bytes >= LargeWriteBytes && host.Now - data.Unapplied.At < host.Waits.StandstillMs)
+        || (health.LogBacklogBytes >= LargeWriteBytes && !health.CannotStore);
 
     public void Send(NodeId node, ShardMessage message)
     {

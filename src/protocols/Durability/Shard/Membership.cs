@@ -181,6 +181,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         CheckRole();
         witness.HasTerm = Role.HasTerm();
         ReportChange();
+        ports.Gate.FollowFloor();
         if (_isPaused != IsHandingOver) ports.Gate.Pause(_isPaused = IsHandingOver);
     }
 
@@ -320,6 +321,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     private void ClaimAfterElection(Succession succession, Election election)
     {
         Leadership leadership = BecomeClaimant(election.Claim(succession.IsPresent), election.Newest);
+        leadership.FollowsUnfit = !succession.Unfit.IsNone;
         if (!election.Newest!.SparesOne) return;
         leadership.PassedOver = succession.PassedOver();
         foreach (Member member in election.Newest.InSync)

@@ -199,8 +199,15 @@ public sealed class ShardMachine : IShardDecisions
     public string? Failover(FailoverKind kind)
     {
         if (_member is not { } member) return "This node is no member of a durable shard";
-        if (member.Serving is not null && (kind != FailoverKind.Takeover || (IsCurrent && !HasOpenMoves)))
-            return "You should send CLUSTER FAILOVER to a replica";
+        if (member.Serving is { } serving && (kind != FailoverKind.Takeover || (IsCurrent && !HasOpenMoves)))
+        {
+            if (kind != FailoverKind.Takeover || serving.Floor.State == FloorState.Met)
+                return "You should send CLUSTER FAILOVER to a replica";
+            serving.Floor.Waive();
+            _tickAt = default;
+            return null;
+        }
+
         if (_ports.Data.State == DataState.Damaged) return "The data files of this node are damaged";
         if (!_ports.Data.IsLoaded) return "This node is loading its data";
         _tickAt = default;

@@ -117,6 +117,9 @@ internal enum MessageTraits
 
     /// <summary>In a hand-over: it carries the <see cref="LeaseWaiver"/> of its term.</summary>
     WaivesLease = 1 << 19,
+
+    /// <summary>It confirms nothing new because it is receiving or storing a large write, and makes progress with that.</summary>
+    TakesLargeWrite = 1 << 20,
 }
 
 /// <summary>

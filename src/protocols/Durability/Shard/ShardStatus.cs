@@ -71,8 +71,8 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
     public ImmutableArray<NodeId> CannotStore { get; init; } = [];
 
     /// <summary>
-    /// Any of <c>one-copy</c>, <c>no-majority</c>, <c>few-machines</c>, <c>no-persistence</c>, <c>cannot-store</c> and
-    /// <c>replica-cannot-store</c>.
+    /// Any of <c>one-copy</c>, <c>below-floor</c>, <c>no-majority</c>, <c>few-machines</c>, <c>no-persistence</c>, <c>cannot-store</c>
+    /// and <c>replica-cannot-store</c>.
     /// </summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
@@ -121,6 +121,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
         yield return ("durability_commit", record.Quorum == CommitQuorum.Majority ? "majority" : "all");
         yield return ("durability_commit_reason", QuorumReason);
         yield return ("durability_catching_up", string.Join(',', CatchingUp));
+        yield return ("durability_floor", Text(record.HasFloor ? ShardRecord.FloorCopies : 1));
     }
 
     internal static ShardStatus Of(Membership member, int witnessOf, ShardPorts ports, ShardCounts counts, StorageHealth health)
@@ -136,6 +137,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
         bool sharesMachine = record.InSync.Length > 1 && record.InSync.DistinctBy(copy => MachineOf(copy.Node)).Count() == 1;
         long committed = serving is null || serving.Committed == CommitRule.None ? 0 : serving.Committed.Value;
         NodeId[] sickReplicas = [.. serving?.SickReplicas ?? []];
+        bool isBelowFloor = serving is { Floor.State: not FloorState.Met };
         return new ShardStatus(state, witnessOf, record)
         {
             VoterMachines = votersByMachine.Length,
@@ -154,6 +156,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
             Warnings =
             [
                 .. record.InSync.Length == 1 ? ["one-copy"] : (string[])[],
+                .. isBelowFloor ? ["below-floor"] : (string[])[],
                 .. serving is { IsCurrent: false } ? ["no-majority"] : (string[])[],
                 .. sharesMachine || votersByMachine.Max() * 2 >= record.Voters.Length ? ["few-machines"] : (string[])[],
                 .. ports.Host.HasPersistence ? (string[])[] : ["no-persistence"],
@@ -162,7 +165,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
             ],
             CatchingUp = member.IsCatchingUp ? [ports.Routing.Myself] : [.. serving?.Beats.CatchingUp ?? []],
             QuorumReason = serving?.Quorum.Reason ?? "",
-            WaitsFor = [.. stop?.WaitsFor ?? []],
+            WaitsFor = isBelowFloor ? [.. serving!.Floor.OtherMembers] : [.. stop?.WaitsFor ?? []],
             StopReason = stop?.Reason ?? "",
         };
     }

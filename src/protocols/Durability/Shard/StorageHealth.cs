@@ -54,6 +54,9 @@ internal sealed class StorageHealth(RecordFile file, IShardHost host, IMemberDat
     /// <summary>Whether the member could not even answer reads as the primary, since all replies would wait for its log.</summary>
     public bool IsBlocked { get; private set; }
 
+    /// <summary>The size of the write to the log that the member waits for. The time until it counts as stalled grows with that.</summary>
+    public long LogBacklogBytes => _log.Size;
+
     /// <summary>Whether it cannot store, or may soon find that.</summary>
     public bool IsSuspect =>
         CannotStore || Math.Max(_log.PendingMs(_waitNow), _confirmation.PendingMs(_waitNow)) > host.Waits.SuspectWriteMs;

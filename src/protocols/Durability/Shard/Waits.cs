@@ -66,6 +66,9 @@ internal readonly struct Waits(long timeoutMs)
     /// <summary>Choosing voters looks at all nodes of the cluster, so it is not done in each step.</summary>
     public const int ChooseVotersMs = 1000;
 
+    /// <summary>The same for counting the members of the shard, while the floor is met.</summary>
+    public const int CheckFloorMs = 250;
+
     /// <summary>A silent voter is replaced after this long, so that a restart changes no record.</summary>
     public const int LostVoterMs = 30_000;
 
@@ -125,6 +128,9 @@ internal readonly struct Waits(long timeoutMs)
 
     /// <summary>After a replica has entered with a new life, answers from its former life may still be on their way.</summary>
     public long FormerLifeMs => timeoutMs / 2;
+
+    /// <summary>Below the floor, writes wait this long for a replica: enough to reconnect, and less than most clients' timeouts.</summary>
+    public long BelowFloorMs => 2 * timeoutMs;
 
     // The end of a term
 

@@ -39,7 +39,10 @@ public enum ShardMode
 public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, ImmutableArray<Member> InSync,
     ImmutableArray<NodeId> Voters, SlotRanges Slots, ImmutableArray<Move> Moves)
 {
-    private const string MajorityField = "commit=majority";
+    /// <summary>The copies that an acknowledged write has at least, while the floor is in force.</summary>
+    public const int FloorCopies = 2;
+
+    private const string MajorityField = "commit=majority", FloorField = "floor=2";
 
     private static readonly string[] ModeNames = ["offered", "starting", "on", "off"];
 
@@ -48,6 +51,12 @@ public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, Imm
 
     /// <summary>Whether a write is committed without one member of the set, so that any one of them may lack it.</summary>
     public bool SparesOne => Quorum == CommitQuorum.Majority && InSync.Length >= 3;
+
+    /// <summary>Whether no write is acknowledged on one copy. Release 0.8.0 cannot parse a record with a floor.</summary>
+    public bool HasFloor { get; init; }
+
+    /// <summary>Whether the set is too small to acknowledge a write.</summary>
+    public bool IsBelowFloor => HasFloor && InSync.Length < FloorCopies;
 
     public Term Term => Stamp.Term;
 
@@ -62,8 +71,8 @@ public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, Imm
     {
         record = null;
         string[] fields = text.Split(' ');
-        bool isMajority = fields[^1] == MajorityField;
-        if (fields.Length != (isMajority ? 8 : 7) || !ShardId.TryParse(Fields.ValueOf(fields[0], "shard"), out ShardId shard)
+        if (fields.Length < 7 || fields[7..] is not ([] or [MajorityField] or [FloorField] or [MajorityField, FloorField])
+            || !ShardId.TryParse(Fields.ValueOf(fields[0], "shard"), out ShardId shard)
             || !Stamp.TryParse(Fields.ValueOf(fields[1], "stamp"), out Stamp stamp)
             || Array.IndexOf(ModeNames, Fields.ValueOf(fields[2], "mode")) is not (>= 0 and var mode)
             || !Fields.TryList(Fields.ValueOf(fields[3], "in-sync"), ',', Member.TryParse, out ImmutableArray<Member> inSync)
@@ -72,7 +81,8 @@ public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, Imm
             || !Fields.TryList(Fields.ValueOf(fields[6], "moves"), '|', TryParseMove, out ImmutableArray<Move> moves)) return false;
         var parsed = new ShardRecord(shard, stamp, (ShardMode)mode, inSync, voters, slots, moves)
         {
-            Quorum = isMajority ? CommitQuorum.Majority : CommitQuorum.All,
+            Quorum = fields.Contains(MajorityField) ? CommitQuorum.Majority : CommitQuorum.All,
+            HasFloor = fields.Contains(FloorField),
         };
         record = parsed.IsWellFormed() ? parsed : null;
         return record is not null;
@@ -123,12 +133,13 @@ public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, Imm
         foreach (Move move in Moves)
             if (move.Source != Shard && move.Target != Shard) return false;
         return !Shard.IsNone && !Term.IsNone && !Voters.IsEmpty && !LifeOf(Primary).IsNone
-            && (Quorum == CommitQuorum.All || Mode == ShardMode.On);
+            && (Mode == ShardMode.On || (Quorum == CommitQuorum.All && !HasFloor));
     }
 
     public override string ToString() =>
         $"shard={Shard} stamp={Stamp} mode={ModeName} in-sync={string.Join(',', InSync)} voters={string.Join(',', Voters)} " +
-        $"slots={Slots} moves={string.Join('|', Moves)}" + (Quorum == CommitQuorum.Majority ? " " + MajorityField : "");
+        $"slots={Slots} moves={string.Join('|', Moves)}" + (Quorum == CommitQuorum.Majority ? " " + MajorityField : "") +
+        (HasFloor ? " " + FloorField : "");
 
     private static bool TryParseMove(string text, out Move move)
     {

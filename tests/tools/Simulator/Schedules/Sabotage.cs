@@ -208,6 +208,8 @@ internal sealed class Sabotage
 
         public ReplicationOffset Committed => bug == InjectedBug.ReplyBeforeConfirmation ? term.StreamEnd : term.Committed;
 
+        public FloorState Floor => term.Floor;
+
         public ReplicationOffset? CommitLimit => term.CommitLimit;
 
         public int InSyncReplicas => term.InSyncReplicas;
