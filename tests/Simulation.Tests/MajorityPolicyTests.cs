@@ -104,6 +104,8 @@ public sealed class MajorityPolicyTests
     public void A_primary_that_cannot_store_hands_over_what_the_replicas_have_committed(Ailment ailment)
     {
         using DurableScene scene = Start(Three);
+        // The replicas may have committed the first write before the primary has synced it.
+        scene.World.RunFor(Second / 10);
         scene[0].Machine.Disk.Ailments.Add("/data/", ailment);
         Assert.Equal("OK", scene.Ask(0, "SET", Key, "new"));
         scene.AwaitStatus(1, "copies", "2", 3 * Second);

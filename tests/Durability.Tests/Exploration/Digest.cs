@@ -52,7 +52,8 @@ internal readonly record struct Digest(ulong Value)
         foreach (Member member in record.InSync) sum += new Digest(1).And(member).Value;
         foreach (NodeId voter in record.Voters) sum += new Digest(2).And(Ids.IndexOf(voter)).Value;
         foreach (Move move in record.Moves) sum += new Digest(3).And(move).Value;
-        return And(record.Stamp).And(sum).And(record.Slots.IsEmpty).And((long)record.Quorum).And((long)record.Mode);
+        return And(record.Stamp).And(sum).And(record.Slots.IsEmpty).And((long)record.Quorum).And((long)record.Mode)
+            .And(record.HasFloor);
     }
 
     public Digest And(Election? election)
@@ -61,7 +62,7 @@ internal readonly record struct Digest(ulong Value)
         ulong sum = 0;
         foreach (NodeId node in election.Promises) sum += new Digest(1).And(Ids.IndexOf(node)).Value;
         foreach (DataReport data in election.Reports) sum += new Digest(2).And(data.Member).And(data.Position).And(data.HasCutEnd).Value;
-        return And(election.Term).And(election.Newest?.Stamp ?? default).And(sum);
+        return And(election.Term).And(election.Newest?.Stamp ?? default).And(sum).And((long)election.Needs);
     }
 
     public Digest And(Tenure? tenure, MonotonicMs now)
@@ -74,6 +75,6 @@ internal readonly record struct Digest(ulong Value)
         foreach (Release release in tenure.Releases) sum += new Digest(3).And(release.Member).And(release.Stamp).Value;
         return And(tenure.Proposed).And(tenure.Decided).And(sum).And(commit.Marker.Value).And(commit.Own.Value).And(commit.Committed.Value)
             .And(commit.Mark.Offset.Value).And(commit.Mark.Time == now).And(commit.LeaseEnd > now).And(tenure.SecondsLeaseEnd > now)
-            .And(tenure.IsUnfenced).And(tenure.HasWaiver).And(commit.HasGivenUpLease);
+            .And(tenure.IsUnfenced).And(tenure.HasWaiver).And(commit.HasGivenUpLease).And(commit.Acknowledgeable.Value);
     }
 }

@@ -23,8 +23,11 @@ namespace Hexad.Durability.Tests.Exploration;
 /// <param name="Takeovers">Takeovers. Each ends the promises of the terms before it.</param>
 /// <param name="Moves">Slot moves, to or from the shard; one at most.</param>
 /// <param name="Handovers">Handovers in which the primary waives its lease. Each may be cancelled.</param>
+/// <param name="Floor">Whether the floor is in force at first.</param>
+/// <param name="Doubts">Whether each crash cuts off an end that was not synced, and a candidate may stop waiting for a third.</param>
 internal sealed record MajorityBounds(int Members, int InSync, int Witnesses, bool All, bool Lifts, bool Leases,
-    int Terms, int Writes, int Changes, int Voters, int Crashes, int Tears, int Losses, int Late, int Takeovers, int Moves, int Handovers)
+    int Terms, int Writes, int Changes, int Voters, int Crashes, int Tears, int Losses, int Late, int Takeovers, int Moves, int Handovers,
+    bool Floor, bool Doubts)
 {
     /// <summary>Parses a text such as <c>terms=2 writes leases</c>. A name alone means 1.</summary>
     public static MajorityBounds Parse(string text)
@@ -35,7 +38,7 @@ internal sealed record MajorityBounds(int Members, int InSync, int Witnesses, bo
         int members = Take("members", 3);
         var bounds = new MajorityBounds(members, Take("in-sync", members), Take("witnesses"), Take("all") > 0, Take("lifts") > 0,
             Take("leases") > 0, Take("terms"), Take("writes"), Take("changes"), Take("voters"), Take("crashes"), Take("tears"),
-            Take("losses"), Take("late"), Take("takeovers"), Take("moves"), Take("handovers"));
+            Take("losses"), Take("late"), Take("takeovers"), Take("moves"), Take("handovers"), Take("floor") > 0, Take("doubts") > 0);
         return given.Count == 0 ? bounds : throw new FormatException($"Unknown bound: {given.Keys.First()}");
     }
 }

@@ -26,6 +26,7 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
             "terms writes tears losses", "terms writes witnesses=2", "terms writes members=4", "terms moves crashes",
             "terms takeovers", "terms writes late leases", "terms writes all lifts",
             "terms writes leases handovers", "terms writes leases handovers all",
+            "terms writes changes floor", "terms writes changes=2 floor all in-sync=2", "terms writes crashes doubts",
         ];
 
     public static TheoryData<string> Rules => [.. Enum.GetValues<Rule>().Where(static rule => rule >= Rule.AllButOne)
@@ -38,6 +39,8 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
 
     [Theory, Trait("stage", "soak")]
     [InlineData("terms=2 writes")]
+    [InlineData("terms=2 writes floor all")]
+    [InlineData("terms writes changes=2 floor")]
     [InlineData("terms writes takeovers")]
     [InlineData("terms writes changes lifts")]
     [InlineData("terms writes changes all lifts")]
@@ -64,6 +67,7 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
     [InlineData(Busy + " members=4 witnesses voters=3")]
     [InlineData(Busy + " takeovers voters=3")]
     [InlineData(Busy + " all lifts")]
+    [InlineData("terms=5 writes=6 changes=8 crashes=3 moves floor doubts")]
     public void No_random_walk_beyond_these_bounds_breaks_a_promise(string bounds) =>
         AssertSafe(Explorer.Walk(new MajorityWorld(bounds), 1000 * ExplorationTests.Scale), "walks");
 
@@ -90,6 +94,7 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
             Rule.WaiverAfterBegin => ("terms=2 writes leases handovers", ClaimDuringLease + ", 1 hands over"),
             Rule.WaiverOfClaimedTerm => ("terms=2 writes crashes leases handovers", BackAfterWaiver),
             Rule.WaiverIsFinal => ("terms writes leases handovers", null),
+            Rule.Floor => ("terms writes changes floor", null),
             _ => ("terms writes", null),
         };
         var world = new MajorityWorld(bounds, rule);

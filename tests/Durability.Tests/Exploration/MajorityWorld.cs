@@ -43,6 +43,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
             [.. Enumerable.Range(_nodes.Length - 3, 3).Select(Ids.Node)], OwnSlot, [])
         {
             Quorum = _left.All ? CommitQuorum.All : CommitQuorum.Majority,
+            HasFloor = _left.Floor,
         };
         Array.Fill(_nodes, new Node { Voter = new Voter(new Register(FirstTerm, record), without), Life = 1, Log = "" });
         Tenure tenure = Own(0).Tenure = new Tenure(record, without);
@@ -97,6 +98,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
             int at = IndexOf(tenure.Term), committed = (int)Math.Max(0, tenure.Commit.Committed.Value);
             if (_streams[at] != (tenure.Term, node.Log, committed)) _streams = _streams.SetItem(at, (tenure.Term, node.Log, committed));
             if (!tenure.Proposed.Moves.IsEmpty && !Has(node.Log, _moved)) Violation = "the keys of a moving slot are lost";
+            if (tenure.Decided!.HasFloor) CheckFloor(node.Log[..(int)Math.Max(0, tenure.Commit.Acknowledgeable.Value)]);
             if (node.IsPaused || !tenure.Commit.HasLease(_now)) continue;
             foreach ((Term later, _, _) in _streams)
                 if (Succeeds(later, tenure.Term)) Violation = "a read is stale";
@@ -159,6 +161,13 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         }
     }
 
+    // A member that has got a snapshot keeps its former files until it has synced that.
+    private void CheckFloor(string acknowledged)
+    {
+        if (_nodes.Count(node => Has(node.Life > 1 ? node.Log : node.Log[..node.Synced], acknowledged)) < ShardRecord.FloorCopies)
+            Violation = "three copies acknowledge on one";
+    }
+
     private void ListAsVoter(List<Step<MajorityWorld>> steps, int n)
     {
         Register known = _nodes[n].Voter.Memory;
@@ -190,6 +199,8 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
     // In a set that spares nobody, it is the policy that lets a member with a torn end go last.
     private void ListAsCandidate(List<Step<MajorityWorld>> steps, int n, Election election)
     {
+        if (_left.Doubts && election.Needs == Support.Sound)
+            steps.Add(new("waits no longer", n, 0.3, w => w.Own(n).Election!.AcceptDoubt()));
         if (!election.IsWon || (_nodes[n].HasCutEnd && !election.Newest!.SparesOne)) return;
         steps.Add(new("claims", n, 2, w => w.Claim(n, static _ => true)));
         if (IsLast(election.Term)) return;
@@ -393,6 +404,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
     private void Crash(int n, int kept)
     {
         _left = _left with { Crashes = _left.Crashes - 1 };
+        if (_left.Doubts) _nodes[n].CutFrom = EndOf(_nodes[n].Log[..kept]);
         Restart(n, kept);
     }
 

@@ -29,7 +29,7 @@ internal sealed class Leadership : ITermCommit
     private Lag _ownLag;
     private Lag _commitLag;
 
-    // Where the stream ended when the log failed; null while that works.
+    // Where the stream ended when the log failed or ran short of space; null while that works.
     private ReplicationOffset? _failedAt;
 
     public Leadership(Tenure tenure, Voter own, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
@@ -225,7 +225,7 @@ internal sealed class Leadership : ITermCommit
     public void HandOverIfSick()
     {
         StorageHealth health = _local.Health;
-        _failedAt = HasLogFailed ? _failedAt ?? StreamEnd : null;
+        _failedAt = _data.Log.Error.Length > 0 ? _failedAt ?? StreamEnd : null;
         if (!health.CannotStore || !CanElect(withMyVote: health.IsTested)) return;
         NodeId successor = Preferred(IsFit);
         // The write that has not fitted here may fit nowhere. A successor could then commit nothing, and would serve no read at all.

@@ -19,6 +19,9 @@ public abstract class ClusterOccupant : Occupant
     /// <summary>The commit offset of its term; null unless it is a durable primary that has committed something.</summary>
     public abstract Core.ReplicationOffset? Committed { get; }
 
+    /// <summary>Whether it acknowledges no write, whatever it commits, since too few replicas are in sync.</summary>
+    public abstract bool RefusesWrites { get; }
+
     /// <summary>An offset within the last write that it has added to its stream.</summary>
     public abstract Core.ReplicationOffset LastWrite { get; }
 

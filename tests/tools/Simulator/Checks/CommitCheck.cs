@@ -29,6 +29,9 @@ public sealed class CommitCheck(World world, Verdict verdict)
         shard.OverruledUntilUs = world.NowUs + TakeoverUs;
     }
 
+    /// <summary>Which history came out of which, as far as members of durable shards have shown it.</summary>
+    public Lineage Lineage => _lineage;
+
     public void Ending(Process process) => _notes.Remove(process);
 
     public void Stepped(Process process)

@@ -136,7 +136,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         string moves = record.Moves.IsEmpty && before.Moves.IsEmpty ? ""
             : $", {record.Slots.ToSet().Count} slots, {record.Moves.Length} moves";
         story.Add($"{process.Name} has decided: {record.ModeName}, in sync {Names(record.InSync.Select(static each => each.Node))}, " +
-            $"voters {Names(record.Voters)}{moves}{(record.SparesOne ? ", a majority commits" : "")}");
+            $"voters {Names(record.Voters)}{moves}{(record.SparesOne ? ", a majority commits" : "")}{(record.HasFloor ? ", floor" : "")}");
     }
 
     private void TermBegan(Shard shard, Position primary)
@@ -164,6 +164,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         counters.Count(Counter.InSyncAdditions, record.InSync.Except(before.InSync).Count());
         counters.Count(Counter.InSyncRemovals, before.InSync.Except(record.InSync).Count());
         if (record is { Mode: ShardMode.On, InSync.Length: 1 }) counters.Count(Counter.RecordsWithOneCopy);
+        if (record.IsBelowFloor) counters.Count(Counter.RecordsBelowTheFloor);
         if (record.Quorum != before.Quorum)
             counters.Count(record.Quorum == Core.CommitQuorum.All ? Counter.SwitchedToAll : Counter.SwitchedToMajority);
         if (record.Voters.Length != before.Voters.Length) counters.Count(Counter.ShardVoterChanges);

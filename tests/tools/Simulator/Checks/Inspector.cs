@@ -12,6 +12,7 @@ namespace Hexad.Simulator.Checks;
 public sealed class Inspector : IWatcher
 {
     private readonly World _world;
+    private readonly FloorCheck _floor;
 
     public Inspector(World world, Checker checker, Promise promise, int nodeTimeoutMs, Inspector? ofFirstRegion = null)
     {
@@ -24,6 +25,7 @@ public sealed class Inspector : IWatcher
         Owners = new OwnerWatch(world, Verdict, Story, Excuses, Lineage) { IsDurable = promise.IsDurable };
         if (promise.IsDurable)
             Durable = new DurableWatch(world, Verdict, Story, promise, Lineage, new DurableExcuses(world, checker, Lineage));
+        _floor = new FloorCheck(world, Verdict, Lineage);
         Views = new ViewCheck(Verdict);
     }
 
@@ -54,6 +56,7 @@ public sealed class Inspector : IWatcher
             Views.Stepped(process);
             Owners.Stepped(process);
             Durable?.Stepped(process);
+            _floor.Stepped(process);
         }
         catch (InvariantFailedException failed)
         {

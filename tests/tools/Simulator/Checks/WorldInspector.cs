@@ -18,6 +18,7 @@ public sealed class WorldInspector : IWatcher
     private readonly WireCheck _wire;
     private readonly ViewCheck _views;
     private readonly CommitCheck _commits;
+    private readonly FloorCheck _floor;
     private readonly SpinCheck _spins;
     private readonly Dictionary<Link, byte[]> _unfinishedLines = [];
 
@@ -28,6 +29,7 @@ public sealed class WorldInspector : IWatcher
         _views = new ViewCheck(_verdict);
         _spins = new SpinCheck(_verdict);
         _commits = new CommitCheck(world, _verdict);
+        _floor = new FloorCheck(world, _verdict, _commits.Lineage);
     }
 
     /// <summary>Gets the first violation, after each step from then on.</summary>
@@ -53,6 +55,7 @@ public sealed class WorldInspector : IWatcher
         _wire.Settled();
         _views.Stepped(process);
         _commits.Stepped(process);
+        _floor.Stepped(process);
         _spins.Stepped(process);
         if (!_verdict.IsClean) Violated(_verdict.Violations[0]);
     }

@@ -82,4 +82,5 @@ public enum FaultKind
     /// <summary>From here on, only clusters that begin with majority commits have them.</summary>
     LaggingMember,
     SwitchedQuorum,
+    UnreachablePrimary,
 }

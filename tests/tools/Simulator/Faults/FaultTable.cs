@@ -93,6 +93,7 @@ public static class FaultTable
             (>= FaultKind.SwitchedDurability and <= FaultKind.StoppedShard) or FaultKind.FlippedBit => await Begin(fault.Kind, durable),
             FaultKind.LaggingMember => await new MajorityFaults(cluster, random).Lag(),
             FaultKind.SwitchedQuorum => await new MajorityFaults(cluster, random).SwitchQuorum(),
+            FaultKind.UnreachablePrimary => await new MajorityFaults(cluster, random).BlockPrimary(),
             FaultKind.SickShard => await new SickShard(cluster, random).Begin(),
             FaultKind.ComparedPort => await new ComparedPort(cluster, random).Begin(),
             _ => await new TransactionFaults(cluster, random).Begin(fault.Kind),

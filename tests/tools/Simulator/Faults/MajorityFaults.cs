@@ -49,6 +49,22 @@ public sealed class MajorityFaults(VirtualCluster cluster, SeededRandom random) 
         return back;
     }
 
+    /// <summary>The replicas no longer reach the port of their primary, while the bus works. Often a loss follows.</summary>
+    public async Task<Mend?> BlockPrimary()
+    {
+        if (AnySeat(static seat => seat.Shards is { Leading.HasFloor: true }) is not { } primary) return null;
+        List<NodeSeat> shard = ShardOf(primary);
+        List<RejectRule> rules = [.. shard.Where(seat => seat.Machine != primary.Machine)
+            .Select(seat => new RejectRule(seat.Machine, primary.Machine, primary.Address.Port))];
+        Tell($"a firewall rejects the connections of the replicas to {primary}");
+        World.Network.Rejects.AddRange(rules);
+        Mend cure = MendBy(() => rules.ForEach(rule => World.Network.Rejects.Remove(rule)));
+        Cluster.Load.Hurry(NodeTimeoutUs);
+        await Delay(Random.Below(3 * NodeTimeoutUs));
+        Mend back = await Strike(shard);
+        return () => Task.WhenAll(cure(), back());
+    }
+
     private NodeSeat AnyOf(List<NodeSeat> seats) => seats[Random.Below(seats.Count)];
 
     private Mend HoldBack(NodeSeat seat)

@@ -8,7 +8,8 @@ namespace Hexad.Simulator.Schedules;
 
 /// <summary>
 /// Waits in the middle of faults: a durable shard must acknowledge writes if one of its in-sync members works, and has working paths to a
-/// majority of the voters. Where a majority commits, it takes two such members that reach each other.
+/// majority of the voters. Where a majority commits, it takes two such members that reach each other. With a floor, it takes a
+/// second member that works and is in reach, even one that has to copy all data first.
 /// Whatever has been troubled since the beginning of the wait does not count.
 /// </summary>
 public sealed class Availability(VirtualCluster cluster)
@@ -49,7 +50,8 @@ public sealed class Availability(VirtualCluster cluster)
             if (shards.Status is { CommitOffset: > 0 } status && status.CommitLagMs * 2000 < _timeoutUs) Probe(seat, shards.Shard);
         }
 
-        return cluster.Seats.Find(seat => Works(seat) && !_served.Contains(seat.Shards!.Shard) && CanLead(seat) && HasSecond(seat));
+        return cluster.Seats.Find(seat =>
+            Works(seat) && !_served.Contains(seat.Shards!.Shard) && CanLead(seat) && HasSecond(seat) && CanMeetFloor(seat));
     }
 
     // FUNCTION FLUSH is a write that needs no slot. If the operator does not reach the primary, its committed stream has to do.
@@ -77,6 +79,11 @@ public sealed class Availability(VirtualCluster cluster)
     private bool HasSecond(NodeSeat seat) => seat.Shards!.Status.Record is not { SparesOne: true } record || cluster.Seats.Exists(other =>
         other != seat && Works(other) && CanLead(other) && record.IsInSync(new Member(other.View!.Myself.Id, other.Occupant.Member.Life))
         && CanFind(seat, other) && cluster.World.Network.IsCalm(seat.Machine, other.Machine, _sinceUs));
+
+    private bool CanMeetFloor(NodeSeat seat) => seat.Shards!.Record is not { HasFloor: true } || cluster.Seats.Exists(other =>
+        other != seat && Works(other) && other.Shards!.Shard == seat.Shards.Shard && other.Occupant.Member.IsLoaded
+        && CanFind(seat, other) && cluster.World.Network.IsCalm(seat.Machine, other.Machine, _sinceUs)
+        && !cluster.World.Network.Rejects.Any(rule => rule.From == other.Machine || rule.To == other.Machine));
 
     // Nodes that have all changed their addresses find each other only through one that has kept its own, and that they reach.
     private bool CanFind(NodeSeat from, NodeSeat to)

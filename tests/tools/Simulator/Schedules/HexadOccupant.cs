@@ -123,6 +123,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     public override ReplicationOffset? Committed =>
         _node.Serving.Commit.Gate is { IsOn: true, Committed: >= 0 and var offset } ? new ReplicationOffset(offset) : null;
 
+    public override bool RefusesWrites => _node.Serving.Commit.Gate.HasTooFewReplicas;
+
     public override ReplicationOffset LastWrite => _node.Replication.Member.Committed.LastWrite;
 
     public override string ConfigFile => _process.Absolute(_node.State.InFolder(_node.State.Options.ClusterConfigFile));

@@ -79,8 +79,8 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     public Scenario With(InjectedBug bug) => this with { Cluster = Cluster with { Bug = bug } };
 
     /// <summary>
-    /// The same with a quorum, if it is durable. With a majority, most episodes of a single cluster begin with a member that lags, or
-    /// with a change of the quorum.
+    /// The same with a quorum, if it is durable. With a majority, most episodes of a single cluster begin with a member that lags, with a
+    /// primary that its replicas cannot reach, or with a change of the quorum.
     /// </summary>
     public Scenario With(CommitQuorum quorum)
     {
@@ -88,9 +88,10 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
         Scenario changed = this with { Cluster = Cluster.WithMajority() };
         if (Standby is not null) return changed with { Standby = Standby with { Cluster = Standby.Cluster.WithMajority() } };
         var random = new SeededRandom(Seed ^ 0x1A6);
+        FaultKind[] kinds = [FaultKind.SwitchedQuorum, FaultKind.LaggingMember, FaultKind.LaggingMember, FaultKind.UnreachablePrimary];
         IEnumerable<PlannedFault> faults = Faults.Where(static fault => fault.Kind < FaultKind.SickShard)
             .DistinctBy(static fault => fault.Episode).Where(_ => random.Below(3) != 0)
-            .Select(first => first with { Kind = random.Below(4) == 0 ? FaultKind.SwitchedQuorum : FaultKind.LaggingMember })
+            .Select(first => first with { Kind = kinds[random.Below(kinds.Length)] })
             .Concat(Faults).OrderBy(static fault => fault.Episode);
         return changed with { Faults = [.. faults.Select(static (fault, number) => fault with { Number = number })] };
     }

@@ -102,6 +102,8 @@ public enum Counter
     TermsWithMajority,
     SwitchedToMajority,
     SwitchedToAll,
+    CommitsAtTheFloor,
+    RecordsBelowTheFloor,
 
     /// <summary>From here on, a run need not reach them: gaps are rare, and the others need a standby.</summary>
     Gaps,

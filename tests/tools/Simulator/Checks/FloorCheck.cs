@@ -1,0 +1,43 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Simulator.Virtual;
+
+namespace Hexad.Simulator.Checks;
+
+/// <summary>
+/// Three copies never acknowledge on one: whenever a primary with a floor may acknowledge more, two members have had the last of those
+/// writes on their disks. Memory counts only for a member whose life would end with its process.
+/// </summary>
+public sealed class FloorCheck(World world, Verdict verdict, Lineage lineage)
+{
+    // How far each node has ever come in each history. It may lose that before its confirmation arrives.
+    private readonly Dictionary<NodeId, Dictionary<ReplicationId, ReplicationOffset>> _reached = [];
+    private readonly Dictionary<NodeId, DataState> _checked = [];
+
+    public void Stepped(Process process)
+    {
+        if (process.Occupant is not ClusterOccupant { Shards: { Shard.IsNone: false } machine, Cluster: { } cluster } occupant) return;
+        NodeId node = cluster.Myself.Id;
+        Note(node, occupant.Log.Synced);
+        if (!occupant.Member.IsLifeStored) Note(node, occupant.State);
+        if (machine.Leading is not { HasFloor: true } record || occupant.RefusesWrites || occupant.Committed is not { } offset) return;
+        DataState write = occupant.State with { Offset = occupant.LastWrite <= offset ? occupant.LastWrite : occupant.Member.CommittedWrite };
+        // While the primary is alone, it may know a later write than it releases.
+        if (write.Offset > offset || _checked.GetValueOrDefault(node) == write) return;
+        _checked[node] = write;
+        world.Counters.Count(Counter.CommitsAtTheFloor);
+        if (_reached.Keys.Count(holder => Had(holder, write)) < ShardRecord.FloorCopies)
+            verdict.Violated($"{process.Name} acknowledges {write} on one copy, with the record {record}");
+    }
+
+    private void Note(NodeId node, DataState state)
+    {
+        if (!_reached.TryGetValue(node, out Dictionary<ReplicationId, ReplicationOffset>? reached)) _reached.Add(node, reached = []);
+        if (state.Offset >= reached.GetValueOrDefault(state.History)) reached[state.History] = state.Offset;
+    }
+
+    private bool Had(NodeId node, DataState write) => _reached[node].TryGetValue(write.History, out ReplicationOffset offset)
+        ? offset >= write.Offset : _reached[node].Any(known => lineage.Holds(new DataState(known.Key, known.Value), write));
+}
