@@ -50,7 +50,7 @@ public sealed class MixedMachineTests
         """;
 
     [Fact]
-    public void Three_machines_that_the_last_release_has_created_are_upgraded_and_go_back_without_losing_a_write()
+    public void Three_machines_that_the_last_release_has_created_are_upgraded_without_losing_a_write_and_get_the_floor()
     {
         Terminal.SkipUnlessAvailable();
         string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
@@ -62,15 +62,13 @@ public sealed class MixedMachineTests
         Assert.Equal("3", CountOfNodesWith(terminal, SourceTree.Hexad));
         terminal.Require($"hexad cli --cluster call 127.0.0.1:6380 config rewrite && {AwaitWrites}");
 
-        TakeBack(terminal, release, "service check");
-        terminal.Require($"eventually sh -c 'hexad status | grep \"on 2 of 3 copies\"' && {AwaitWrites} && {StopWriter}");
-        Assert.Equal("3", CountOfNodesWith(terminal, release));
+        terminal.Require($"eventually sh -c 'hexad cli -p 6380 info durability | grep durability_floor:2' && {StopWriter}");
         AssertWritesAndBackup(terminal);
         terminal.Require("hexad restore --with-settings --only-definitions --yes");
     }
 
     [Fact, Trait("stage", "soak")]
-    public void Three_machines_without_majority_commits_are_upgraded_try_the_new_defaults_and_go_back_without_losing_a_write()
+    public void Three_machines_without_majority_commits_are_upgraded_and_try_the_new_defaults_without_losing_a_write()
     {
         Terminal.SkipUnlessAvailable();
         string release = ReleaseRows.ProgramOf(WithoutMajorityCommits);
@@ -84,10 +82,7 @@ public sealed class MixedMachineTests
         terminal.Require($"{SwitchOn} && eventually sh -c 'hexad status | grep \"on 2 of 3 copies\"' && {AwaitWrites}");
         terminal.Require("hexad cli --cluster call 127.0.0.1:6380 config rewrite && ! hexad service check --downgrade");
         terminal.Require($"hexad cli -e config set cluster-durable-commit all aof-preallocate no && {AwaitWrites}");
-
-        TakeBack(terminal, release);
-        terminal.Require(StopWriter);
-        Assert.Equal("3", CountOfNodesWith(terminal, release));
+        terminal.Require($"{StopWriter} && hexad service check --downgrade | grep 'with a floor'");
         AssertWritesAndBackup(terminal);
         terminal.Require("hexad restore --with-settings --only-definitions --yes");
     }
@@ -148,6 +143,7 @@ public sealed class MixedMachineTests
             terminal.Require("hexad restore --only-missing --pause-clients 2>&1 | grep '127.0.0.3 runs release 0.7.0 or older'");
         }
 
+        terminal.Require("hexad cli --cluster call 127.0.0.1:6380 info durability >floors && ! grep durability_floor:2 floors");
         terminal.Require("hexad service restart --dir c && hexad status --wait 120");
     }
 
@@ -165,12 +161,12 @@ public sealed class MixedMachineTests
     }
 
     // "Undo an upgrade" in docs/operations/upgrades.md.
-    private static void TakeBack(Terminal terminal, string release, string check = "service check --downgrade")
+    private static void TakeBack(Terminal terminal, string release)
     {
         terminal.Install(release);
         foreach (char machine in "abc")
         {
-            terminal.Require($"eventually '{SourceTree.Hexad}' {check} --dir {machine}");
+            terminal.Require($"eventually '{SourceTree.Hexad}' service check --downgrade --dir {machine}");
             // The release's "service restart" allows the nodes only 30 seconds, however busy the machine is.
             terminal.Require($"hexad service stop --dir {machine} && hexad service start --dir {machine}");
             terminal.Require($"'{(machine == 'c' ? release : SourceTree.Hexad)}' status --dir c --wait 120");

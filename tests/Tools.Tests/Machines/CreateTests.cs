@@ -75,7 +75,7 @@ public sealed class CreateTests
     });
 
     [Fact]
-    public void Status_shows_the_guarantee_and_the_check_leads_the_way_to_a_downgrade() => Play(static machines =>
+    public void Status_shows_the_guarantee_and_the_check_refuses_a_downgrade() => Play(static machines =>
     {
         Form(machines);
         Assert.Equal(Recommended, OptionsOn(machines, 3));
@@ -86,9 +86,9 @@ public sealed class CreateTests
         machines.Type(1, "cli -e config set min-replicas-to-write 0");
         machines.Type(2, "cli -e -p 6380 config rewrite");
 
-        machines.Type(2, machines.Type(2, "service check --downgrade", exitCode: 1).Split("First run: hexad ")[1]);
+        machines.Type(2, "cli -e config set cluster-durable-commit all aof-preallocate no");
         Assert.Contains("on 3 of 3 copies", machines.Type(2, "status --wait"));
-        Assert.Contains("also with release", machines.Type(2, "service check --downgrade"));
+        Assert.Contains("a shard with a floor", machines.Type(2, "service check --downgrade", exitCode: 1));
         AddOption(machines, 2, "aof-preallocate no");
         Assert.Contains("common.conf, line", machines.Type(2, "service check --downgrade", exitCode: 1));
         machines.Type(1, "service restart");

@@ -44,6 +44,9 @@ internal sealed class DowngradeCheck(MachineDirectory machine, CommandText comma
         if (nodes.Except(replies.Keys).ToArray() is [_, ..] silent)
             return $"A downgrade needs all nodes, and these do not answer: {string.Join(", ", silent)}. Start their machines.";
 
+        if (replies.Values.Any(static of => InfoText.Number(of[1].Text, "durability_floor") > 1))
+            return "Its nodes cannot read the record of a shard with a floor. Create a cluster of that release, and restore a backup.";
+
         bool IsOn(OptionRow row) => replies.Values.Any(of => of[0].Find(row.Name) is { } value && value.Text != row.DefaultText);
         if (RecentOptions.Rows.Where(IsOn).Select(static row => $"{row.Name} {row.DefaultText}").ToArray() is [_, ..] defaults)
         {
