@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using Hexad.Core;
 using Hexad.Options;
@@ -126,6 +127,19 @@ public sealed class FloorTests
         scene.AwaitStatus(primary, "copies", "3", 20 * Second);
     }
 
+    [Theory, InlineData(1), InlineData(3)]
+    public void A_replica_whose_clients_cannot_reach_the_primary_takes_over_once(int blockedMachines)
+    {
+        using DurableScene scene = Start(Three with { IsSingleShard = true, HasPrimaryPort = true });
+        for (int seat = 0; seat < blockedMachines; seat++) Block(scene, seat, scene[seat].PrimaryPort);
+        string? WriteAt(int seat) =>
+            scene.Cluster.Operator.Ask(new(scene[seat].Address.Address, scene[seat].PrimaryPort), "SET", Key, "new")?.Text;
+        scene.Await(() => WriteAt(1) == "OK", 3 * Second, "a client of the replica can write");
+        List<string?> replies = [.. Enumerable.Range(0, 12).Select(static turn => turn % 3).Select(WriteAt)];
+        Assert.InRange(long.Parse(scene.Status(1, "term"), CultureInfo.InvariantCulture), 2, 1 + blockedMachines);
+        Assert.Equal(blockedMachines == 1, replies.TrueForAll(static reply => reply == "OK"));
+    }
+
     [Theory, InlineData(1), InlineData(2)]
     public void Replicas_that_keep_receiving_a_large_value_stay_in_sync(int replicas)
     {
@@ -157,8 +171,10 @@ public sealed class FloorTests
     }
 
     // The bus still works.
-    private static void Block(DurableScene scene, int seat) => scene.World.Network.Rejects.AddRange(Enumerable.Range(0, 3)
-        .Where(other => other != seat).Select(other => new RejectRule(scene[other].Machine, scene[seat].Machine, scene[seat].Port)));
+    private static void Block(DurableScene scene, int seat, int? port = null) => scene.World.Network.Rejects.AddRange(
+        from other in Enumerable.Range(0, 3)
+        where other != seat
+        select new RejectRule(scene[other].Machine, scene[seat].Machine, port ?? scene[seat].Port));
 
     private static int PrimaryAmong(DurableScene scene, params int[] seats) =>
         seats.FirstOrDefault(seat => scene[seat].Shards!.Leading is not null, -1);

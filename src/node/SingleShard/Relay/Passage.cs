@@ -51,6 +51,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     private string? _primaryRun;
     private MonotonicMs? _cutOffAt;
     private MonotonicMs _attemptEnds;
+    private bool _hasReachedPort;
 
     private enum Stage
     {
@@ -81,6 +82,8 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     public void Opened(Link link)
     {
         if (link != _upstream) return;
+        _hasReachedPort = true;
+        port.Unreachable.Reached();
         int plainPort = link.UsesTls && !client.UsesTls ? client.Local.Port : 0;
         Send(link, new Preamble(port.Token, client.Remote, client.PeerNames) { PlainPort = plainPort }.ToBytes());
     }
@@ -108,6 +111,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         if (_stage == Stage.Ended || (link != client && link != _upstream)) return;
         if (link == _upstream && _stage == Stage.Connecting)
         {
+            if (fault is LinkFault.Refused or LinkFault.Unreachable) port.Unreachable.Missed(port.WaitClock);
             (_stage, _upstream) = (Stage.Waiting, null);
             return;
         }
@@ -132,7 +136,9 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         bool hasPreamble = _kept.Waiting is [Preamble.FirstByte, ..];
         long ageMs = port.WaitClock - _acceptedAt;
         if (_stage == Stage.Unknown && !hasPreamble && (HasFirstRequest() || ageMs >= FirstBytesMs)) _stage = Stage.Waiting;
-        if (_upstream is { IsInHandshake: true }) _attemptEnds = port.WaitClock + AttemptMs;
+        if (_upstream is { IsInHandshake: true }) (_attemptEnds, _hasReachedPort) = (port.WaitClock + AttemptMs, true);
+        if (_stage == Stage.Connecting && _hasReachedPort) port.Unreachable.Reached();
+        else if (_stage == Stage.Connecting) port.Unreachable.Missed(port.WaitClock);
         if (_stage == Stage.Connecting && port.WaitClock >= _attemptEnds) GiveUpAttempt();
         if (ageMs >= PatienceMs) Refuse("MASTERDOWN The shard has no primary that this node can reach");
         else if (_stage == Stage.Unknown && hasPreamble) ReadPreamble();
@@ -269,6 +275,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
         Invariant.That(_upstream is null);
         (_stage, _primary, _primaryRun, _attemptEnds) = (Stage.Connecting, primary, port.TargetRun, port.WaitClock + AttemptMs);
+        _hasReachedPort = false;
         _upstream = new Link(LinkKind.AsClient, node.Segments)
         {
             Remote = new Endpoint(primary.Address, primary.Services.PrimaryPort),

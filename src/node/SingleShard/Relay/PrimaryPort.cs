@@ -51,6 +51,8 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
     /// <summary>Whether there is no election to wait for. A load balancer may send clients here for some seconds more.</summary>
     internal bool HasLeftShard => cluster.IsStarted && cluster.Machine.HasLeftShard;
 
+    internal UnreachablePrimary Unreachable { get; } = new(node, cluster);
+
     internal Redelivery Redelivery => shard.Redelivery;
 
     internal string Token => cluster.Machine.Myself.Services!.RelayToken;
@@ -114,6 +116,7 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
     {
         if (_seen == (TargetRun, IsServing)) return;
         _seen = (TargetRun, IsServing);
+        Unreachable.PrimaryChanged();
         foreach (Passage passage in _passages.Values.ToList()) passage.PrimaryChanged();
     }
 
