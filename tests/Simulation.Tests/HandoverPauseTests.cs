@@ -17,6 +17,8 @@ public sealed class HandoverPauseTests(ITestOutputHelper output)
     {
         ClusterPlan plan = new ClusterPlan { Primaries = 1, IsSingleShard = isSingleShard }.WithMajority() with { Quorum = quorum };
         using var scene = new DurableScene(plan);
+        // A virtual disk sometimes takes longer for one sync than the whole handover may.
+        scene.Cluster.Machines.ForEach(static machine => machine.Disk.FixedSyncUs = 2_000);
         Assert.Equal("OK", scene.Ask(1, "CONFIG", "SET", "replica-priority", "1"));
         scene.World.RunFor(2 * Second);
         Assert.Equal("1", scene.Ask(0, "INCR", Key));

@@ -171,7 +171,9 @@ public sealed class SickDiskTests
         Assert.StartsWith("MISCONF", scene.Ask(0, "SET", Key, "refused"));
         Heal(scene, healed);
         scene.AwaitValue("kept", 40 * Second, healed);
-        Assert.Equal("OK", scene.Ask(healed, "SET", Key, "new"));
+        Assert.StartsWith("LOADING", scene.Ask(healed, "SET", Key, "new"));
+        Heal(scene, 1);
+        scene.Await(() => scene.Ask(healed, "SET", Key, "new") == "OK", 40 * Second, "a second member has space");
     }
 
     [Fact]

@@ -6,6 +6,7 @@
 //                                   ▲ safe
 using System;
 using System.Collections.Generic;
+using Hexad.Core;
 
 namespace Hexad.Serving;
 
@@ -26,7 +27,12 @@ internal sealed class LogProgress(ServingModule serving)
         if (!Log.IsBehind || !Gate.IsOn) Clear();
         if (!Log.IsBehind) return long.MaxValue - 1;
         while (_awaited.TryPeek(out (long Position, long Offset) next) && (next.Position <= Log.Safe || Gate.IsCommitted(next.Offset)))
+        {
+            // The rules assume that only a commit of the same term stands in for the file.
+            Invariant.That(next.Position <= Log.Safe || next.Offset >= Gate.TermStart);
             _committed = _awaited.Dequeue().Position;
+        }
+
         return Math.Max(Log.Safe, _committed);
     }
 

@@ -18,7 +18,8 @@
 //                 Leadership.TimeClaim waits for a later one, which Leadership.Begin asserts. Otherwise the old primary could still answer
 //                 reads under the lease of the second. The rates of two clocks differ by less than the margin of ReadLease.
 //   The log       Where a majority commits, a commit stands in for the primary's own file. LogProgress must pair each position of the
-//                 file with an offset that covers all its writes, in the same term. Otherwise a reply could leave before its commit.
+//                 file with an offset that covers all its writes, and asserts that it is of the same term. Otherwise a reply could
+//                 leave before its commit.
 //   The disk      What IMemberData.Confirmable and Voter.Saved report is found after a restart, or the member has a new life.
 //   A torn end    What a member cuts off at its start was never confirmed. A disk that loses synced sectors breaks this, so Succession
 //                 first waits for a member that may have more. Those waits end: see Waits.CutEndMs and Waits.ThirdPromiseMs.

@@ -38,6 +38,7 @@ internal sealed class Leadership : ITermCommit
         (Tenure, _own, _local, _host, _routing, _data) = (tenure, own, local, host, routing, data);
         Beats = new Heartbeats(tenure, own, local, host, routing);
         InSync = new InSyncPolicy(tenure, Beats, local, host, routing, data);
+        Successors = new Successors(tenure, Beats, InSync, local, host, routing);
         _voters = new VoterPolicy(tenure, Beats, local, host, routing);
         Quorum = new QuorumPolicy(tenure, Beats, local, host, routing);
         Floor = new FloorPolicy(tenure, Beats, local, host, routing);
@@ -51,6 +52,8 @@ internal sealed class Leadership : ITermCommit
     public Heartbeats Beats { get; }
 
     public InSyncPolicy InSync { get; }
+
+    public Successors Successors { get; }
 
     public QuorumPolicy Quorum { get; }
 
@@ -195,10 +198,6 @@ internal sealed class Leadership : ITermCommit
         return IsWithdrawn ? Tenure.Proposed : null;
     }
 
-    /// <summary>The in-sync replica that is best suited to take over; none if no such replica answers.</summary>
-    public NodeId BestSuccessor() => Preferred(static answer => answer.Has(MessageTraits.Eligible)) is { IsNone: false } best ? best
-        : Preferred(static answer => answer.IsAble);
-
     /// <summary>The term ends when all is committed. The caller pauses the clients.</summary>
     public void HandOver(Resignation then)
     {
@@ -215,8 +214,8 @@ internal sealed class Leadership : ITermCommit
     public void HandOverIfPreferred()
     {
         if (PassedOver.IsNone || _host.Now - _proposedAt > _host.Waits.PreferenceMs || !Tenure.IsSettled
-            || !Tenure.Commit.CoversMarker || Beats.CatchingUp.Any() || !CanElect(withMyVote: true)
-            || Preferred(static answer => answer.Has(MessageTraits.Eligible)) != PassedOver) return;
+            || !Tenure.Commit.CoversMarker || Beats.CatchingUp.Any() || !Successors.CanBeElected(withMyVote: true)
+            || Successors.Eligible != PassedOver) return;
         HandOver(new Resignation($"replica-priority prefers {_local.Name(PassedOver)}, which has caught up", PassedOver));
         PassedOver = default;
     }
@@ -226,8 +225,8 @@ internal sealed class Leadership : ITermCommit
     {
         StorageHealth health = _local.Health;
         _failedAt = _data.Log.Error.Length > 0 ? _failedAt ?? StreamEnd : null;
-        if (!health.CannotStore || !CanElect(withMyVote: health.IsTested)) return;
-        NodeId successor = Preferred(IsFit);
+        if (!health.CannotStore || !Successors.CanBeElected(withMyVote: health.IsTested)) return;
+        NodeId successor = Successors.Tested;
         // The write that has not fitted here may fit nowhere. A successor could then commit nothing, and would serve no read at all.
         if (successor.IsNone || OffsetOf(successor) < _failedAt) return;
         HandOver(new Resignation(health.Error, successor, IsUnfit: true));
@@ -236,7 +235,8 @@ internal sealed class Leadership : ITermCommit
     /// <summary>In the middle of a script: falls silent if a replica can take over. Returns whether that has happened now.</summary>
     public bool TryGiveUp(string why)
     {
-        if (GivenUp is not null || BestSuccessor() is not { IsNone: false } successor || !CanElect(withMyVote: true)) return false;
+        if (GivenUp is not null || !Successors.CanBeElected(withMyVote: true)) return false;
+        if (Successors.Best is not { IsNone: false } successor) return false;
         (GivenUp, Beats.HasEnded) = (new Resignation(why, successor, IsUnfit: true), true);
         return true;
     }
@@ -319,7 +319,7 @@ internal sealed class Leadership : ITermCommit
     {
         Waits waits = _host.Waits;
         if (!AwaitsVoters || Beats.AwaitsBusyVoters()) _settledAt = _host.Now;
-        if (HasLostData) return new Resignation("this node has lost data", BestSuccessor(), IsUnfit: true);
+        if (HasLostData) return new Resignation("this node has lost data", Successors.Best, IsUnfit: true);
         if (Beats.IsReplaced) return new Resignation("a later term has claimed the record");
         bool isUndecided = _host.Now - _settledAt > waits.UndecidedMs;
         if (!HasBegun)
@@ -334,7 +334,7 @@ internal sealed class Leadership : ITermCommit
             && !Beats.HasMajority(Tenure.Decided, waits.StartingMajorityMs)) return new Resignation("too few voters answer");
         if (_handOver is not var (then, deadline)) return null;
         // Any member will do for a node that stops, and none has been told yet.
-        if (_local.IsStopping && !then.IsUnfit && InSync.IsBehind(then.Successor) && BestSuccessor() is { IsNone: false } best)
+        if (_local.IsStopping && !then.IsUnfit && InSync.IsBehind(then.Successor) && Successors.Best is { IsNone: false } best)
             then = then with { Successor = best };
         return hasOpenReplies && _host.Now < deadline ? null : FinishHandOver(then, deadline);
     }
@@ -345,37 +345,9 @@ internal sealed class Leadership : ITermCommit
     {
         Beats.AsksForTest = Tenure.Proposed.HasFloor && InSync.DoAllStall;
         if (!Beats.AsksForTest || !InSync.HasRunOutOfPatience || (FollowsUnfit && !Tenure.Commit.CoversMarker)) return false;
-        ShardMessage[] answers = [.. Tenure.Proposed.InSync.Where(member => member.Node != _local.Myself)
-            .Select(member => Beats.Recent(member.Node, _host.Waits.RecentAnswerMs) is { } own && own.Life == member.Life ? own : null)
-            .OfType<ShardMessage>()];
-        // This node is further than any of them, so it is nobody's second.
-        if (answers.Length < (Tenure.Proposed.SparesOne ? 2 : 1) || !CanElect(withMyVote: true)) return false;
-        Position furthest = answers.Max(static answer => answer.Position);
-        NodeId successor = Preferred(answer => IsFit(answer) && answer.Position == furthest && answers.Contains(answer));
-        if (successor.IsNone) return false;
+        if (Successors.Furthest is not { IsNone: false } successor || !Successors.CanBeElected(withMyVote: true)) return false;
         _handOver = (new Resignation("no replica gets its writes, although they answer on the bus", successor, IsUnfit: true), _host.Now);
         return true;
-    }
-
-    private static bool IsFit(ShardMessage answer) => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested);
-
-    private NodeId Preferred(Func<ShardMessage, bool> suits) => Tenure.Proposed.InSync
-        .Where(member => member.Node != _local.Myself && Tenure.Decided?.IsInSync(member) == true
-            && _routing.Find(member.Node) is { IsGone: false }
-            && Beats.Recent(member.Node, _host.Waits.RecentAnswerMs) is { } answer && suits(answer))
-        .OrderBy(member => _routing.Find(member.Node)?.Priority ?? int.MaxValue)
-        .ThenByDescending(LastRestartMs).ThenByDescending(Tenure.Commit.OffsetOf).FirstOrDefault().Node;
-
-    // In a rolling restart, a member that has had its turn will not have to hand over again.
-    private long LastRestartMs(Member member) => _local.IsStopping && !Beats.CatchingUp.Contains(member.Node)
-        && !InSync.IsBehind(member.Node) && _local.SeenStoppingAt.TryGetValue(member.Node, out MonotonicMs at) ? at.Value : long.MinValue;
-
-    // Without an election to follow, the end of the term would also end the reads that this node still serves.
-    private bool CanElect(bool withMyVote)
-    {
-        bool Votes(NodeId node) => node == _local.Myself ? withMyVote : Beats.Recent(node, _host.Waits.RecentAnswerMs) is not null;
-        ShardRecord record = Tenure.Proposed;
-        return record.HasMajority(Votes) && (!record.SparesOne || record.InSync.Count(member => Votes(member.Node)) >= 2);
     }
 
     private ReplicationOffset OffsetOf(NodeId replica) => Tenure.Commit.OffsetOf(new Member(replica, Tenure.Proposed.LifeOf(replica)));

@@ -231,7 +231,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
             leadership.LiftFenceIfOutbid();
             leadership.Beats.Step(isServing: true);
             if (leadership.IsOutbid()) leadership.HandOver(new Resignation("a voter has promised a later term", local.Myself));
-            else if (local.IsStopping && leadership.BestSuccessor() is { IsNone: false } successor)
+            else if (local.IsStopping && leadership.Successors.Best is { IsNone: false } successor)
                 leadership.HandOver(new Resignation("this node is shutting down", successor));
             if (local.Health.IsSuspect) local.Health.Test();
             leadership.HandOverIfSick();

@@ -61,8 +61,7 @@ public sealed class ShardMachine : IShardDecisions
     public MonotonicMs NextTick => _member?.IsDue == true && !_host.IsInScript ? default : _tickAt;
 
     /// <summary>After <see cref="SetStopping"/>: whether waiting longer would not bring a successor.</summary>
-    public bool MayStop => _member is not { } member || (!member.IsHandingOver && (member.Serving is not { } serving
-        || !serving.Beats.Replicas.Any(replica => MaySucceed(serving, replica))));
+    public bool MayStop => _member is not { } member || (!member.IsHandingOver && member.Serving?.Successors.MayAppear != true);
 
     /// <summary>After <see cref="GiveWay"/>: whether a replica has been asked to take over, and the term ends with the script.</summary>
     public bool HasGivenWay => _member?.Leadership?.GivenUp is not null;
@@ -447,10 +446,4 @@ public sealed class ShardMachine : IShardDecisions
         if (member.Leadership?.Tenure.SecondsLeaseEnd is { } later && later > leaseEnd) leaseEnd = later;
         return member.Leadership is { HasBegun: false } && leaseEnd > _host.Now && leaseEnd < next ? leaseEnd : next;
     }
-
-    // A replica that is away may come back in time. That is worth waiting for only if the data would otherwise be lost.
-    private bool MaySucceed(Leadership serving, Peer replica) =>
-        (serving.Beats.Recent(replica.Id, Waits.StoppedTogetherMs) is not { } answer || answer.IsAble
-            || (answer.Life.IsNone && !answer.Has(MessageTraits.Stopping)))
-        && (replica.IsReachable && !replica.IsGone ? replica.KnowsRecords : !_host.HasPersistence);
 }

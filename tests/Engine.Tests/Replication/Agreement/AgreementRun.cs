@@ -149,7 +149,7 @@ internal sealed class AgreementRun
         Assert.True(isLevel, $"Seed {_seed}: the replica does not catch up.\n{string.Join('\n', _replica.Lines.TakeLast(10))}");
     }
 
-    private bool IsLevel() => _replica.Node.Replication.Replica is { IsLinkUp: true, IsCatchingUp: false }
+    private bool IsLevel() => _replica.Node.Replication.Replica is { IsLinkUp: true, Stream.IsCatchingUp: false }
         && _replica.Node.Replication.Offset == _primary.Node.Replication.Offset
         && _replica.Node.Storage.Aof is { IsRewriting: false, IsComplete: true } && !_primary.Node.Storage.Aof.IsRewriting;
 
