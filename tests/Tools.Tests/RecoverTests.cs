@@ -206,6 +206,27 @@ public sealed class RecoverTests : IDisposable
     }
 
     [Fact]
+    public void A_returned_shard_is_removed_although_its_primary_goes_before_the_replica()
+    {
+        ScriptedNode owner = new('d', "0-16383"), primary = new('e', ""), replica = new('f', "") { Primary = primary };
+        using var cluster = new ScriptedCluster(owner, primary, replica);
+        foreach (ScriptedNode member in (ScriptedNode[])[primary, replica])
+        {
+            Says(member, 0, $"slots: slots_taken:0-100 in_sync:{primary.Id} voters:{owner.Id},{primary.Id},{replica.Id} data_state:empty");
+            member.OnCommand = command =>
+            {
+                if (command == "SHUTDOWN SAVE NOW") member.Server.Dispose();
+            };
+        }
+
+        replica.Replies[$"CLUSTER FORGET {primary.Id}"] = "-ERR Can't forget my master!\r\n";
+        (int code, string output) = RunWithAnswer("yes", "recover", "--patience", "0", "--from", replica.Address, owner.Address);
+        Assert.True(code == 0, output);
+        Assert.Equal([$"CLUSTER FORGET {primary.Id}", $"CLUSTER FORGET {replica.Id}"], owner.Changes);
+        Assert.DoesNotContain($"Could not connect to Redis at {replica.Address}", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_member_that_has_been_removed_is_not_to_be_started_again()
     {
         foreach (ScriptedNode node in (ScriptedNode[])[_b, _c])

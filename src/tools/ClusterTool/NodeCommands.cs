@@ -96,10 +96,13 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         && (request.MasterId is not { } id || map.Resolve(id)?.Id == node.View.MasterId);
 
     /// <summary>del-node host:port id — removes a node without slots; returns the exit code.</summary>
-    public int Remove(Endpoint endpoint, string id)
+    /// <param name="endpoint">A node that stays.</param>
+    /// <param name="id">The id or the address of the node that leaves.</param>
+    /// <param name="skips">Selects the nodes that are neither asked nor told.</param>
+    public int Remove(Endpoint endpoint, string id, Predicate<NodeView>? skips = null)
     {
         log.Step($">>> Removing node {id} from cluster {endpoint.Host}:{endpoint.Port}");
-        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        using var map = ClusterMap.From(ClusterNode.LoadAny(endpoint, log, request.Credentials), log, request.Credentials, skips);
         if (map is null) return 1;
         var state = new StateFile(request, log, id);
         ObservedCluster cluster = Observe(map);

@@ -67,10 +67,11 @@ internal sealed class DurableIncident
             new Order(other, [file, _status.TakenSlots]) { Kind = OrderKind.Restore },
         ];
         // One at a time, since they may be voters of other shards. After an interruption, the best one is still there.
-        foreach (ObservedNode member in _members.OrderBy(member => member == best))
+        ObservedNode[] leaving = [.. _members.OrderBy(member => member == best)];
+        foreach ((int index, ObservedNode member) in leaving.Index())
         {
             orders.Add(new Order(member.Address, ["SHUTDOWN", "SAVE", "NOW"]) { Kind = OrderKind.Stop });
-            orders.Add(new Order(other, [member.Id]) { Kind = OrderKind.Remove });
+            orders.Add(new Order(other, [.. leaving.Skip(index).Select(static node => node.Id)]) { Kind = OrderKind.Remove });
         }
 
         // A member that has been removed from the cluster must not be started again.

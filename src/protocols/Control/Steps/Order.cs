@@ -51,7 +51,7 @@ public enum OrderKind
     /// <summary>Adds an empty node to the node's cluster: its address, the address of its primary.</summary>
     Add,
 
-    /// <summary>Removes another node from the node's cluster: its id.</summary>
+    /// <summary>Removes another node from the node's cluster: its id, and then the ids of the nodes that are removed after it.</summary>
     Remove,
 }
 

@@ -21,7 +21,7 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
         OrderKind.Restore => restore(For("restore") with { OnlyMissing = true, OnlySlots = order.Arguments[1] }, log, endpoint,
             order.Arguments[0]),
         OrderKind.Add => Endpoint.TryParse(order.Arguments[0], out Endpoint added) && Add(added, endpoint, order.Arguments[1]),
-        OrderKind.Remove => Remove(endpoint, order.Arguments[0]),
+        OrderKind.Remove => Remove(endpoint, order.Arguments),
         _ => throw new UnreachableException(),
     };
 
@@ -47,10 +47,11 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
     }
 
     /// <summary>Only nodes that are absent, or have been stopped, are removed. One that was stalled may be back by now.</summary>
-    private bool Remove(Endpoint existing, string id)
+    private bool Remove(Endpoint existing, IReadOnlyList<string> leaving)
     {
-        if (Ask(existing).FirstOrDefault(node => node.Id == id) is not { } running)
-            return new NodeCommands(For("del-node"), log).Remove(existing, id) == 0;
+        // Only the nodes that stay have to forget it. One that leaves next may be its replica, and a replica refuses to forget its primary.
+        if (Ask(existing).FirstOrDefault(node => node.Id == leaving[0]) is not { } running)
+            return new NodeCommands(For("del-node"), log).Remove(existing, leaving[0], skips: view => leaving.Contains(view.Id)) == 0;
         log.Bad($"[ERR] Node {running.Address} responds again, and is not removed.");
         return false;
     }
