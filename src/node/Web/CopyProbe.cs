@@ -2,6 +2,9 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Cluster;
 using Hexad.Clustering;
+using Hexad.Control;
+using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Serving;
 
 namespace Hexad.Web;
@@ -13,8 +16,6 @@ namespace Hexad.Web;
 /// </summary>
 internal sealed class CopyProbe(NodeState node, ClusterModule cluster, Readiness readiness)
 {
-    private const int FewestVoters = 3;
-
     private bool _hasPassed;
 
     private ClusterNode Myself => cluster.Machine.Myself;
@@ -46,11 +47,15 @@ internal sealed class CopyProbe(NodeState node, ClusterModule cluster, Readiness
     {
         ClusterNode[] own = [.. Neighbors];
         if (own.Any(static neighbor => !neighbor.IsMyself && !(neighbor.IsInService && neighbor.IsInTouch))) return "synchronizing";
-        if (cluster.Shards?.Record is { InSync.Length: >= FewestVoters, Voters.Length: < FewestVoters }) return "waiting for its vote";
+        if (cluster.Shards?.Record is { } record && LacksVotes(record)) return "waiting for its vote";
         bool hasSpare = own.Any(static neighbor => neighbor is { IsPrimary: true, ServesSlots: false });
         return hasSpare && cluster.Machine.Nodes.All.Any(primary => primary.ServesSlots && LacksCopy(primary)
             && !own.Any(neighbor => neighbor.Root == primary)) ? "a shard lacks a copy" : null;
     }
+
+    // A cluster that grows from one machine gets its third copy before its third voter. Smaller shards promise nothing about a stop.
+    private static bool LacksVotes(ShardRecord record) => record.InSync.Length >= ClusterGoal.FewestMachines
+        && !new Survival(record.InSync.Length, record.Quorum == CommitQuorum.Majority) { Voters = record.Voters.Length }.OutlastsAnyMember;
 
     private bool LacksCopy(ClusterNode primary)
     {

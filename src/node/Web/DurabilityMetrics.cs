@@ -9,7 +9,7 @@ internal static class DurabilityMetrics
     private const string Prefix = "hexad_durability_";
     private static readonly string[] States = ["primary", "in-sync", "syncing", "electing", "stopped"];
     private static readonly string[] Warnings =
-        ["one-copy", "no-majority", "few-machines", "no-persistence", "cannot-store", "replica-cannot-store"];
+        ["one-copy", "below-floor", "no-majority", "few-machines", "no-persistence", "cannot-store", "replica-cannot-store"];
 
     private static readonly string[] StorageStates = ["ok", "recovering", "full", "failing", "stalled", "snapshot-failed"];
 

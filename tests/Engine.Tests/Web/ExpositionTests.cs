@@ -22,14 +22,14 @@ public sealed class ExpositionTests
     {
         (string, string)[] lines = [("mode", "on"), ("state", "in-sync"), ("shard", "123"), ("term", "4"), ("voters", "1,2,3"),
             ("commit_lag_ms", "25"), ("removals", "2"), ("storage", "full"), ("storage_error", "no space"), ("cannot_store", "123"),
-            ("warnings", "few-machines,one-copy,cannot-store")];
+            ("warnings", "few-machines,one-copy,below-floor,cannot-store")];
         foreach ((string field, string value) in lines) DurabilityMetrics.Add(_page, field, value);
         string[] samples = _page.ToString().Replace("hexad_durability_", "", System.StringComparison.Ordinal).Split('\n');
         Assert.Equal(
             [
                 "on 1", "state{state=\"in-sync\"} 1", "term 4", "voters 3", "commit_lag_seconds 0.025", "removals_total 2",
-                "storage{state=\"full\"} 1", "warning{kind=\"one-copy\"} 1", "warning{kind=\"few-machines\"} 1",
-                "warning{kind=\"cannot-store\"} 1",
+                "storage{state=\"full\"} 1", "warning{kind=\"one-copy\"} 1", "warning{kind=\"below-floor\"} 1",
+                "warning{kind=\"few-machines\"} 1", "warning{kind=\"cannot-store\"} 1",
             ],
             System.Array.FindAll(samples, static sample => sample is not ([] or ['#', ..] or [.., ' ', '0'])));
     }

@@ -29,6 +29,7 @@ export function showDurableShards() {
 
 const warnings = new Map([
   ['one-copy', 'one copy: a single node has the data'],
+  ['below-floor', 'no writes: each needs two copies, and no replica confirms'],
   ['no-majority', 'most voters do not answer'],
   ['few-machines', 'one machine has all copies or most voters'],
   ['no-persistence', 'nothing is saved to disk'],
@@ -47,7 +48,7 @@ function durability({ figures, hasFigures, slots }) {
   if (figures.durability_mode !== 'on') return ['being switched on', 'warn'];
   const found = (figures.durability_warnings ?? '').split(',').filter(Boolean).map(name => warnings.get(name) ?? name);
   if (figures.durability_catching_up) found.push(`catching up: ${withNames(figures.durability_catching_up)}`);
-  if (found.length > 0) return [found.join('; '), 'warn'];
+  if (found.length > 0) return [found.join('; '), figures.durability_warnings?.includes('below-floor') ? 'bad' : 'warn'];
   const all = Number(figures.durability_copies), copies = copiesOfWrite(figures);
   return [copies < all ? `every write on at least ${copies} of ${all} copies` : `${all} copies of every write`, 'good'];
 }

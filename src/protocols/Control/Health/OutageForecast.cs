@@ -7,7 +7,7 @@ namespace Hexad.Control;
 /// <summary>
 /// Says which shards the loss of one zone or machine would stop, and what to move. A shard stops if it loses all its copies, or the
 /// majority of its voters. A durable shard needs that majority only when it loses a member. Nodes that do not respond count as lost.
-/// A shard that commits by majority also stops if only one copy is left.
+/// A shard that commits by majority, or has a floor of two copies, also stops if only one copy is left.
 /// </summary>
 public sealed class OutageForecast
 {
@@ -81,14 +81,21 @@ public sealed class OutageForecast
     {
         HashSet<string> left = [.. _nodes.Where(node => !domain.Has(node)).Select(static node => node.Id)];
         // With fewer voters, the loss of any of them stops the shard, wherever it runs.
-        bool LosesMajority(IReadOnlyList<string> voters) => voters.Count >= FewestVoters && voters.Count(left.Contains) <= voters.Count / 2
-            && _nodes.Any(node => domain.Has(node) && voters.Contains(node.Id));
+        bool LosesMajority(IReadOnlyList<string> voters) => voters.Count >= FewestVoters
+            && !Survival.IsMajority(voters.Count(left.Contains), voters.Count) && _nodes.Any(node => domain.Has(node) && voters.Contains(node.Id));
         bool stopsAsynchronous = LosesMajority(_voters);
-        bool LosesCopies(PlacedShard shard) => shard.Copies.Count > 1 && shard.Copies.Any(domain.Has)
-            && shard.Copies.Count(copy => !domain.Has(copy)) < (shard.Record?.NeededCopies ?? 1);
-        return new Outage(domain, [.. _shards.Where(LosesCopies)],
+        return new Outage(domain, [.. _shards.Where(shard => LosesCopies(shard, domain))],
             [.. _shards.Where(shard =>
                 shard.Record is { } record ? shard.Copies.Any(domain.Has) && LosesMajority(record.Voters) : stopsAsynchronous)]);
+    }
+
+    private static bool LosesCopies(PlacedShard shard, FailureDomain domain)
+    {
+        Survival survival = shard.Record?.Survival ?? new Survival(shard.Copies.Count, CommitsByMajority: false);
+        int left = shard.Copies.Count(copy => !domain.Has(copy));
+        // A shard with no copy above its floor stops wherever its copies are. It lacks a copy, which is another finding.
+        return shard.Copies.Count > survival.Floor && shard.Copies.Any(domain.Has)
+            && survival.ShortagesWith(left, left, survival.Voters).Any();
     }
 
     private string Name(PlacedShard[] shards) => shards.Length == _shards.Length && shards.Length > 1 ? "all shards"
@@ -100,7 +107,8 @@ public sealed class OutageForecast
         PlacedShard[] gone = Array.FindAll(outage.WithoutCopy, shard => shard.Copies.All(outage.Domain.Has));
         PlacedShard[] alone = [.. outage.WithoutCopy.Except(gone)];
         if (gone.Length > 0) parts.Add($"no copy of {Name(gone)}");
-        if (alone.Length > 0) parts.Add($"no second copy of {Name(alone)}, which majority commits need to keep the last writes");
+        string need = alone.All(static shard => shard.Record!.SparesOne) ? "majority commits need to keep the last writes" : "writes need";
+        if (alone.Length > 0) parts.Add($"no second copy of {Name(alone)}, which {need}");
         if (outage.WithoutMajority.Length > 0) parts.Add($"no majority of the voters of {Name(outage.WithoutMajority)}");
         return $"Outside {outage.Domain}, there is {string.Join(", and ", parts)}.".Replace(" of all shards", " of any shard",
             StringComparison.Ordinal);

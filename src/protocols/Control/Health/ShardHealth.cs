@@ -62,6 +62,10 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
                     "Wait some seconds for the election. If it stays so, look whether a majority of its voters reach each other: "
                     + $"{Names(status.Voters)}. Then: " + Recover.If(Precondition.Persists));
             }
+            else if (status.IsBelowFloor)
+            {
+                yield return BelowFloor(node);
+            }
             else if (!status.IsOn)
             {
                 yield return Finding.Risk(FindingCode.NotYetDurable, node.Address,
@@ -169,6 +173,19 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
     public AdvisedCommand Recover => commands.ForCluster("recover", cluster.Any);
 
     private AdvisedCommand SwitchOn => commands.ForCluster("durability", cluster.Any, "on");
+
+    private Finding BelowFloor(ObservedNode primary)
+    {
+        var wait = new FloorWait(cluster, primary);
+        Remedy newCopy = cluster.Manager is not null || commands.UsesVerbs
+            ? "let another machine join. To print a token for that: " + commands.ForMachine("token").If(Precondition.Chosen)
+            : "add one: " + commands.ForCluster("add-node", Placeholder.NewNode, cluster.Any, commands.Option("slave"),
+                commands.Option("master-id"), primary.Id).If(Precondition.Chosen);
+        Remedy secondCopy = wait.CatchingUp.Length > 0 ? $"Wait for {wait.CatchingUp} to catch up" : "Bring a replica back, or " + newCopy;
+        return Finding.Fault(FindingCode.BelowFloor, primary.Address, $"The shard of {primary.Address} accepts no writes.",
+            string.Join(' ', wait.Causes.Prepend("Each write needs two copies, and it waits for a replica.")),
+            secondCopy + ". To accept writes on one disk meanwhile: " + Recover.If(Precondition.Chosen));
+    }
 
     private string Warned(string warning) => Addresses(status => status.Warnings.Contains(warning));
 

@@ -106,11 +106,11 @@ public sealed class DurabilityStatus
     /// <summary>Whether any one member may lack an acknowledged write. Then only the further of two members surely has all.</summary>
     public bool SparesOne => Survival.SparesOne;
 
-    /// <summary>How many members of the set must keep their data for the shard to go on by itself.</summary>
-    public int NeededCopies => Survival.NeededCopies;
+    /// <summary>Which losses the shard of its record survives. Release 0.8.0 reports no floor, and has none.</summary>
+    public Survival Survival => new(InSync.Count, CommitsByMajority) { Floor = (int)Math.Max(1, Number("floor")), Voters = Voters.Count };
 
-    /// <summary>Which losses the writes of its record survive.</summary>
-    public Survival Survival => new(InSync.Count, CommitsByMajority);
+    /// <summary>Whether it is a primary that acknowledges no write, because no replica confirms any.</summary>
+    public bool IsBelowFloor => State == "primary" && Warnings.Contains("below-floor");
 
     /// <summary>At the primary, why the record differs from <c>cluster-durable-commit</c>; empty if it does not.</summary>
     public string CommitReason => Text("commit_reason");
@@ -130,10 +130,10 @@ public sealed class DurabilityStatus
     /// <summary>The number of moves of slots to and from the shard whose outcome is not settled on both sides.</summary>
     public long OpenMoves => Number("open_moves");
 
-    /// <summary>one-copy, no-majority, few-machines, no-persistence.</summary>
+    /// <summary>one-copy, below-floor, no-majority, few-machines, no-persistence.</summary>
     public IReadOnlyList<string> Warnings => List("warnings");
 
-    /// <summary>The ids of the nodes without which a stopped shard cannot go on.</summary>
+    /// <summary>The ids of the nodes that a stopped shard waits for, or one that is below its floor.</summary>
     public IReadOnlyList<string> WaitsFor => List("waits_for");
 
     /// <summary>Why the shard has stopped.</summary>

@@ -30,7 +30,10 @@ internal sealed class DurableIncident
     private string Shard => $"The shard of {_newest.Address}" + (_newest.ShardSlots.Count == 0 ? " (no slots)"
         : _commands.HidesSlots() ? "" : $" (slots {Layout.Text(_newest.ShardSlots, brackets: false)})");
 
-    private bool DoesMajorityRespond => _status.Voters.Count(_cluster.Responds) * 2 > _status.Voters.Count;
+    private string OnOneDisk =>
+        $"New writes then rest on the disk of {_newest.Address} alone: if that is lost before a replica has caught up, so are they.";
+
+    private bool DoesMajorityRespond => Survival.IsMajority(_status.Voters.Count(_cluster.Responds), _status.Voters.Count);
 
     // Otherwise an absent member and the absent voters may have decided a later record.
     private bool IsRecordCurrent => DoesMajorityRespond || _absent.Length == 0;
@@ -45,11 +48,11 @@ internal sealed class DurableIncident
     /// <summary>The order that makes a member the only in-sync member and voter.</summary>
     public static Order Takeover(ObservedNode member) => new(member.Address, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
 
-    /// <summary>Null if the shard serves with a majority. <paramref name="chosen"/>: the address of the operator's choice.</summary>
+    /// <summary>Null if the shard has all that it needs. <paramref name="chosen"/>: the address of the operator's choice.</summary>
     public Incident? Find(string? chosen)
     {
         if (_status.HasLostAllSlots) return Returned(chosen);
-        if (_status.State == "primary") return _status.Warnings.Contains("no-majority") ? LostVoters() : null;
+        if (_status.State == "primary") return _status.Warnings.Contains("no-majority") ? LostVoters() : BelowFloor();
         if (Barred is not null && DoesMajorityRespond) return NoPrimary();
         return _members.All(static member => member.Durability!.State == "stopped" && !WillLoad(member)) ? Stopped(chosen) : NoPrimary();
     }
@@ -128,7 +131,8 @@ internal sealed class DurableIncident
         return new Incident(IncidentKind.LostVoters, story,
         [
             new WayOut($"Start {silent}.", "Nothing is lost."),
-            new WayOut($"Let {_newest.Address} choose new voters.", $"It keeps all its data. Nothing is lost{risk}.")
+            new WayOut($"Let {_newest.Address} choose new voters.",
+                $"It keeps all its data. Nothing is lost{risk}." + (_status.IsBelowFloor ? $"\n{OnOneDisk}" : ""))
             {
                 Orders = [Takeover(_newest)],
             },
@@ -136,6 +140,33 @@ internal sealed class DurableIncident
         {
             Refusal = _cluster.WhoHears(_absent),
             MustBeStopped = [.. _absent.Select(_cluster.Name)],
+        };
+    }
+
+    // The voters still confirm this primary, so no other can exist, and nobody has to vouch that the absent members are stopped.
+    private Incident? BelowFloor()
+    {
+        // A primary that cannot store is an incident of its own, and would accept no write on one disk either.
+        if (!_status.IsBelowFloor || _newest.Storage.CannotStore) return null;
+        var wait = new FloorWait(_cluster, _newest);
+        string story = $"{Shard} serves reads, but accepts no writes: each needs two copies, and it waits for a replica.";
+        string newCopy = _commands.UsesVerbs || _cluster.Manager is not null ? "let another machine join."
+            : "add one:\n" + _commands.Tool(
+                $"add-node NEW-NODE {_cluster.Any} {_commands.Option("slave")} {_commands.Option("master-id")} {_newest.Id}");
+        bool endsByItself = wait.CatchingUp.Length > 0;
+        string secondCopy = endsByItself ? $"Wait for {wait.CatchingUp} to catch up." : $"Bring a replica back, or {newCopy}";
+        return new Incident(IncidentKind.BelowFloor, string.Join('\n', wait.Causes.Prepend(story)),
+        [
+            new WayOut(secondCopy, "Nothing is lost or put at risk: writes resume by themselves when a replica has caught up."),
+            new WayOut($"Let {_newest.Address} accept writes alone.", $"No acknowledged write is lost. {OnOneDisk}")
+            {
+                Orders = [Takeover(_newest)],
+            },
+        ])
+        {
+            Warnings = endsByItself ? [$"If you answer no, writes resume without that risk once {wait.CatchingUp} has caught up."] : [],
+            Afterwards = [$"{_newest.Address} now accepts writes on one disk, so bring its replicas back, or replace them. It requires "
+                + "two copies again as soon as three are in sync."],
         };
     }
 

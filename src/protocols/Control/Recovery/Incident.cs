@@ -24,6 +24,9 @@ public enum IncidentKind
     /// <summary>A primary serves without a majority of its voters.</summary>
     LostVoters,
 
+    /// <summary>A primary acknowledges no write, because no replica confirms any.</summary>
+    BelowFloor,
+
     /// <summary>Slots were moving between a shard that serves and one that is lost.</summary>
     OpenMove,
 

@@ -107,10 +107,13 @@ public sealed class RecoveryPlan
         // Keys can be copied only into a cluster that serves.
         if (!AllServe())
             found = found.ConvertAll(static i => i.Kind == IncidentKind.ReturnedShard ? i with { Refusal = SlotIncidents.OthersFirst } : i);
-        bool isWhole = found.Count == 0;
+        // A new member is the better way out for a shard below its floor, so it comes before the offer to go on with one copy.
+        bool mayReplace = spare is not null && found.TrueForAll(static incident => incident.Kind == IncidentKind.BelowFloor);
+        Incident? replacement = mayReplace ? nodes.Replacement(spare!) : null;
+        if (replacement is not null) found.Clear();
         string[] named = [.. found.SelectMany(static other => other.MustBeStopped), .. cluster.Busy];
         found.AddRange(nodes.Scripts().Concat(nodes.Disks()).Concat(nodes.Replays(chosen)));
-        if (isWhole && spare is not null && nodes.Replacement(spare) is { } replacement) found.Add(replacement);
+        if (replacement is not null) found.Add(replacement);
         else found.AddRange(nodes.Absences(named));
         found.AddRange(nodes.KeptFiles());
         found.AddRange(cluster.Nodes.Where(static node => !node.Self.IsSlave)

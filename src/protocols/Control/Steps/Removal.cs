@@ -74,18 +74,24 @@ public sealed class Removal(ObservedCluster cluster, CommandText commands)
 
         if (cluster.Replicas[leaving.Id].Any() && !OtherPrimaries(leaving).Any())
             return $"No other master responds that could take the replicas of {leaving.Address}.";
+        Departure departure = DepartureOf(leaving);
         // The shard of a primary ends with it.
         foreach (ObservedNode member in cluster.Nodes.Where(node => node.Id != leaving.Id && node.Self.MasterId != leaving.Id))
         {
             IReadOnlyList<string> voters = member.Durability?.Voters ?? [];
-            if (!voters.Contains(leaving.Id) || (cluster.Nodes.Count > FewestVoters && !IsNeededIn(voters, leaving))) continue;
+            bool isNeeded = departure.TakesMajorityOf(voters);
+            if (!voters.Contains(leaving.Id) || (cluster.Nodes.Count > FewestVoters && !isNeeded)) continue;
             return $"{leaving.Address} is a voter of the durable shard of {member.Address}, which could not replace it. "
-                + (IsNeededIn(voters, leaving) ? "Bring its other voters back first" : "Add another node first")
+                + (isNeeded ? "Bring its other voters back first" : "Add another node first")
                 + (commands.UsesVerbs ? "" : $", or switch durability off: {commands.Tool($"durability {member.Address} off")}");
         }
 
-        return null;
+        return departure.Shortages().Select(shard =>
+            $"{leaving.Address} has {DepartureCheck.Describe(shard.Shortage, $"the shard of {shard.Member.Address}")}. "
+            + $"Bring the other nodes back first. To see which: {commands.Tool($"doctor {cluster.Any}")}").FirstOrDefault();
     }
+
+    private Departure DepartureOf(ObservedNode leaving) => new(cluster, node => node.Id == leaving.Id) { IsRemoval = true };
 
     private IEnumerable<string> Warnings(ObservedNode leaving)
     {
@@ -96,12 +102,11 @@ public sealed class Removal(ObservedCluster cluster, CommandText commands)
     }
 
     // With one or two asynchronous shards, a list of nodes votes. Until a new list is settled, the former one needs a majority too.
-    private Wait? NeedsVote(ObservedCluster now, ObservedNode leaving) => now.Nodes.Any(node => node is { Serves: true, IsMember: false }
-        && (IsNeededIn(node.Voters, leaving) || IsNeededIn(node.Info.List("cluster_former_voters"), leaving))) ? new Wait(WaitReason.Voters,
+    private Wait? NeedsVote(ObservedCluster now, ObservedNode leaving) =>
+        now.Nodes.Where(static node => node is { Serves: true, IsMember: false })
+            .SelectMany(static node => (string[][])[node.Voters, node.Info.List("cluster_former_voters")])
+            .Any(DepartureOf(leaving).TakesMajorityOf) ? new Wait(WaitReason.Voters,
             $"Without {leaving.Address}, no majority of the voters is left, and the cluster would stop. Bring the others back.") : null;
-
-    private bool IsNeededIn(IReadOnlyList<string> voters, ObservedNode leaving) =>
-        voters.Contains(leaving.Id) && voters.Count(id => id != leaving.Id && cluster.Responds(id)) <= voters.Count / 2;
 
     internal Order[] AwaitReaders(ObservedNode leaving) =>
         AcceptsGap || !leaving.LogsChanges || leaving.Info["facts_version"] is null ? [] :

@@ -39,6 +39,8 @@ internal static class Causes
         new(Loading, [.. OfStoppedShards, ShardStopped], [WritesWait]),
         new(ShardLost, OfStoppedShards, []),
         new(ShardStopped, OfStoppedShards, []),
+        // It is never listed as a result, since that would hide the way to accept one copy.
+        new(BelowFloor, OfMissingCopies, [WritesWait]),
         new(ManagerFails, OfMissingCopies, []),
         new(MachineJoining, [.. OfMissingCopies, EmptyPrimary, UncoveredSlots], [DutyFailing]),
         new(MachineLeaving, [.. OfMissingCopies, EmptyPrimary, UncoveredSlots], [NodeAbsent, MachineAbsent]),
