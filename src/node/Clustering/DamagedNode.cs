@@ -17,11 +17,21 @@ public static class DamagedNode
     }
 
     /// <summary>How the shard does without this node's data.</summary>
-    public static ShardOutlook OutlookOf(ClusterModule cluster)
+    /// <param name="cluster">The node's view of the cluster.</param>
+    /// <param name="mayReadersNeedFiles">Whether a backup or a standby may have yet to read changes that this node has logged.</param>
+    public static ShardOutlook OutlookOf(ClusterModule cluster, bool mayReadersNeedFiles)
     {
-        if (cluster.Shards is { Shard.IsNone: false } shard)
-            return shard.IsServedWithoutThisNode ? ShardOutlook.ServesWithout : ShardOutlook.MayNeedFiles;
         ClusterNode myself = cluster.Machine.Myself;
+        if (cluster.Shards is { Shard.IsNone: false } shard)
+        {
+            if (shard.IsServedWithoutThisNode) return ShardOutlook.ServesWithout;
+            // A primary that has given all its slots away may be the last member of its shard, so nobody will ever serve in its place.
+            // It has no keys, like a spare, but its files have the history of those slots.
+            bool hasNoKeys = shard.Record is { Slots.IsEmpty: true, Moves.IsEmpty: true } record && record.Primary == myself.Id;
+            if (!hasNoKeys) return ShardOutlook.MayNeedFiles;
+            if (mayReadersNeedFiles) return ShardOutlook.AwaitsReaders;
+        }
+
         if (myself.ServesSlots) return myself.Replicas.Count > 0 ? ShardOutlook.AwaitsExit : ShardOutlook.MayNeedFiles;
         // Where slots have no owner, a node takes those of the keys in its files.
         bool isServed = myself.Primary is { } primary

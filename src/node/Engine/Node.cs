@@ -539,7 +539,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Serving.Atomic.Ownership = cluster.View;
         Serving.Refusals.WhyStopped = () =>
             cluster.Shards is { HasStopped: true } shard ? shard.WhyNotServing : cluster.Machine.WhyHeldBack;
-        Storage.Damage.Outlook = () => DamagedNode.OutlookOf(cluster);
+        Storage.Damage.Outlook = () => DamagedNode.OutlookOf(cluster, Facts.MayReadersNeedEarlierChanges);
         PubSub.Cluster = cluster;
         Replication.Shard = cluster;
         cluster.Moves = migrations;

@@ -90,6 +90,13 @@ public sealed class FactsModule : IModule
     /// <summary>Null unless this node belongs to a single shard.</summary>
     public IObservationStore? Observations => _observations;
 
+    /// <summary>
+    /// Whether a backup or a standby may lack a change from before the start of this node. A node with damaged files cannot tell which
+    /// changes they have, only that none is later than that.
+    /// </summary>
+    public bool MayReadersNeedEarlierChanges => _copy.IsDamaged
+        || Registry.All.Any(reader => reader.Era == _copy.Facts.Log.Era && reader.Position.WholeStamp < _node.StartedAt.Wall.Value);
+
     /// <inheritdoc/>
     public MonotonicMs NextWake =>
         _isActive || _return.IsClosed || _amendments.HasRefused || _observations is { HasWaiting: true } || Pauses.IsPaused

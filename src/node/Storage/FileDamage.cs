@@ -30,6 +30,9 @@ public enum ShardOutlook
     MayNeedFiles,
     ServesWithout,
 
+    /// <summary>The node has no keys that count, but a backup or a standby may have yet to read changes that only its files have.</summary>
+    AwaitsReaders,
+
     /// <summary>It is not durable, and elects no replica while this primary runs.</summary>
     AwaitsExit,
 }
@@ -96,6 +99,7 @@ public sealed class FileDamage(NodeState node, StorageModule storage)
         text.Line("damaged_file", Printable(_path));
         text.Line("damaged_reason", Printable(_reason));
         text.Line("damaged_replaceable", Outlook() == ShardOutlook.ServesWithout);
+        text.Line("damaged_awaits_readers", Outlook() == ShardOutlook.AwaitsReaders);
     }
 
     // Both can quote damaged bytes.

@@ -50,20 +50,33 @@ public sealed class DamagedCopyTests
         Assert.Equal(2, scene.Findings(FindingCode.FilesSetAside, 4).Length);
     });
 
-    [Fact]
-    public void A_former_primary_without_slots_keeps_its_change_history_until_the_operator_chooses() => Play(static machines =>
+    [Theory]
+    [InlineData(false, Traits = ["stage", "soak"])]
+    [InlineData(true)]
+    public void A_former_primary_without_slots_is_replaced_without_a_command(bool hasBackup) => Play(machines =>
     {
         var scene = new TroubleScene(machines);
-        string[] primaries = [.. scene.Views().Where(static view => view.Slots.Count > 0).Select(static view => view.Id)];
-        machines.Type(1, "scale --shards 2 --force");
-        machines.Type(1, "status --wait");
-        NodeView former = scene.Views().Single(view => primaries.Contains(view.Id) && view is { IsSlave: false, Slots.Count: 0 });
+        if (hasBackup) machines.Type(1, "backup /backups");
+        NodeView former = Shrink(machines, scene);
+        // The backup reads the last changes of the former primary meanwhile.
+        Ambient.Sleep(10_000);
+        Damage(machines, scene, ".manifest", former);
+        scene.AssertWhole();
+        Assert.Single(scene.Findings(FindingCode.FilesSetAside));
+    });
+
+    [Fact]
+    public void A_former_primary_keeps_the_changes_that_the_backup_lacks_until_the_operator_chooses() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        machines.Type(1, "backup /backups");
+        NodeView former = Shrink(machines, scene);
         Damage(machines, scene, ".manifest", former);
         Ambient.Sleep(15_000);
-        Assert.Single(scene.Findings(FindingCode.DamagedCopy, MachineOf(former)));
+        PrintedFinding damage = Assert.Single(scene.Findings(FindingCode.DamagedCopy, MachineOf(former)));
         Assert.Empty(scene.Findings(FindingCode.FilesSetAside, MachineOf(former)));
 
-        machines.Type(MachineOf(former), $"mend node-{former.Port - 6379} --start-empty");
+        scene.Follow(damage.Commands.Single(), MachineOf(former));
         scene.AssertWhole();
         Assert.Single(scene.Findings(FindingCode.FilesSetAside));
     });
@@ -286,6 +299,15 @@ public sealed class DamagedCopyTests
         PrintedFinding[] findings = scene.Findings(FindingCode.DamagedCopy);
         Assert.Equal(2, findings.Length);
         return findings[0].Commands;
+    }
+
+    // Returns the primary that has given its slots away.
+    private static NodeView Shrink(SimulatedMachines machines, TroubleScene scene)
+    {
+        string[] primaries = [.. scene.Views().Where(static view => view.Slots.Count > 0).Select(static view => view.Id)];
+        machines.Type(1, "scale --shards 2 --force");
+        machines.Type(1, "status --wait");
+        return scene.Views().Single(view => primaries.Contains(view.Id) && view is { IsSlave: false, Slots.Count: 0 });
     }
 
     // In a value if the file has one. The machines lose their power together.

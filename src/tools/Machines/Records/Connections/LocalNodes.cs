@@ -111,6 +111,9 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
         return ($"{file}: {InfoText.Field(info, "damaged_reason")}", InfoText.Number(info, "damaged_replaceable") == 1);
     }
 
+    /// <summary>Whether a damaged node is kept only for the changes that a backup or a standby has yet to read.</summary>
+    public bool AwaitsReaders(Endpoint node) => InfoOf(node) is { } info && InfoText.Number(info, "damaged_awaits_readers") == 1;
+
     public void Dispose()
     {
         foreach (Endpoint node in _idle.Keys.OrderBy(static node => $"{node}", StringComparer.Ordinal)) TakeIdle(node)?.Dispose();

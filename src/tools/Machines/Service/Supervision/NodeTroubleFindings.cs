@@ -34,6 +34,13 @@ internal static class NodeTroubleFindings
         string problem = $"The node {node} {Describe(trouble)}";
         AdvisedCommand start = commands.ForMachine("service", "start");
         if (trouble.Kind == TroubleKind.ShutDown) return Finding.Risk(FindingCode.NodeShutDown, node, problem, "", "To start it: " + start);
+        if (trouble.Kind == TroubleKind.DamagedData && AwaitsReaders(machine, index))
+        {
+            return Finding.Risk(FindingCode.DamagedCopy, node, problem, trouble.Error,
+                "It has given its slots away, and the service replaces it once the backup and each standby have read its changes."
+                + "\n    If one of them cannot, let it go on without those changes: " + Mend(folder, Mending.StartEmpty, commands));
+        }
+
         if (trouble.IsDamage)
         {
             Remedy ways = trouble.Kind == TroubleKind.DamagedData ? WaysForData(node, folder, commands) : WaysForRecords(commands);
@@ -56,6 +63,12 @@ internal static class NodeTroubleFindings
             return Finding.Note(FindingCode.NodeFailing, node, problem, trouble.Error, $"The service has started it again. See {log}.");
         return Finding.Risk(FindingCode.NodeFailing, node, problem, trouble.Error,
             $"Fix that cause; see {log}. The service keeps starting it. To try at once: " + start.If(Precondition.Persists));
+    }
+
+    private static bool AwaitsReaders(MachineDirectory machine, int index)
+    {
+        using var nodes = new LocalNodes(machine);
+        return nodes.AwaitsReaders(machine.Nodes[index]);
     }
 
     private static AdvisedCommand Mend(string folder, Mending mending, CommandText commands) =>
