@@ -11,7 +11,8 @@ namespace Hexad.Tools.Tests;
 public sealed class FloorAdviceTests
 {
     private const string Lowered = "123 durability_floor:1", OldRelease = "123 durability_floor:", TwoInSync = "123 durability_in_sync:@12";
-    private static readonly string[] Below = [TwoInSync, "1 durability_warnings:below-floor", "1 durability_waits_for:@2"];
+    private static readonly string[] Below =
+        ["123 durability_in_sync:@1", "1 durability_warnings:one-copy,below-floor", "1 durability_waits_for:@23"];
 
     [Theory]
     [InlineData("145", "m2:1 does not respond. m3:1 does not respond.")]
@@ -19,7 +20,7 @@ public sealed class FloorAdviceTests
     [InlineData("1245", "m2:1 has damaged files.", "2 damaged_file:base.rdb", "2 loading:1")]
     [InlineData("1245", "m2:1 runs, but gets no data from m1:1", "2 master_link_status:down")]
     [InlineData("1245", "m2:1 confirms no writes.")]
-    public void The_finding_names_the_replicas_with_their_troubles_and_both_ways_on(string responding, string cause, params string[] changes)
+    public void The_finding_names_each_replica_with_its_trouble_and_the_ways_on(string responding, string cause, params string[] changes)
     {
         Finding found = FindingIn(Observe(responding, [.. Below, .. changes]), CommandText.Plain);
         Assert.Equal((Severity.Fault, "m1:1"), (found.Severity, found.Subject));
@@ -56,9 +57,16 @@ public sealed class FloorAdviceTests
         Assert.StartsWith("Wait for m3:1", FindingIn(cluster, CommandText.Plain).Remedy.Text);
     }
 
+    [Theory]
+    [InlineData("1 durability_storage_error:no space")]
+    [InlineData("1 durability_open_moves:1", "1 durability_move_shards:s")]
+    public void A_primary_is_not_offered_to_go_on_alone_if_that_would_not_help_or_would_lose_keys(params string[] changes) =>
+        Assert.Empty(RecoveryPlan.Of(Observe("145", [.. Below, .. changes]).Nodes).Orders);
+
     [Fact]
-    public void A_primary_that_cannot_store_is_not_offered_to_go_on_alone() =>
-        Assert.Empty(RecoveryPlan.Of(Observe("145", [.. Below, "1 durability_storage_error:no space"]).Nodes).Orders);
+    public void A_move_to_a_lost_shard_can_be_abandoned_below_the_floor() => Assert.Equal([IncidentKind.OpenMove],
+        RecoveryPlan.Of(Observe("145", [.. Below, "1 durability_open_moves:1", "1 durability_move_shards:lost"]).Nodes).Incidents
+            .Where(static incident => incident.Orders.Count > 0).Select(static incident => incident.Kind));
 
     [Fact]
     public void A_primary_that_has_lost_its_voters_too_needs_the_promise_that_the_others_are_stopped()
@@ -84,7 +92,6 @@ public sealed class FloorAdviceTests
     [InlineData("12345", 2, true, "1 durability_catching_up:@3")]
     [InlineData("12345", 2, true, "3 durability_storage_error:no space")]
     [InlineData("12345", 3, false, "3 durability_storage_error:no space")]
-    [InlineData("12345", 2, true, "1 durability_warnings:below-floor", "1 durability_waits_for:@23")]
     public void A_machine_may_stop_only_if_two_copies_can_still_store(string responding, int goes, bool isNeeded, params string[] changes)
     {
         string? reason = new DepartureCheck(Observe(responding, changes), new ManagedMachine($"m{goes}", [$"m{goes}:1"])).WhyNeeded();

@@ -179,6 +179,27 @@ public sealed class RecoveryPageTests : PageScene
         """);
 
     [Fact]
+    [Trait("length", "long")]
+    public void A_shard_below_its_floor_accepts_writes_again_with_the_replica_that_doctor_advises() => Run(Tools, """
+        hexad up --durable --nodes 9 --replicas 2 --detach --dir c
+        await durability_floor:2 hexad cli info durability
+        write 1 30
+        first=$(hexad cli -h 127.0.0.2 cluster myid)
+        end 127.0.0.2-6379
+        # Another node has to take its vote, or the second loss would stop the shard altogether.
+        while hexad cli info durability | grep -q "durability_voters:.*$first"; do sleep 0.5; done
+        end 127.0.0.3-6379
+        await 'only one copy in sync' hexad cli set b 1
+        mkdir new
+        hexad server --port 7000 --cluster-enabled yes --appendonly yes --daemonize yes --dir new
+        await PONG hexad cli -p 7000 ping
+        hexad cli --cluster doctor 127.0.0.1:6379 | sed -n 's/.*or add one: \(.*\)\. To accept.*/\1/p' > advice
+        sed s/NEW-NODE/127.0.0.1:7000/ advice | sh -e | grep 'added correctly'
+        await '^OK' hexad cli set b 1
+        test $(count 30) = 30
+        """);
+
+    [Fact]
     public void A_replica_of_another_server_is_removed_from_a_durable_shard_as_check_advises() => Run(Tools, """
         hexad up --durable --nodes 3 --replicas 0 --detach --dir c
         write 1 100

@@ -82,7 +82,8 @@ public sealed class OutageForecast
         HashSet<string> left = [.. _nodes.Where(node => !domain.Has(node)).Select(static node => node.Id)];
         // With fewer voters, the loss of any of them stops the shard, wherever it runs.
         bool LosesMajority(IReadOnlyList<string> voters) => voters.Count >= FewestVoters
-            && !Survival.IsMajority(voters.Count(left.Contains), voters.Count) && _nodes.Any(node => domain.Has(node) && voters.Contains(node.Id));
+            && !Survival.IsMajority(voters.Count(left.Contains), voters.Count)
+            && _nodes.Any(node => domain.Has(node) && voters.Contains(node.Id));
         bool stopsAsynchronous = LosesMajority(_voters);
         return new Outage(domain, [.. _shards.Where(shard => LosesCopies(shard, domain))],
             [.. _shards.Where(shard =>

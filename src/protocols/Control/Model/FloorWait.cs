@@ -14,9 +14,7 @@ internal sealed class FloorWait(ObservedCluster cluster, ObservedNode primary)
     /// <summary>A sentence about each replica.</summary>
     public IEnumerable<string> Causes => Replicas.Select(id => $"{cluster.Name(id)} {StandingOf(cluster.Find(id))}.");
 
-    // A replica outside the in-sync set can become the second copy too.
-    private IEnumerable<string> Replicas => primary.Durability!.WaitsFor
-        .Union(primary.Views.Where(view => view.MasterId == primary.Id).Select(static view => view.Id));
+    private IEnumerable<string> Replicas => primary.Durability!.WaitsFor;
 
     private static bool IsCatchingUp(ObservedNode replica) => replica is { IsDamaged: false, Storage.CannotStore: false }
         && (replica.IsLoading || replica.Info["master_sync_in_progress"] == "1"

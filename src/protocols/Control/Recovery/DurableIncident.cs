@@ -164,8 +164,10 @@ internal sealed class DurableIncident
             },
         ])
         {
+            // With an open move, the same command would also abandon that move, and the keys of its slots.
+            Refusal = _status.OpenMoves > 0 ? SlotIncidents.MovesFirst : null,
             Warnings = endsByItself ? [$"If you answer no, writes resume without that risk once {wait.CatchingUp} has caught up."] : [],
-            Afterwards = [$"{_newest.Address} now accepts writes on one disk, so bring its replicas back, or replace them. It requires "
+            Afterwards = [$"{_newest.Address} now accepts writes on one disk, so give it a replica soon. It requires "
                 + "two copies again as soon as three are in sync."],
         };
     }

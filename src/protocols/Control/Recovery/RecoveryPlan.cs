@@ -102,7 +102,8 @@ public sealed class RecoveryPlan
             .Select(shard => new DurableIncident(cluster, commands, [.. shard]))];
         List<Incident> found = [.. shards.Select(shard => shard.Find(chosen)).OfType<Incident>(), .. slots.Orphans(chosen)];
         bool AllServe() => found.TrueForAll(static incident => incident.Kind == IncidentKind.ReturnedShard);
-        if (AllServe()) found.AddRange(slots.OpenMoves());
+        if (found.TrueForAll(static incident => incident.Kind is IncidentKind.ReturnedShard or IncidentKind.BelowFloor))
+            found.AddRange(slots.OpenMoves());
         if (slots.LostShard(isLast: AllServe()) is { } lost) found.Add(lost);
         // Keys can be copied only into a cluster that serves.
         if (!AllServe())

@@ -11,6 +11,9 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     /// <summary>The refusal of a way out that needs the rest of the cluster.</summary>
     public const string OthersFirst = "The other shards have to serve first.";
 
+    /// <summary>The refusal of a way out that must not meet an open move.</summary>
+    public const string MovesFirst = "Slots are moving. That has to end first.";
+
     /// <summary>The warning before slots serve without their keys.</summary>
     public const string StopClientsFirst =
         "If you will restore the keys, stop the clients first: a key that they write anew, such as a counter, is not restored.";
@@ -155,8 +158,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         return new Incident(IncidentKind.LostShard, $"No member of the shard of slots {slots} responds.", ways)
         {
             Refusal = cluster.WhoHears(absent) ?? (!isLast ? OthersFirst
-                : cluster.Nodes.Any(static node => node.Durability is { OpenMoves: > 0 }) ? "Slots are moving. That has to end first."
-                    : null),
+                : cluster.Nodes.Any(static node => node.Durability is { OpenMoves: > 0 }) ? MovesFirst : null),
             MustBeStopped = [.. absent.Select(cluster.Name)],
             Warnings = [.. cluster.Nodes.Where(node => node.Keys > 0 && node.Self.MasterId is { } id && absent.Contains(id)).Select(
                 static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump."),
