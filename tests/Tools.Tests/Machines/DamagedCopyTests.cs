@@ -71,12 +71,14 @@ public sealed class DamagedCopyTests
         var scene = new TroubleScene(machines);
         machines.Type(1, "backup /backups");
         NodeView former = Shrink(machines, scene);
+        machines[1].Disk.Ailments["/backups/"] = Simulator.Virtual.Ailment.Full;
         Damage(machines, scene, ".manifest", former);
         Ambient.Sleep(15_000);
         PrintedFinding damage = Assert.Single(scene.Findings(FindingCode.DamagedCopy, MachineOf(former)));
         Assert.Empty(scene.Findings(FindingCode.FilesSetAside, MachineOf(former)));
 
         scene.Follow(damage.Commands.Single(), MachineOf(former));
+        machines[1].Disk.Ailments.Clear();
         scene.AssertWhole();
         Assert.Single(scene.Findings(FindingCode.FilesSetAside));
     });
