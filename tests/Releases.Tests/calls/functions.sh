@@ -107,7 +107,7 @@ fill_bucket() {
 pack_machines() {
     copy=$recorded/$1
     shift
-    for machine in a b c; do hexad service stop --dir $machine; done
+    for machine in a b c; do hexad service stop --yes --dir $machine; done
     find a b c \( -name service.log -o -name node.log -o -type s \) -delete
     find a b c "$@" -printf '%m %p\n' | sort -k 2 >modes.txt
     mkdir "$copy"

@@ -50,7 +50,7 @@ public sealed class ReadinessTests
         foreach (int number in (int[])[3, 2])
         {
             Assert.Equal(number, CopiesOf(machines));
-            machines.Type(number, "service stop");
+            machines.Type(number, "service stop --yes");
             Ambient.Sleep(45_000);
         }
 

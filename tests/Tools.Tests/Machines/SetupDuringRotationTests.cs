@@ -95,7 +95,7 @@ public sealed class SetupDuringRotationTests
 
     private static void MoveAway(SimulatedMachines machines, int number)
     {
-        machines.Type(number, "service stop");
+        machines.Type(number, "service stop --yes");
         machines[number].Disk.RenameFolder(Root, "/former");
     }
 }

@@ -9,11 +9,15 @@ namespace Hexad.Control;
 /// <param name="machine">The machine that is to go.</param>
 public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machine)
 {
+    private readonly Departure _departure = new(cluster, node => machine.Addresses.Contains(node.Address));
+
+    /// <summary>Whether a shard that acknowledges no write on one copy would be left with fewer than two.</summary>
+    public bool BreaksFloor => _departure.BreaksFloor;
+
     /// <summary>Why shards would stop, or stay stopped, without the machine; null if none would.</summary>
     public string? WhyNeeded()
     {
-        List<string> reasons = [.. new Departure(cluster, node => machine.Addresses.Contains(node.Address)).Shortages()
-            .CountBy(static shard => shard.Shortage).OrderBy(static kind => kind.Key)
+        List<string> reasons = [.. _departure.Shortages().CountBy(static shard => shard.Shortage).OrderBy(static kind => kind.Key)
             .Select(static kind => Describe(kind.Key, kind.Value == 1 ? "1 shard" : $"{kind.Value} shards"))];
         if (reasons.Count == 0) return null;
 

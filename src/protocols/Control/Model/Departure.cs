@@ -15,6 +15,9 @@ internal sealed class Departure(ObservedCluster cluster, Func<ObservedNode, bool
     /// <summary>Whether an operator removes the nodes from the cluster, so that their shards no longer expect them.</summary>
     public bool IsRemoval { get; init; }
 
+    /// <summary>Whether a shard would be below its floor, whatever else it would lack.</summary>
+    public bool BreaksFloor => Shards().Any(shard => ShortagesOf(shard).Contains(Shortage.Floor));
+
     /// <summary>The worst shortage of each shard that would stop or stay stopped, with the member that knows the shard best.</summary>
     public IEnumerable<(ObservedNode Member, Shortage Shortage)> Shortages() =>
         from shard in Shards()
@@ -58,13 +61,10 @@ internal sealed class Departure(ObservedCluster cluster, Func<ObservedNode, bool
         bool takesCopy = shard.Copies.Any(Leaves);
         // The voters are needed only to drop an absent member from the record.
         bool needsVotes = (takesCopy || shard.Voters.Any(Leaves)) && !shard.Copies.All(Remains);
-        return shard.Survival.ShortagesWith(kept.Length, kept.Count(id => Confirms(id, shard)), shard.Voters.Count(Remains))
+        int storing = kept.Count(id => !cluster.Find(id)!.Storage.CannotStore);
+        return shard.Survival.ShortagesWith(kept.Length, storing, shard.Voters.Count(Remains))
             .Where(shortage => shortage == Shortage.Votes ? needsVotes : takesCopy);
     }
-
-    // A shard at its floor keeps naming a member that takes no further writes.
-    private bool Confirms(string id, Shard shard) => !cluster.Find(id)!.Storage.CannotStore
-        && !(shard.Member.Durability is { IsBelowFloor: true } record && record.WaitsFor.Contains(id));
 
     private bool Leaves(string id) => cluster.Find(id) is { } node && isLeaving(node);
 

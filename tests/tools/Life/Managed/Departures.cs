@@ -23,7 +23,7 @@ internal static class Departures
         using (life.Dice.Of(down.Kill, down.CutPower, down.Hang)())
         {
             Ambient.Sleep(life.Dice.Between(100, 2 * ManagedLife.DelayMs));
-            Result stop = life.Operator.Type(stopped, "service stop");
+            Result stop = life.Operator.Type(stopped, "service stop --yes");
             ClusterLife.Require(stop.IsOk && stopped.Service is null, Rule.NoDeadEnd, $"{stopped} does not stop");
             if (!stop.Output.Contains("Warning", StringComparison.Ordinal))
             {
@@ -42,9 +42,9 @@ internal static class Departures
         life.ComeToRest();
         Server[] pair = [.. life.Source.Members.OrderBy(_ => life.Dice.Below(100)).Take(2)];
         using var allowance = life.Outages.Allow(Impact.Outage);
-        var first = life.Operator.Begin(pair[0], ["service", "stop"]);
+        var first = life.Operator.Begin(pair[0], ["service", "stop", "--yes"]);
         Ambient.Sleep(life.Dice.Between(1, 50));
-        Result[] stops = [life.Operator.Type(pair[1], "service stop"), life.Operator.Await(first)];
+        Result[] stops = [life.Operator.Type(pair[1], "service stop --yes"), life.Operator.Await(first)];
         ClusterLife.Require(stops.All(static stop => stop.IsOk), Rule.NoDeadEnd, $"{pair[0]} or {pair[1]} does not stop");
         if (!stops.Any(static stop => stop.Output.Contains("Warning", StringComparison.Ordinal)))
         {

@@ -17,6 +17,9 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
 
     private const int AnswerMs = 4000;
 
+    /// <summary>Whether a shard that acknowledges no write on one copy would be left with fewer than two.</summary>
+    public bool BreaksFloor { get; init; }
+
     /// <summary>The running operations that a stop would interrupt or hold up.</summary>
     public IReadOnlyList<OperationStatus> Disturbed { get; init; } = [];
 
@@ -26,14 +29,14 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
 
     public static StopCheck Of(MachineDirectory machine, CommandText commands)
     {
-        Task<string?> need = Ambient.Start(() => FindNeed(machine));
+        Task<StopCheck> need = Ambient.Start(() => FindNeed(machine));
         Task<List<string>> obstacles = Ambient.Start(() => new ReturnCheck(machine, commands).Obstacles());
         Task<List<OperationStatus>> disturbed = Ambient.Start(() => FindDisturbed(machine));
         Ambient.Wait(Task.WhenAll(need, obstacles, disturbed), LongestMs);
         string late = $"{machine.Root} has not been examined within {LongestMs / 1000} s. See to its disk.";
-        return new StopCheck(
-            need.IsCompleted ? Ambient.ResultOf(need) : Unknown(late), obstacles.IsCompleted ? Ambient.ResultOf(obstacles) : [late])
+        return (need.IsCompleted ? Ambient.ResultOf(need) : Unknown(late)) with
         {
+            Obstacles = obstacles.IsCompleted ? Ambient.ResultOf(obstacles) : [late],
             Disturbed = Ambient.ResultOf(disturbed),
         };
     }
@@ -43,13 +46,13 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
         where !operation.NeedsOperator(Ambient.UnixMs) && Conflicts.Between(operation.Kind, OperationKind.Stop) != Conflict.None
         select operation, Ambient.UnixMs);
 
-    private static string Unknown(string cause) => $"It is unknown whether the cluster can do without this machine. {cause}";
+    private static StopCheck Unknown(string cause) => new($"It is unknown whether the cluster can do without this machine. {cause}", []);
 
-    private static string? FindNeed(MachineDirectory machine)
+    private static StopCheck FindNeed(MachineDirectory machine)
     {
         try
         {
-            if (!ServiceLock.IsRunning(machine) || IsOnlyMachine(machine)) return null;
+            if (!ServiceLock.IsRunning(machine) || IsOnlyMachine(machine)) return new StopCheck(null, []);
             string address = (machine.AcceptedSettings ?? machine.Settings).Address;
             IReadOnlyList<Endpoint> places = machine.Settings.NodesAt(address);
             Task<string[]> intents = Ambient.Start(() => StopIntent.FindAmong(machine, MachineAccess.MembersOf(machine).Except([address])));
@@ -63,7 +66,8 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
             var cluster = new ObservedCluster(own.Concat(Observe(machine, others)).DistinctBy(static node => node.Id));
             var check = new DepartureCheck(cluster, new ManagedMachine(address, [.. own.Select(static node => node.Address)]));
             string cause = string.Concat(stopping.Select(static other => $"{other} is stopping, and counts as down. "));
-            return check.WhyNeeded() is { } reason ? $"{cause}{reason} Without it, clients get errors until it is back." : null;
+            string? need = check.WhyNeeded() is { } reason ? $"{cause}{reason} Without it, clients get errors until it is back." : null;
+            return new StopCheck(need, []) { BreaksFloor = check.BreaksFloor };
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {

@@ -82,7 +82,7 @@ internal sealed class StopCommands(CommandLine line)
         void Ask()
         {
             var check = StopCheck.Of(Machine, line.Commands);
-            ConfirmRestart(isCutOff ? check with { WhyNeeded = null } : check);
+            ConfirmRestart(isCutOff ? check with { WhyNeeded = null, BreaksFloor = false } : check);
         }
     }
 
@@ -147,6 +147,13 @@ internal sealed class StopCommands(CommandLine line)
     {
         string[] objections = [.. Objections(check), .. check.Disturbed.Select(DisturbanceOf)];
         foreach (string objection in objections) line.Warn(objection);
+        // Nobody reads the warning of a script that goes from machine to machine, and its next stop would come at once.
+        if (check.BreaksFloor && !line.Has(Yes.Name) && !Consent.Asks(line))
+        {
+            throw new MachineException($"Nothing was stopped. Bring the other machines back first: see '{line.Typed("status")}'. "
+                + $"To accept that writes stop, add {Yes.Name}.", ErrorCode.NotConfirmed);
+        }
+
         if (objections.Length > 0 && !Consent.Accepts(line, "Stop it anyway?"))
             throw new MachineException($"Nothing was stopped. See '{line.Typed("status")}'.", ErrorCode.NotConfirmed);
     }

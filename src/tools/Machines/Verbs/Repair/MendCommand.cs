@@ -25,6 +25,7 @@ internal static class MendCommand
             new(MendAdvice.FlagOf(Mending.LoadAnyway), "", "Loads what can be read of them. Values may be wrong, and writes missing"),
             new("--token", "TOKEN", "For secrets: what 'hexad token' prints on another machine; - reads it from the input"),
             new("--no-restart", "", "For secrets: leaves the restart to you"),
+            new(StopCommands.Yes.Name, "", "For secrets: restarts without asking, even if the cluster needs this machine"),
             new(LostKeys.AcceptFlag, "SLOTS", "For slots: those whose keys you will not restore"),
             VerbRun.Json,
         ],

@@ -1,0 +1,85 @@
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The verbs at the floor of two copies. Machine 1 has the primary, 2 and 3 have its replicas, and 4 has a spare.</summary>
+[Trait("length", "long")]
+public sealed class FloorVerbTests
+{
+    private const int NewVoterMs = 45_000, RefusalMs = 10_000;
+
+    [Fact]
+    public void A_stop_that_leaves_one_copy_needs_consent_and_recover_then_accepts_that_copy() => Play(static machines =>
+    {
+        TroubleScene scene = WithTwoCopies(machines);
+        foreach (string command in (string[])["service stop", "service restart"])
+            Assert.Matches("(?s)two current copies that each write needs.*Nothing was stopped.*--yes", machines.Type(2, command, 1));
+        Assert.Contains("Nothing was stopped", AssertExit(1, LeavingTests.AtTerminal(machines, 2, "no")));
+        scene.Keys.Write(KnownKeys.PortOf(machines[2]), 10);
+
+        PrintedFinding finding = StopSecondCopy(machines, scene);
+        Assert.Contains("10.1.0.2:6380 does not respond", machines.Type(1, "status", exitCode: 1));
+        Assert.Contains("Nothing was changed", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", "recover")));
+        Assert.True(IsWriteRefused(machines, scene));
+        Assert.Matches("(?s)rest on the disk of 10.1.0.1:6380 alone.*Writes: accepted", scene.Follow(finding.Commands[^1]));
+        scene.Keys.Write(KnownKeys.PortOf(machines[1]), 10);
+        Assert.Empty(scene.Findings(FindingCode.BelowFloor));
+
+        foreach (int number in (int[])[2, 3]) machines.Type(number, "service start");
+        machines.Type(1, "manager resume");
+        scene.AssertWhole();
+        Assert.Contains("durability_floor:2", scene.Keys.Call(KnownKeys.NodeOf(machines[1], 0), "INFO", "durability").Text);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Writes_resume_when_a_replica_is_back_or_a_machine_has_joined(bool joins) => Play(machines =>
+    {
+        TroubleScene scene = WithTwoCopies(machines);
+        PrintedFinding finding = StopSecondCopy(machines, scene);
+        if (joins)
+        {
+            VirtualTool join = machines.Begin(5, $"join {scene.Follow(finding.Commands[0])}");
+            Ambient.Sleep(RefusalMs);
+            machines.Type(1, "manager resume");
+            AssertExit(0, join);
+        }
+        else
+        {
+            machines.Type(3, "service start");
+        }
+
+        scene.Keys.Write(KnownKeys.PortOf(machines[1]), 10);
+        scene.Keys.RequireAll(KnownKeys.PortOf(machines[1]));
+        Assert.Contains("durability_floor:2", scene.Keys.Call(KnownKeys.NodeOf(machines[1], 0), "INFO", "durability").Text);
+    });
+
+    // The spare takes the vote of machine 3, and the pause keeps it from taking its copy.
+    private static TroubleScene WithTwoCopies(SimulatedMachines machines)
+    {
+        var scene = new TroubleScene(machines, "create");
+        machines.Join(4);
+        machines.Type(1, "status --wait");
+        machines.Type(1, "manager pause 1h");
+        machines.Type(3, "service stop");
+        Ambient.Sleep(NewVoterMs);
+        return scene;
+    }
+
+    private static PrintedFinding StopSecondCopy(SimulatedMachines machines, TroubleScene scene)
+    {
+        machines.Type(2, "service stop --yes");
+        Ambient.Sleep(RefusalMs);
+        Assert.True(IsWriteRefused(machines, scene));
+        return scene.Findings(FindingCode.BelowFloor).Single();
+    }
+
+    private static bool IsWriteRefused(SimulatedMachines machines, TroubleScene scene) =>
+        scene.Keys.Call(KnownKeys.PortOf(machines[1]), "DEL", "absent").IsError;
+}
