@@ -447,7 +447,7 @@ public sealed class ContainerTests
         pods.Stop(1);
         Assert.Contains("Warning: ", pods.Log(1).Split("Stopping in")[1]);
         VirtualTool last = pods.Deployment.ProcessOn(pods[2])!;
-        pods.Type(2, "service stop");
+        pods.Type(2, "service stop --yes");
         SimulatedMachines.AssertExit(0, last);
     });
 

@@ -26,7 +26,7 @@ public sealed class DividedRegionTests
         machines.Type(10, $"join {machines.Type(9, "token")}");
         machines.Type(1, Divide);
         Assert.Contains("has been resharded since", machines.Type(11, $"join {machines.Type(9, "token")}", exitCode: 1));
-        foreach (int number in Enumerable.Range(9, 3)) machines.Type(number, "service stop");
+        foreach (int number in Enumerable.Range(9, 3)) machines.Type(number, "service stop --yes");
         Assert.DoesNotContain("10.1.0.9", machines.Type(1, "regions"));
 
         FormThree(machines, 6, StandbyInit(machines));

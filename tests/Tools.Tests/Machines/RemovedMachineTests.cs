@@ -48,7 +48,7 @@ public sealed class RemovedMachineTests
         Ambient.Sleep(20_000);
         Assert.Null(machines.FileOn(1, "retired"));
         Assert.Contains("removal-disputed", machines.Type(1, "status --json", exitCode: 1));
-        foreach (int number in Stale) machines.Type(number, "service stop");
+        foreach (int number in Stale) machines.Type(number, "service stop --yes");
         machines.Type(1, "status --wait 60");
     });
 
