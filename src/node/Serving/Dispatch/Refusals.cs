@@ -56,7 +56,7 @@ public sealed class Refusals(NodeState node)
     public const string IsUnconfirmed = "LOADING This node has yet to compare its users with those of the cluster. Start the other nodes. "
         + "If they are lost, send it CLUSTER SETTINGS ADMIT on its Unix socket";
 
-    /// <summary>The error of <see cref="RefusalCause.Floor"/>. Workers of job queues retry after this code, and end at NOREPLICAS.</summary>
+    /// <summary>The error of <see cref="RefusalCause.Floor"/>. RQ and Celery retry after this code, and end at NOREPLICAS.</summary>
     public const string IsBelowFloor = "LOADING This shard has only one copy in sync, and accepts writes when a second has caught up";
 
     private const string IsInheriting = "LOADING This shard has yet to take the role of its cluster. In a standby, it must be durable";

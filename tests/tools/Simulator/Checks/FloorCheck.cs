@@ -23,7 +23,8 @@ public sealed class FloorCheck(World world, Verdict verdict, Lineage lineage)
         Note(node, occupant.Log.Synced);
         if (!occupant.Member.IsLifeStored) Note(node, occupant.State);
         if (machine.Leading is not { HasFloor: true } record || occupant.RefusesWrites || occupant.Committed is not { } offset) return;
-        DataState write = occupant.State with { Offset = occupant.LastWrite <= offset ? occupant.LastWrite : occupant.Member.CommittedWrite };
+        ReplicationOffset last = occupant.LastWrite <= offset ? occupant.LastWrite : occupant.Member.CommittedWrite;
+        DataState write = occupant.State with { Offset = last };
         // While the primary is alone, it may know a later write than it releases.
         if (write.Offset > offset || _checked.GetValueOrDefault(node) == write) return;
         _checked[node] = write;
