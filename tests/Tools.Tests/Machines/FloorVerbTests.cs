@@ -2,6 +2,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Life;
+using Hexad.Simulator.Virtual;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 
@@ -58,6 +59,23 @@ public sealed class FloorVerbTests
         scene.Keys.Write(KnownKeys.PortOf(machines[1]), 10);
         scene.Keys.RequireAll(KnownKeys.PortOf(machines[1]));
         Assert.Contains("durability_floor:2", scene.Keys.Call(KnownKeys.NodeOf(machines[1], 0), "INFO", "durability").Text);
+    });
+
+    [Fact]
+    public void A_standby_below_its_floor_accepts_writes_once_it_is_promoted() => Play(static machines =>
+    {
+        machines.Type(4, "create");
+        machines.Type(1, $"create --standby-of {machines.Type(4, "token")}");
+        machines.Join(2);
+        machines.Join(3);
+        machines.Type(1, "status --wait");
+        machines.Type(4, "cli -e set key old");
+        foreach (int number in (int[])[2, 3]) machines[number].Disk.Ailments.Add($"{Root}/node-1/appendonlydir/", Ailment.Stalled);
+        machines.Type(4, "cli -e set other 1");
+        Ambient.Sleep(RefusalMs);
+        machines[4].PowerFailure();
+        Assert.Matches("(?s)accepts writes on one disk.*Writes: accepted", machines.Type(1, "promote --yes"));
+        Assert.Equal("old", machines.Type(1, "cli -e set key new get"));
     });
 
     // The spare takes the vote of machine 3, and the pause keeps it from taking its copy.

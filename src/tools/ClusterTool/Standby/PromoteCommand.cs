@@ -39,7 +39,24 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         var plan = new Plan(steps) { Question = "Do that? (type 'yes' to accept): ", IsShown = true };
         int exitCode = new PlanRun(request, log) { Perform = order => Perform(side, order, guard) }.Run(plan);
         if (exitCode != 0 || request.DryRun) return exitCode;
-        return side.Status() is { } now ? Conclude(side, now) : 1;
+        if (side.Status() is not { } now) return 1;
+        LowerFloors(side);
+        return Conclude(side, now);
+    }
+
+    // The other side is lost, so nothing else can take the writes. The check comes just before the order, on the same connection: at a
+    // replica, or with an open move, that order would be a real takeover.
+    private void LowerFloors(Side side)
+    {
+        using ClusterMap? map = ClusterMap.LoadLiving(side.Endpoint, ClusterLog.Quiet(), request.Credentials);
+        foreach (ClusterNode primary in map?.Masters ?? [])
+        {
+            if (!primary.TryAskDurability(out DurabilityStatus? shard) || shard is not { IsBelowFloor: true, OpenMoves: 0 }) continue;
+            primary.ReportTo(log);
+            if (!primary.Do("CLUSTER", "FAILOVER", "TAKEOVER")) continue;
+            log.Warn($"[WARNING] {primary.Address} has the only copy in sync, and now accepts writes on one disk. It requires two copies "
+                + "again as soon as three are in sync.");
+        }
     }
 
     // Clients must not take parked keys for missing ones. The last changes that a promotion applies can begin or end a move.
