@@ -106,6 +106,34 @@ public sealed class Backlog : IDisposable
         return Block(block).Slice(start, end - start);
     }
 
+    /// <summary>Whether the stream has these bytes at an offset that it <see cref="Keeps"/>.</summary>
+    public bool Has(ReplicationOffset at, ReadOnlySpan<byte> bytes)
+    {
+        if (End - at < bytes.Length) return false;
+        for (int length; !bytes.IsEmpty; at += length, bytes = bytes[length..])
+        {
+            ReadOnlySpan<byte> part = From(at);
+            length = Math.Min(part.Length, bytes.Length);
+            if (!part[..length].SequenceEqual(bytes[..length])) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>The first offset between two others at which the stream <see cref="Has"/> these bytes; null if there is none.</summary>
+    public ReplicationOffset? Find(ReadOnlySpan<byte> bytes, ReplicationOffset first, ReplicationOffset last)
+    {
+        for (ReplicationOffset at = first; at <= last && at < End;)
+        {
+            ReadOnlySpan<byte> part = From(at);
+            int before = part.IndexOf(bytes[0]);
+            if (before == 0 && Has(at, bytes)) return at;
+            at += before < 0 ? part.Length : Math.Max(1, before);
+        }
+
+        return null;
+    }
+
     /// <summary>Limits the backlog to <see cref="Size"/>, and frees the blocks that no reader needs.</summary>
     /// <param name="slowestReader">The lowest offset that a reader needs; without readers, the end.</param>
     public void Trim(ReplicationOffset slowestReader)

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Hexad.Core;
 
 namespace Hexad.Replication;
@@ -13,11 +14,23 @@ namespace Hexad.Replication;
 ///
 /// When a replica becomes a primary, it starts a new history, because its next writes are not part of the old one. It keeps the old id and
 /// the offset of the change, so that the other replicas of the old primary can continue with it without a full resynchronization.
+/// A durable shard keeps more of them, since each term has its own id, and a member can miss several terms in a row.
 /// </summary>
 public sealed class ReplicationHistory
 {
+    private const int MaxEarlierCount = 16;
+
+    // The histories before Id2, each with its SecondOffset.
+    private readonly List<(ReplicationId Id, ReplicationOffset End)> _earlier = [];
+
     /// <summary>Creates a new history at offset 0.</summary>
     public ReplicationHistory(SeededRandom random) => Id = new ReplicationId(random.Id());
+
+    /// <summary>Creates a known history, without a previous one.</summary>
+    public ReplicationHistory(ReplicationId id, ReplicationOffset offset) => (Id, Offset) = (id, offset);
+
+    /// <summary>Whether histories before <see cref="Id2"/> are remembered.</summary>
+    public bool KeepsEarlier { get; set; }
 
     /// <summary>The id of the history (<c>master_replid</c>).</summary>
     public ReplicationId Id { get; private set; }
@@ -71,6 +84,14 @@ public sealed class ReplicationHistory
         Forget();
     }
 
+    /// <summary>Learns the previous histories from another record of the same one.</summary>
+    public void TakePast(ReplicationHistory same)
+    {
+        Invariant.That(same.Id == Id && same.Offset == Offset && Id2.IsNone);
+        (Id2, SecondOffset) = (same.Id2, same.SecondOffset);
+        _earlier.AddRange(same._earlier);
+    }
+
     /// <summary>The primary continues the current history with a new id.</summary>
     public void ContinueAs(ReplicationId id)
     {
@@ -83,11 +104,18 @@ public sealed class ReplicationHistory
     /// Whether the data of a replica is an earlier state of this history, so that it can continue: it belongs to history
     /// <paramref name="id"/>, and <paramref name="next"/> is the offset of its first missing byte.
     /// </summary>
-    public bool Contains(ReplicationId id, ReplicationOffset next) =>
-        id == Id || (!Id2.IsNone && id == Id2 && next <= SecondOffset);
+    public bool Contains(ReplicationId id, ReplicationOffset next)
+    {
+        if (id == Id || (!Id2.IsNone && id == Id2 && next <= SecondOffset)) return true;
+        foreach ((ReplicationId earlier, ReplicationOffset end) in _earlier)
+            if (id == earlier && next <= end) return true;
+        return false;
+    }
 
     private void Remember()
     {
+        if (KeepsEarlier && !Id2.IsNone) _earlier.Add((Id2, SecondOffset));
+        if (_earlier.Count > MaxEarlierCount) _earlier.RemoveAt(0);
         Id2 = Id;
         SecondOffset = Offset + 1;
     }
@@ -96,6 +124,7 @@ public sealed class ReplicationHistory
     {
         Marker = default;
         Id2 = default;
+        _earlier.Clear();
         SecondOffset = new ReplicationOffset(-1);
     }
 }
