@@ -58,6 +58,10 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     (int Rank, int MemberCount) IDataHistory.RankInShard => Member.IsJoined && Shard is { } shard ? shard.RankInShard() : (0, 1);
 
+    Backlog? IDataHistory.StreamAfter(in ReplicationPlace place) =>
+        Backlog is { } backlog && History.Contains(place.Id, place.Offset + 1) && backlog.Keeps(place.Offset)
+        && backlog.End - place.Offset <= backlog.Size ? backlog : null;
+
     void IDataHistory.LogAdvanced() => Waits.Acknowledged();
 
     void IDataHistory.Reloading() => Member.LeaveHistory("its data is loaded again");
@@ -436,6 +440,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
             // term and the offset still show that a stale replica has less.
             bool differs = place.IsPassed || (place.IsIncomplete && IsReplica);
             Adopt(differs ? History.Id : place.Id, place.Offset, place.Member.Marker);
+            if (!differs && !place.IsIncomplete) ResumeLoggedStream();
             if (saved is not null && !differs) (Backlog, saved) = (saved, Backlog);
             (_historyIsFromFile, _loaded) = (!differs, place);
             Replica.StreamDatabase = place.Database;
@@ -443,8 +448,19 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         }
 
         saved?.Dispose();
+        _storage.Aof.LoadedStream?.Dispose();
         Member.DataIsReady(place);
         if (Member.IsJoined) Kept.DataIsReady();
         Replica.DataIsReady();
+    }
+
+    private void ResumeLoggedStream()
+    {
+        if (_storage.Aof.LoadedStream?.Take(History.Id, History.Offset) is not var (backlog, history)) return;
+        Backlog!.Dispose();
+        Backlog = backlog;
+        History.TakePast(history);
+        _node.Host.Log(LogLevel.Notice,
+            $"Restored the replication backlog ({backlog.Length} bytes) from the append only file: replicas that are behind can continue.");
     }
 }

@@ -135,6 +135,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         Invariant.That(!IsJoined && !shard.IsNone);
         (_shard, _myself, _rules, node.IsDurableMember) = (shard, myself, rules, true);
+        replication.History.KeepsEarlier = true;
         if (storage.Persistence.IsReady && _life.Life.IsNone) _life.Begin(Life.Next(node.SeededRandom));
         replication.Replica.MembershipChanged();
         // An offset says nothing about data that has changed outside the stream, so replication begins with a snapshot.
@@ -150,6 +151,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         (_shard, _rules, _marker, node.IsDurableMember) = (default, null, default, false);
         (IsIncomplete, _filesNameShard, _beganAtCut) = (false, false, default);
+        replication.History.KeepsEarlier = false;
         Committed.Forget();
         _life.Begin(default);
         replication.Replica.MembershipChanged();

@@ -1,5 +1,6 @@
 using Hexad.Core;
 using Hexad.Persistence.Rdb;
+using Hexad.Replication;
 
 namespace Hexad.Storage;
 
@@ -17,6 +18,9 @@ public interface IDataHistory
 
     /// <summary>This node's rank among the members of its durable shard, from 0. Any other node is the only one.</summary>
     (int Rank, int MemberCount) RankInShard { get; }
+
+    /// <summary>The backlog, if a replica could continue from this place; else null.</summary>
+    Backlog? StreamAfter(in ReplicationPlace place);
 
     /// <summary>The metadata for an RDB file of the current data.</summary>
     RdbFacts DescribeData();

@@ -81,6 +81,7 @@ internal sealed class AofLoad : IStreamTarget
         _names = new LogNames(node);
         Authors = new LogAuthors(node, _foreign);
         _whenOver = whenOver;
+        Stream = node.IsDurableMember && !storage.Persistence.IsReady ? new LoggedStream(node.Options.BacklogSizeBytes) : null;
         _session = serving.Sessions.AddInternal();
         // As the commands of a primary: expired keys are there until a command removes them, and nothing blocks.
         _session.Flags = SessionFlags.Primary;
@@ -106,6 +107,9 @@ internal sealed class AofLoad : IStreamTarget
 
     /// <summary>The last place in the replication history that the files name.</summary>
     public ReplicationPlace Place { get; private set; }
+
+    /// <summary>The end of the replication stream; null unless a member of a durable shard starts.</summary>
+    public LoggedStream? Stream { get; }
 
     /// <summary>Number of commands that have failed, and whose writes the data lacks.</summary>
     public long FailedCommands { get; private set; }
@@ -171,6 +175,7 @@ internal sealed class AofLoad : IStreamTarget
         Authors = new LogAuthors(_node, _foreign, Authors);
         (_session.Db, LoadedBytes, FailedCommands, _groups.Present) = (_node.Databases[0], 0, 0, KeyGroups.None);
         (_names.Present, _file) = (null, null);
+        Stream?.Dispose();
         foreach (AofFile file in _allFiles) _files.Enqueue(file);
         Next();
     }
@@ -206,6 +211,7 @@ internal sealed class AofLoad : IStreamTarget
         Authors.Read(unit);
         _groups.Read(unit);
         _names.Read(unit);
+        if (_file!.Type == AofFileType.Increment) Stream?.Read(unit);
         if (unit[0] == '#') _storage.ChangeMarks?.Load(unit);
         if (unit[0] != '#') Place = Place with { IsPassed = true };
         else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) Reached(place, namesId: unit.Count((byte)':') > 2);
@@ -220,6 +226,7 @@ internal sealed class AofLoad : IStreamTarget
         if (namesId) _member = _announced;
         (Place, _history, _announced) = (place with { Member = _member }, place.Id, default);
         _commands!.Holds = NeedsWholeAppends;
+        Stream?.Reach(place.Id, place.Offset, namesId);
     }
 
     // What a tool has left of the file still belongs to its term.

@@ -11,6 +11,7 @@ using Hexad.Core;
 using Hexad.Options;
 using Hexad.Persistence.Aof;
 using Hexad.Persistence.Rdb;
+using Hexad.Replication;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -81,6 +82,9 @@ public sealed class AofModule : IModule
             return _files.Manifest.Base is null && !place.Id.IsNone ? place with { Id = default, IsIncomplete = true } : place;
         }
     }
+
+    /// <summary>Until <see cref="Begin"/>: what the loaded files have of the replication stream.</summary>
+    public LoggedStream? LoadedStream => _load?.Stream;
 
     /// <summary>Whether the data lacks commands that have failed when the files were loaded.</summary>
     public bool HasFailedCommands => _failedCommands > 0;
@@ -372,6 +376,7 @@ public sealed class AofModule : IModule
             }
 
             _node.Databases.SetIncoming(exists: false);
+            if (fault is not null) LoadedStream?.Dispose();
             if (fault is null) then();
             else if (_storage.Damage.IsSupervised) _load.CheckFailedFile(isIntact => RefuseFile(fault, isIntact));
             else _storage.Damage.Refuse(_load.FilePath, fault);

@@ -7,8 +7,8 @@
 // WriteChain: nothing reaches a file behind what has failed.
 //
 // Each append ends with an annotation: to which place in the replication history the data belongs (ReplicationPlace). Further
-// annotations tell a hole that a power failure has left from data and from damage (AofNotes). In a durable shard, a checksum
-// of the file so far comes last (RunningSum).
+// annotations tell a hole that a power failure has left from data and from damage (AofNotes). In a durable shard, they also describe
+// the replication stream (StreamNotes), and a checksum of the file so far comes last (RunningSum).
 //
 // A replica cannot refuse the writes of its primary. If too many wait for a disk that is full or has stalled, it drops them and all later
 // ones, and needs a new base, as after a failed sync.
@@ -32,6 +32,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 {
     private const int SyncEveryMs = 1000;
     private const int UsualStalledMs = 10_000;
+    private readonly AppendEnds _ends = new(node, storage);
     private CommandEncoder _filling = new() { GrowsInPlace = true };
     private CommandEncoder _appending = new() { GrowsInPlace = true };
     private WriteChain _chain = new();
@@ -210,6 +211,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         (_dropped, _chain) = (0, new WriteChain());
         State = State.After(WriterEvent.Opened);
         Continue(path, content);
+        _ends.Begin();
         storage.ChangeMarks?.FileBegins(continues: false);
     }
 
@@ -332,7 +334,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         ReplicationPlace place = storage.DataHistory.Place;
         if (place.Id.IsNone || (place == _noted && !node.IsDurableMember)) return;
-        place.Write(_filling, withId: !place.IsNamedLike(_noted));
+        _ends.Write(_filling, place, withId: !place.IsNamedLike(_noted));
         _noted = place;
     }
 
