@@ -113,6 +113,22 @@ public sealed class CrashCatchUpTests
         Assert.Equal(1, FullCopiesUntilInSync(scene));
     }
 
+    [Fact]
+    public void The_election_waits_for_a_member_that_is_still_loading_and_may_be_ahead()
+    {
+        using DurableScene scene = Start(Majority with { Quorum = CommitQuorum.All, Preallocates = false, DisksReorder = false });
+        StallLog(scene, 1);
+        StallLog(scene, 2);
+        scene.Send(0, "SET", "unconfirmed", "1");
+        scene.World.RunFor(Second / 20);
+        CutPower(scene);
+        StallLog(scene, 0);
+        Boot(scene, All);
+        scene.World.RunFor(4 * Second);
+        scene[0].Machine.Disk.Ailments.Clear();
+        Assert.Equal(0, FullCopiesUntilInSync(scene));
+    }
+
     private static DurableScene Start(ClusterPlan plan)
     {
         var scene = new DurableScene(plan);

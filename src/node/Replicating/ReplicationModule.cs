@@ -127,6 +127,9 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     /// <summary>Whether another node may know the replication history of the data. False for a new node.</summary>
     internal bool HasPast => Backlog is not null && (History.Offset.Value > 0 || _historyIsFromFile || Replica.HasSynchronised);
 
+    /// <summary>Whether the data is as its files had it, and this node has neither followed nor led since.</summary>
+    internal bool IsAsLoaded => _historyIsFromFile && !Replica.HasSynchronised;
+
     /// <summary>Where the data is in the replication history; without an id if no other node can know it.</summary>
     public ReplicationPlace Place =>
         new(HasPlace ? History.Id : default, History.Offset, Math.Max(0, IsReplica ? Replica.StreamDatabase : StreamDatabase))

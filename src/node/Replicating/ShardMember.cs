@@ -68,6 +68,9 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     public bool HasCutEnd { get; private set; }
 
     /// <inheritdoc/>
+    public bool IsAsLoaded => replication.IsAsLoaded;
+
+    /// <inheritdoc/>
     public ReplicationOffset Confirmable
     {
         get

@@ -43,6 +43,9 @@ public interface IMemberData
     /// <summary>Whether the start has cut off a torn end, and no primary has shown since that the data has all committed writes.</summary>
     bool HasCutEnd { get; }
 
+    /// <summary>Whether the node has restarted with its data, and has neither followed a primary nor been one since.</summary>
+    bool IsAsLoaded { get; }
+
     /// <summary>
     /// The offset that this node may confirm in its life, also as a primary: with a stored life, what is on disk. A restart in this life
     /// must find every write and every term's marker up to here, since elections compare positions. Only pings may be missing.

@@ -258,6 +258,8 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
             return !isLost && waitedMs < (local.Health.CannotStore ? host.Waits.SickCandidateMs : Waits.SiblingsMs);
         }
 
+        // After a crash of all members, one that still loads may be the furthest. It would need a full copy from any other.
+        if (data.IsAsLoaded && !IsForced && IsLoading(report)) return waitedMs < host.Waits.CutEndMs;
         if (report.Life != sibling.Life || !report.Has(MessageTraits.Eligible | MessageTraits.LastResort)) return false;
         if (SupportOf(sibling.Node) < support) return false;
         // While the shard is starting, only the furthest member is sure to have all data.
@@ -276,9 +278,12 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     {
         if (!MayHaveData(sibling)) return false;
         ShardMessage? report = Recent(sibling.Node);
-        if (report is { Life.IsNone: true } && !report.Has(MessageTraits.CannotStore)) return true;
+        if (report is not null && IsLoading(report)) return true;
         return waitedMs < host.Waits.CutEndMs && (report is null || report.Position > data.Position);
     }
+
+    private static bool IsLoading(ShardMessage report) =>
+        report.Life.IsNone && report.Has(MessageTraits.Member) && !report.Has(MessageTraits.CannotStore);
 
     private static Fitness FitnessOf(ShardMessage report) =>
         report.Has(MessageTraits.Eligible) ? Fitness.Healthy : report.IsAble ? Fitness.Recovering : Fitness.CannotStore;
