@@ -40,7 +40,7 @@ public enum FindingCode
     ShardDividing, StandbyNotReady,
     MachinePartlyUp, DutyFailing, DutyCrashed, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
     SecretsUnconfirmed, MachineShutOut, BackupNotPruned,
-    MemoryFilling, MemoryUnused, StandbyTooSmall, Resizing, ResizeUndone,
+    MemoryFilling, MemoryUnused, StandbyTooSmall, Resizing, ResizeUndone, TwoCopies,
     ImportStuck, ImportNeedsConsent, CutOverUnfinished, OperationRunning, OperationFailed, ClientsPaused,
     BadConfiguration, EditIgnored, EditAwaitsRestart,
     AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished, BackupShortens, BackupLacksObjects, BackupCheckFailed,

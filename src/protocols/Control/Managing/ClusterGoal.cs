@@ -170,11 +170,15 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
         + (Resize is null ? "" : $"\nresize {Resize.Encode()}")
         + string.Concat(UnknownLines.Select(static line => $"\n{line}"));
 
-    /// <summary>The number of shards for which these machines have nodes.</summary>
+    /// <summary>
+    /// The number of shards for which these machines have nodes. While each machine has a copy of every shard, none keeps spares, since
+    /// those could only put a lost copy beside another.
+    /// </summary>
     public int ShardsFor(IEnumerable<ManagedMachine> machines)
     {
-        int[] sizes = [0, .. machines.Select(static machine => machine.Addresses.Count)];
-        return Math.Max(1, (sizes.Sum() - (KeepsSpares ? sizes.Max() : 0)) / (Replicas + 1));
+        int[] sizes = [.. machines.Select(static machine => machine.Addresses.Count)];
+        int spareCount = KeepsSpares ? sizes.DefaultIfEmpty().Max() : 0;
+        return Math.Max(sizes.Length > Replicas ? sizes.Min() : 1, (sizes.Sum() - spareCount) / (Replicas + 1));
     }
 
     public bool IsPaused(long unixMs) => unixMs < ResumesAtUnixMs;

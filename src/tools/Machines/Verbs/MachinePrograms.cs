@@ -40,7 +40,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private MachineCommand Init => new(Preset.Init.Verb, "",
         "Sets up the first machine of a cluster with the older defaults. The cluster serves once two more have joined.\n"
-            + "Unlike 'hexad create', it makes several shards by default, and a write waits for all copies that are in sync.",
+            + "Unlike 'hexad create', it makes several shards with two copies, and a write waits for all copies that are in sync.",
         InitCommand.InitFlags, line => RunInit(line, Preset.Init))
     { Example = "--single-shard\n--from-backup s3://backups/shop --key-file backup.key" };
 

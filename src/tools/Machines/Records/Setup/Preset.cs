@@ -10,8 +10,9 @@ namespace Hexad.Machines;
 /// <summary>The defaults of a verb that sets up a cluster. A released verb keeps its own, so new ones go to <see cref="Create"/>.</summary>
 /// <param name="Verb">The argument after <c>hexad</c>.</param>
 /// <param name="IsSingleShard">The shape, unless a flag, a standby's source or a backup decides it.</param>
+/// <param name="ReplicaCount">For each of several shards, unless one of those decides it.</param>
 /// <param name="Options">Shared options. They are set once, when the cluster is formed, and belong to the operator from then on.</param>
-internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<PresetOption> Options)
+internal sealed record Preset(string Verb, bool IsSingleShard, int ReplicaCount, IReadOnlyList<PresetOption> Options)
 {
     // Only the first machine of "hexad create" has it.
     private const string CreatedMark = "created";
@@ -23,9 +24,9 @@ internal sealed record Preset(string Verb, bool IsSingleShard, IReadOnlyList<Pre
     private const double OrdinaryClientBytes = 256 << 20;
     private const long ServiceBytes = 192 << 20;
 
-    public static readonly Preset Init = new("init", IsSingleShard: false, []);
+    public static readonly Preset Init = new("init", IsSingleShard: false, ReplicaCount: 1, []);
 
-    public static readonly Preset Create = new("create", IsSingleShard: true,
+    public static readonly Preset Create = new("create", IsSingleShard: true, ReplicaCount: 2,
     [
         new("cluster-durable-commit", "majority", "With three copies, a write is acknowledged once two have it on disk."),
         new("aof-preallocate", "yes", "Appends overwrite zeros, which makes syncs cheaper."),

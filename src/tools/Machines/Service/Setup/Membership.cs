@@ -69,9 +69,15 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     /// <summary>The settings that a new machine inherits.</summary>
     public MachineSettings SettingsToInherit()
     {
-        MachineSettings settings = DividedSettings.Of(machine, State.Phase != MembershipPhase.Member ? null
-            : ClusterGoal.Parse(_nodes.Facts.ReadCopy(ClusterGoal.Entry).GetValueOrDefault(ClusterGoal.Entry)));
-        return settings with { HostNames = [.. settings.HostNames.Except([ContainerSettings.Of(machine)?.Name ?? ""])] };
+        ClusterGoal? goal = State.Phase != MembershipPhase.Member ? null
+            : ClusterGoal.Parse(_nodes.Facts.ReadCopy(ClusterGoal.Entry).GetValueOrDefault(ClusterGoal.Entry));
+        MachineSettings settings = DividedSettings.Of(machine, goal);
+        return settings with
+        {
+            HostNames = [.. settings.HostNames.Except([ContainerSettings.Of(machine)?.Name ?? ""])],
+            // The standby of a cluster that has gone from two copies to three must not begin with two.
+            ReplicaCount = Math.Max(settings.ReplicaCount, Math.Min(goal?.Replicas ?? 0, ClusterGoal.FewestMachines - 1)),
+        };
     }
 
     /// <summary>Notes a joining machine, and returns the state of the cluster.</summary>

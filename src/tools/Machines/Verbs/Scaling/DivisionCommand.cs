@@ -15,13 +15,13 @@ internal static class DivisionCommand
 
     private const string WayBack = "The way back is then a new cluster, from 'hexad create --single-shard --from-backup'.";
 
-    public static int Run(CommandLine line, ScaleObservation observation, int shardCount)
+    public static int Run(CommandLine line, ScaleObservation observation, int shardCount, ResizeRequest request)
     {
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
-        if (observation.State.Goal.Division is { HasEnded: false } open) return Resume(line, node, observation, open, shardCount);
+        if (observation.State.Goal.Division is { HasEnded: false } open) return Resume(line, node, observation, open, request);
 
-        var plan = DivisionPlan.For(line, observation, shardCount);
+        var plan = DivisionPlan.For(line, observation, shardCount, request);
         var check = new DivisionCheck(line.Machine, node, observation, line.Has(ScaleVerb.Force));
         ScaleProposal proposal = plan.Proposal with
         {
@@ -32,7 +32,7 @@ internal static class DivisionCommand
         if (proposal.Refusals.Count > 0 || line.Has(ScaleVerb.DryRun)) return ScaleOutput.Show(line, proposal);
         ScaleOutput.Print(line, proposal);
         Consent.Require(line, ["Each restart closes the connections to its machine."]);
-        if (Consent.Asks(line) && !IsCurrent(plan, line, shardCount))
+        if (Consent.Asks(line) && !IsCurrent(plan, line, shardCount, request))
             throw new MachineException("The cluster or its calls have changed while the question was open. Run this command again.");
 
         var division = new Division(Ambient.UnixMs, shardCount, plan.Replicas, plan.Groups)
@@ -68,12 +68,12 @@ internal static class DivisionCommand
     }
 
     // The plan replaces all key groups, and a rare job may have run since.
-    private static bool IsCurrent(DivisionPlan shown, CommandLine line, int shardCount)
+    private static bool IsCurrent(DivisionPlan shown, CommandLine line, int shardCount, ResizeRequest request)
     {
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         var observation = ScaleObservation.Take(line);
         if (new DivisionCheck(line.Machine, node, observation, line.Has(ScaleVerb.Force)).Refusals().Any()) return false;
-        var plan = DivisionPlan.For(line, observation, shardCount);
+        var plan = DivisionPlan.For(line, observation, shardCount, request);
         return plan.Proposal.Refusals.Count == 0 && plan.Replicas == shown.Replicas && PrefixesOf(plan).SetEquals(PrefixesOf(shown));
 
         static HashSet<string> PrefixesOf(DivisionPlan it) =>
@@ -91,9 +91,9 @@ internal static class DivisionCommand
         $"From step 3 on, the resharding cannot be called off. {WayBack}",
     ];
 
-    private static int Resume(CommandLine line, NodeSession node, ScaleObservation observation, Division open, int shardCount)
+    private static int Resume(CommandLine line, NodeSession node, ScaleObservation observation, Division open, ResizeRequest request)
     {
-        if (open.Shards != shardCount || open.Stage == DivisionStage.Undoing)
+        if (open.Shards != request.Shards || open.Replicas != (request.Replicas ?? open.Replicas) || open.Stage == DivisionStage.Undoing)
             return ScaleOutput.Show(line, new ScaleProposal([], [observation.Busy("Another resharding has yet to end.")]));
         var proposal = new ScaleProposal([.. DivisionStatus.Lines(observation.State)], []);
         ScaleOutput.Print(line, proposal);

@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 
 /// <summary>The shape into which a single shard would be divided, and what that would do to the calls that it has observed.</summary>
 internal sealed class DivisionPlan(
-    ScaleObservation observation, ObservedNode primary, DivisionForecast forecast, int shardCount, bool isForced)
+    ScaleObservation observation, ObservedNode primary, DivisionForecast forecast, int shardCount, ResizeRequest request)
 {
     private const int LabelWidth = 10;
     private const double NotableCores = 0.5;
@@ -22,12 +22,11 @@ internal sealed class DivisionPlan(
 
     public KeyGroups PresentGroups => forecast.Present;
 
-    /// <summary>As many of the present ones as the machines have nodes for, but as many as writes need.</summary>
-    public int Replicas => Enumerable.Range(1, _present.Replicas)
-        .LastOrDefault(count =>
-            count <= observation.WriteQuorum || observation.MachinesFor(shardCount, count) <= observation.Staying.Length, 1);
+    /// <summary>A lack of machines does not lower them: only the operator does.</summary>
+    public int Replicas => request.Replicas ?? observation.LastingReplicas;
 
-    public ScaleProposal Proposal => new([.. Lines()], [.. OfMachines(), .. isForced ? [] : OfCalls()])
+    public ScaleProposal Proposal => new([.. Lines()],
+        [.. OfMachines(), .. new SizeRefusals(observation, Wanted, request).OfQuorum(), .. request.IsForced ? [] : OfCalls()])
     {
         Results = [.. Results()],
         Warnings = [.. Warnings()],
@@ -39,14 +38,14 @@ internal sealed class DivisionPlan(
 
     private int MachineCount => observation.MachinesFor(shardCount, Replicas);
 
-    public static DivisionPlan For(CommandLine line, ScaleObservation observation, int shardCount)
+    public static DivisionPlan For(CommandLine line, ScaleObservation observation, int shardCount, ResizeRequest request)
     {
         ObservedNode primary = observation.State.Cluster.Nodes.FirstOrDefault(static node => node.Serves)
             ?? throw new MachineException($"The shard has no primary. See '{line.Typed("status")}'.");
         using var session = new NodeSession(line.Machine, [new Endpoint(primary.Host, primary.Port)]);
         var report = new InfoFields(session.Call("CLUSTER", "SINGLE-SHARD", "CHECK", "CALLS").Text);
         var forecast = new DivisionForecast(report, KeyGroupsField.Read(primary.Info["cluster_key_groups"]), shardCount);
-        return new DivisionPlan(observation, primary, forecast, shardCount, line.Has(ScaleVerb.Force))
+        return new DivisionPlan(observation, primary, forecast, shardCount, request)
         {
             Costs = CallCostEstimate.Measure(forecast.Costs, line.Machine, session, observation.State.Cluster),
         };
@@ -86,14 +85,7 @@ internal sealed class DivisionPlan(
 
     private IEnumerable<string> Warnings()
     {
-        if (Replicas < _present.Replicas)
-        {
-            yield return $"{ResizePlan.LossWarning(observation, Wanted)} "
-                + $"With {observation.MachinesFor(shardCount, _present.Replicas)} machines, "
-                + $"each shard would keep {_present.Copies} copies.";
-            yield return ResizePlan.WaitWarning(Replicas);
-        }
-
+        foreach (string warning in ResizePlan.CostsOfFewerCopies(observation, Wanted)) yield return warning;
         foreach (CallCostEstimate cost in Costs.Where(static cost => cost.Cores >= NotableCores))
         {
             yield return $"At its rate, the copies for {cost.Observed.Call} would need {CallCostEstimate.Rounded(cost.Cores)} cores, and "
@@ -106,7 +98,7 @@ internal sealed class DivisionPlan(
                 + "prefixes than the shard keeps. If keys begin with ids, only hash tags help.";
         }
 
-        foreach (Finding overridden in isForced ? OfCalls() : []) yield return overridden.Problem;
+        foreach (Finding overridden in request.IsForced ? OfCalls() : []) yield return overridden.Problem;
     }
 
     private IEnumerable<(string, object?)[]> Results()
@@ -137,8 +129,16 @@ internal sealed class DivisionPlan(
     {
         int count = observation.Staying.Length;
         if (count >= MachineCount) yield break;
+        Remedy remedy = new GrowthAdvice(observation).Join(MachineCount - count);
+        int fewer = Replicas - 1;
+        if (fewer >= Math.Max(1, observation.WriteQuorum))
+        {
+            remedy += $"\n    With {fewer + 1} copies, {observation.MachinesFor(shardCount, fewer)} suffice. To see what that costs: "
+                + (Remedy)observation.Scale(ScaleVerb.Shards, $"{shardCount}", ScaleVerb.Replicas, $"{fewer}", ScaleVerb.DryRun);
+        }
+
         yield return Finding.Risk(FindingCode.TooFewMachines, "", $"That shape needs {MachineCount} machines, and the cluster has {count}.",
-            "Each machine keeps its one node, as a copy or a spare.", new GrowthAdvice(observation).Join(MachineCount - count));
+            "Each machine keeps its one node, as a copy or a spare.", remedy);
     }
 
     // Without a name, FORGET would also drop the calls that need their groups.

@@ -66,7 +66,7 @@ internal sealed class GrowthAdvice(ScaleObservation observation)
 
     private Remedy OfSingleShard(Remedy larger)
     {
-        int missingCount = observation.MachinesFor(shardCount: 2, replicas: 1) - observation.Staying.Length;
+        int missingCount = observation.MachinesFor(shardCount: 2, observation.LastingReplicas) - observation.Staying.Length;
         Remedy trial = observation.Scale(ScaleVerb.Shards, "2", ScaleVerb.DryRun);
         if (missingCount <= 0) return "The machines suffice for two shards. To see whether your calls allow that: " + trial;
         Remedy division = $"Two shards need {missingCount} more {(missingCount == 1 ? "machine" : "machines")}. "

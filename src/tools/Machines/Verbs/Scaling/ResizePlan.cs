@@ -19,6 +19,9 @@ internal sealed record ResizeRequest(long? NodeMemoryBytes, int? Replicas, int? 
 /// <summary>Turns a request into a <see cref="Resize"/>, and describes it. It does no I/O.</summary>
 internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest request)
 {
+    public const string CostOfTwoCopies = "While a machine is down, a shard with two copies acknowledges writes on one disk. "
+        + "If that fails too, they are lost.";
+
     private const long DefaultBacklogBytes = 1 << 20;
 
     private readonly ClusterSize _present = observation.Size;
@@ -44,14 +47,15 @@ internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest req
         }
     }
 
-    public static string WaitWarning(int replicas) => $"WAIT and WAITAOF for {replicas + 1} or more replicas will run into their timeout.";
-
     /// <summary>What fewer copies cost. Where a majority commits, two copies survive as many losses at once as three.</summary>
-    public static string LossWarning(ScaleObservation observation, ClusterSize wanted)
+    public static IEnumerable<string> CostsOfFewerCopies(ScaleObservation observation, ClusterSize wanted)
     {
+        if (wanted.Replicas >= observation.Size.Replicas) yield break;
         (int now, int then) = (observation.LossesOf(observation.Size), observation.LossesOf(wanted));
-        return $"The data survives the loss of {then} of its machines at once, "
-            + (then < now ? $"instead of {now}." : "as now, but only one copy is left then.");
+        yield return $"The data survives the loss of {then} of its machines at once, "
+            + (then < now ? $"instead of {now}." : "as now, but only one copy is left then.")
+            + (wanted.Replicas == 1 ? $" {CostOfTwoCopies}" : "");
+        yield return $"WAIT and WAITAOF for {wanted.Replicas + 1} or more replicas will run into their timeout.";
     }
 
     public ScaleProposal Proposal()
@@ -95,12 +99,7 @@ internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest req
 
     private IEnumerable<string> Warnings()
     {
-        if (Wanted.Replicas < _present.Replicas)
-        {
-            yield return LossWarning(observation, Wanted);
-            yield return WaitWarning(Wanted.Replicas);
-        }
-
+        foreach (string cost in CostsOfFewerCopies(observation, Wanted)) yield return cost;
         if (request.Shards is null && request.Replicas is not null && Wanted.Shards < _present.Shards)
         {
             yield return $"The further copies take the nodes of shards, so less data fits. {_present.Shards} such shards need "

@@ -50,6 +50,9 @@ internal sealed record ScaleObservation(
 
     public ClusterSize Size => ClusterSize.Of(State.Goal, State.Cluster);
 
+    /// <summary>The replicas of each shard, or those that a cluster will have once it has grown to three machines.</summary>
+    public int LastingReplicas => State.Goal.AwaitsMachines ? ClusterGoal.FewestMachines - 1 : State.Goal.Replicas;
+
     public ManagedMachine[] Staying => [.. State.Goal.Machines.Where(static machine => machine.Stays)];
 
     public bool IsStandby => StandbyStatus.Of(State.Cluster) is { IsStandby: true };
@@ -109,8 +112,8 @@ internal sealed record ScaleObservation(
     public int MachinesFor(int shardCount, int replicas)
     {
         int nodesEach = State.Goal.Machines.Min(static machine => machine.Addresses.Count);
-        int forCopies = ((shardCount * (replicas + 1)) + nodesEach - 1) / nodesEach;
-        return Math.Max(replicas + 1, forCopies + (State.Goal.KeepsSpares && shardCount > 1 ? 1 : 0));
+        if (shardCount <= nodesEach) return replicas + 1;
+        return (((shardCount * (replicas + 1)) + nodesEach - 1) / nodesEach) + (State.Goal.KeepsSpares ? 1 : 0);
     }
 
     public AdvisedCommand Scale(params Argument[] arguments) => Commands.ForMachine("scale", arguments).If(Precondition.Chosen);

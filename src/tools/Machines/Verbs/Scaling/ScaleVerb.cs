@@ -45,9 +45,9 @@ internal static class ScaleVerb
         if (!((string[])[NodeMemory, Replicas, Shards]).Any(line.Has)) return ScaleOutput.Show(line, ScaleOverview.Of(observation));
         if (request.Shards is > 1 and int shardCount && (isDividing || observation.State.Cluster.IsSingleShard))
         {
-            if (line.Has(NodeMemory) || line.Has(Replicas))
-                throw MachineException.Usage($"Resharding takes only {Shards}. Change the memory or the replicas before or after it.");
-            return DivisionCommand.Run(line, observation, shardCount);
+            if (line.Has(NodeMemory))
+                throw MachineException.Usage($"Resharding takes only {Shards} and {Replicas}. Change the memory before or after it.");
+            return DivisionCommand.Run(line, observation, shardCount, request);
         }
 
         return new ResizeCommand(line, observation).Run(request);

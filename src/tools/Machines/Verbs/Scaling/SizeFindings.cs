@@ -24,7 +24,7 @@ internal sealed class SizeFindings(ScaleObservation observation)
 
     private bool IsChanging => State.Goal.IsResizing || State.Goal.IsDividing;
 
-    public IEnumerable<Finding> All() => [.. OfChange(), .. OfMemory(), .. OfRegions()];
+    public IEnumerable<Finding> All() => [.. OfChange(), .. OfMemory(), .. OfRegions(), .. OfCopies()];
 
     /// <summary>Gives a full shard the advice that suits these machines. One that clients or a key group fill keeps its own.</summary>
     public Finding WithNextStep(Finding found)
@@ -96,6 +96,18 @@ internal sealed class SizeFindings(ScaleObservation observation)
             yield return Finding.Note(FindingCode.MemoryUnused, "", $"The machines have memory for nodes of {SizeText.Of(bytes)}.",
                 $"The limit is {SizeText.Of(_size.NodeMemoryBytes)}.", _advice.UseMemory(bytes));
         }
+    }
+
+    private IEnumerable<Finding> OfCopies()
+    {
+        if (IsChanging || observation.LastingReplicas != 1 || !Primaries.Any(static node => node.IsMember)) yield break;
+        const int Replicas = ClusterGoal.FewestMachines - 1;
+        Remedy scale = observation.Scale(ScaleVerb.Replicas, $"{Replicas}");
+        int missingCount = observation.MachinesFor(_size.Shards, Replicas) - observation.Staying.Length;
+        yield return Finding.Note(FindingCode.TwoCopies, "", "The cluster keeps only two copies of its data.", ResizePlan.CostOfTwoCopies,
+            missingCount <= 0 ? "To keep three: " + scale
+            : "Three copies need more nodes, or leave fewer shards. " + _advice.Join(missingCount) + "\n    Then, or if less room will do: "
+                + scale);
     }
 
     private AdvisedCommand Keeping(Resize resize)

@@ -176,7 +176,7 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
         int neededCount = observation.MachinesFor(wanted.Shards, wanted.Replicas), count = observation.Staying.Length;
         if (neededCount <= count || (wanted.Shards <= _present.Shards && wanted.Replicas <= _present.Replicas)) yield break;
         yield return Finding.Risk(FindingCode.TooFewMachines, "", $"That size needs {neededCount} machines, and the cluster has {count}.",
-            "Each copy of a shard is on another machine" + (State.Goal.KeepsSpares && wanted.Shards > 1
+            "Each copy of a shard is on another machine" + (State.Goal.KeepsSpares && neededCount > wanted.Copies
                 ? ", and the nodes of one machine are spares." : "."), new GrowthAdvice(observation).Join(neededCount - count));
     }
 
@@ -197,7 +197,7 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
         }
     }
 
-    private IEnumerable<Finding> OfQuorum()
+    public IEnumerable<Finding> OfQuorum()
     {
         if (wanted.Replicas >= _present.Replicas || observation.WriteQuorum <= wanted.Replicas) yield break;
         yield return Finding.Risk(FindingCode.WritesRefused, Quorum, "The shards would refuse writes.",

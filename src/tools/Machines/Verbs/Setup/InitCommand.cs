@@ -35,7 +35,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         new("--standby-of", "TOKEN|FILE", "Makes this cluster the standby of the one that has printed the token"),
         new("--nodes", "COUNT", "Nodes on each machine (default: 3)"),
         new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory; a single shard: 77 %)"),
-        new("--replicas", "1|2", "Replicas of each shard (default: 1)"),
+        new("--replicas", "1|2", "Replicas of each shard; with 1, a repair runs on one disk (default: 2; for init: 1)"),
         new("--no-spares", "", "Uses all nodes for data, so that lost copies wait for a new machine"),
         LostAfter,
     ];
@@ -100,10 +100,6 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         if (line.Has(SingleShard)) settings = settings with { IsDivided = false };
         settings = settings with { StartsAlone = preset.StartsAlone && settings.IsUndivided };
         if (settings.IsUndivided) RequireSingleShardFits(settings, source);
-        // Three machines of a divided cluster may have its three copies, as before the division.
-        else if (settings is { IsDivided: false, HasSpares: true }
-            && settings.NodeCount * (ClusterGoal.FewestMachines - 1) <= settings.ReplicaCount)
-            throw new MachineException("Three machines would have no spare node. Raise --nodes, or add --no-spares.");
         _new.Reserve(settings).Dispose();
         if (source is not null) MachinePorts.CheckSource(source.Settings);
         Dictionary<string, string> secrets = SecretsFor(source);
@@ -146,6 +142,8 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         }
 
         if (isAlone) line.Print(OneCopyNotice());
+        if (state.Phase == MembershipPhase.Waiting && settings.ReplicaCount == 1)
+            line.Print($"{ResizePlan.CostOfTwoCopies} For three copies, run this after the joins: {line.Typed("scale --replicas 2")}");
         if (state.Phase == MembershipPhase.Waiting || (isAlone && _rebuild is null)) ReportOptions(Preset.PendingOptionsOf(Machine));
         ClientPorts ports = ClientPorts.Of(Machine);
         string forClients = ports.HasSentinel ? $"{ports.PreferredPort} and {ports.SentinelPort}" : $"{ports.PreferredPort}";
@@ -210,7 +208,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         (string forOne, string forSeveral) = preset.IsSingleShard ? ($"without {Sharded}", $"with {Sharded}")
             : ($"with {SingleShard}", $"without {SingleShard}");
         if (!settings.IsSingleShard)
-            return $"For up to {limit}, one shard with three copies is faster at transactions and scripts.\n{again} {forOne}.";
+            return $"For up to {limit}, a single shard is faster at transactions and scripts.\n{again} {forOne}.";
         return capacityBytes <= MaxAdvisedShardBytes ? null
             : $"If you expect more than {limit}, several shards restart and repair sooner.\n{again} {forSeveral}.";
     }
@@ -228,8 +226,13 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         }
 
         MachineSettings? former = backup?.ShapeFor(cluster, address);
-        MachineSettings settings = former
-            ?? new MachineSettings { Cluster = cluster, Address = address, IsSingleShard = preset.IsSingleShard && !line.Has(Sharded) };
+        MachineSettings settings = former ?? new MachineSettings
+        {
+            Cluster = cluster,
+            Address = address,
+            IsSingleShard = preset.IsSingleShard && !line.Has(Sharded),
+            ReplicaCount = preset.ReplicaCount,
+        };
         bool isSingleShard = settings.IsUndivided || line.Has(SingleShard);
         if (isSingleShard) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1, HasSpares = true };
         if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;

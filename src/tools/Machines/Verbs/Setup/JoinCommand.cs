@@ -7,9 +7,6 @@ namespace Hexad.Machines;
 /// <summary><c>hexad join</c> sets a further machine up. Its service then enters the cluster (<see cref="Membership"/>).</summary>
 internal sealed class JoinCommand(CommandLine line)
 {
-    // Two copies of each, and a spare.
-    private const int MachinesOfTwoShards = 5;
-
     private const int RetirementMs = 30_000;
 
     public static readonly Flag[] Flags =
@@ -110,10 +107,9 @@ internal sealed class JoinCommand(CommandLine line)
         if (_silentMachines.Length > 0 || machineCount <= ClusterGoal.FewestMachines) return;
         line.Print("The cluster stays a single shard, and holds as much as before. A machine without a copy is a spare: it serves\n"
             + $"clients, and takes the copy of one that is lost or drained. To take a machine out: {line.Typed("drain ADDRESS")}");
-        string trial = line.Typed("scale --shards 2 --dry-run");
-        line.Print(machineCount >= MachinesOfTwoShards ? $"For more room, see whether the shard can be resharded: {trial}"
-            : $"For a copy on each machine: {line.Typed($"scale --replicas {machineCount - 1}")}\n"
-                + $"For more room, two shards need one more machine. To see whether your calls allow them: {trial}");
+        if (machineCount == ClusterGoal.FewestMachines + 1)
+            line.Print($"For a copy on each machine: {line.Typed($"scale --replicas {machineCount - 1}")}");
+        line.Print($"For more room, see whether your machines and calls allow two shards: {line.Typed("scale --shards 2 --dry-run")}");
     }
 
     /// <summary>Checks both sizes of <see cref="CurrentMemory"/>.</summary>
