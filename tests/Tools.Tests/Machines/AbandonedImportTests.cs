@@ -26,7 +26,7 @@ public sealed class AbandonedImportTests
     ];
 
     public static IEnumerable<TheoryDataRow<string, OperationLoss, int>> Cases =>
-        from setup in (string[])["create", "create --sharded"]
+        from setup in (string[])["create", "create --sharded --replicas 1"]
         from loss in (OperationLoss[])[OperationLoss.Machine, OperationLoss.Terminal]
         from stage in Enumerable.Range(0, Stages.Length)
         select new TheoryDataRow<string, OperationLoss, int>(setup, loss, stage)

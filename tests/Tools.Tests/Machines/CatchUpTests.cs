@@ -17,7 +17,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class CatchUpTests
 {
-    private const string Recover = "recover --catch-up --yes", SingleShard = "", Sharded = " --sharded";
+    private const string Recover = "recover --catch-up --yes", SingleShard = "", Sharded = " --sharded --replicas 1";
     private const int Survivor = 3, West = 4, Spare = 4, KeyCount = 30, UploadMs = 25_000;
 
     private static string[] Keys => [.. Enumerable.Range(0, KeyCount).Select(static i => $"key:{i}")];

@@ -99,7 +99,7 @@ public sealed class CreateTests
     [Fact]
     public void The_settings_of_the_operator_win_and_a_standby_inherits_them() => Play(static machines =>
     {
-        machines.Type(1, "create --sharded");
+        machines.Type(1, "create --sharded --replicas 1");
         AddOption(machines, 1, "cluster-durable-commit all");
         machines.Type(1, "cli -e -p 6380 config set maxmemory-clients 7%");
         machines.Join(2);
@@ -192,7 +192,7 @@ public sealed class CreateTests
         machines.Join(4);
         machines.Join(5);
         machines.Type(1, "status --wait");
-        machines.Type(1, "scale --shards 2 --yes");
+        machines.Type(1, "scale --shards 2 --replicas 1 --yes");
         Assert.Contains("on 2 of 2 copies", machines.Type(5, "status --wait"));
         Assert.DoesNotContain(Codes.Of(FindingCode.CommitDiffers), machines.Type(5, "status --json"));
         Assert.Equal((Recommended, "1\n2"), (OptionsOn(machines, 5), machines.Type(5, "cli mget a b")));

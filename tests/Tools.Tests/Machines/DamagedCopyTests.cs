@@ -307,7 +307,7 @@ public sealed class DamagedCopyTests
     private static NodeView Shrink(SimulatedMachines machines, TroubleScene scene)
     {
         string[] primaries = [.. scene.Views().Where(static view => view.Slots.Count > 0).Select(static view => view.Id)];
-        machines.Type(1, "scale --shards 2 --force");
+        machines.Type(1, "scale --shards 2 --replicas 1 --force");
         machines.Type(1, "status --wait");
         return scene.Views().Single(view => primaries.Contains(view.Id) && view is { IsSlave: false, Slots.Count: 0 });
     }

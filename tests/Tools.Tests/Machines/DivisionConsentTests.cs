@@ -17,7 +17,7 @@ public sealed class DivisionConsentTests
         machines.Type(1, "init --single-shard");
         for (int number = 2; number <= 5; number++) machines.Join(number);
         machines.Type(1, "status --wait");
-        VerbDocument.Of(machines, 1, "scale --shards 2", "not-confirmed", answer: "no\n");
+        VerbDocument.Of(machines, 1, "scale --shards 2 --replicas 1", "not-confirmed", answer: "no\n");
         string[] changes = ["cli --cluster key-groups 10.1.0.1:6380 add mail=mail:", "cli -e eval redis.call('keys','*') 0"];
         foreach (string change in changes) Assert.Contains("while the question was open", AssertExit(1, DivideAfter(machines, change)));
 
@@ -36,7 +36,7 @@ public sealed class DivisionConsentTests
         {
             using var input = new ManagedClusterTests.LateConsent(() => machines.Type(2, meanwhile));
             var terminal = new ToolConsole(input, output, output) { InputIsTerminal = true, OutputIsTerminal = true };
-            return new MachinePrograms(static _ => new VirtualNodeLauncher()).Run("scale", ["--shards", "2"], terminal);
+            return new MachinePrograms(static _ => new VirtualNodeLauncher()).Run("scale", ["--shards", "2", "--replicas", "1"], terminal);
         }
     }
 }

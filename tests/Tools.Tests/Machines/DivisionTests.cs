@@ -16,9 +16,9 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class DivisionTests
 {
-    private const string Init = "init --single-shard --lost-after 10s", Divide = "scale --shards 2 --force", Url = "s3://backups/shop";
+    private const string Init = "init --single-shard --lost-after 10s", Divide = "scale --shards 2 --replicas 1 --force";
     private const string Undeclared = "cli -e eval return(redis.call('incr','ticket:'..redis.call('incr',KEYS[1]))) 1 ticket:next";
-    private const string Folder = "/var/lib/hexad/history";
+    private const string Folder = "/var/lib/hexad/history", Url = "s3://backups/shop";
 
     [Fact]
     public void Clients_the_standby_and_the_backup_go_on_and_new_machines_get_the_new_shape() => Play(static machines =>

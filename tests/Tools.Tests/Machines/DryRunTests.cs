@@ -146,7 +146,7 @@ public sealed class DryRunTests
     [Fact]
     public void Of_a_division() => Play(static machines =>
     {
-        const string Divide = "scale --shards 2 --yes";
+        const string Divide = "scale --shards 2 --replicas 1 --yes";
         OldServers old = Prepare(machines, "");
         Refused(machines, Divide, "needs 5 machines");
         machines.Join(4);

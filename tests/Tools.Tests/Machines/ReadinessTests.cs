@@ -11,7 +11,7 @@ public sealed class ReadinessTests
 {
     [Theory]
     [InlineData("create")]
-    [InlineData("create --sharded")]
+    [InlineData("create --sharded --replicas 1")]
     public void An_empty_replacement_is_ready_only_with_its_copies(string setup) => Play(machines =>
     {
         OperationFaults.Form(machines, setup);

@@ -12,7 +12,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class RecoveryLimitTests
 {
-    private const string Single = "create", Sharded = "create --sharded --nodes 2";
+    private const string Single = "create", Sharded = "create --sharded --nodes 2 --replicas 1";
     private const string Accepted = "Writes: accepted.", Refused = "Writes: NOT accepted.";
     private const int MaxClients = 30, UploadMs = 20_000;
 

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Control;
 using Hexad.Core;
@@ -71,7 +72,8 @@ public sealed class ResizePlanTests
     public void Fewer_copies_promise_only_the_losses_that_commits_survive(string commit, int present, int wanted, string promise)
     {
         ScaleObservation observation = With(Observe($"123456 durability_commit:{commit}"), goal => goal with { Replicas = present });
-        Assert.Contains($"The data survives the {promise}", new ResizePlan(observation, new(null, wanted, null)).Proposal().Warnings);
+        IReadOnlyList<string> warnings = new ResizePlan(observation, new(null, wanted, null)).Proposal().Warnings;
+        Assert.Contains($"The data survives the {promise}" + (wanted == 1 ? $" {ResizePlan.CostOfTwoCopies}" : ""), warnings);
     }
 
     [Fact]
@@ -142,7 +144,8 @@ public sealed class ResizePlanTests
     public void Before_memory_is_full_status_has_the_cheapest_step(int megabytes, int replicas, string command)
     {
         ScaleObservation observation = Observe($"123456 maxmemory:{megabytes * Megabyte}", $"1 used_memory:{megabytes * Megabyte * 4 / 5}");
-        Finding found = Assert.Single(new SizeFindings(With(observation, goal => goal with { Replicas = replicas })).All());
+        Finding found = Assert.Single(new SizeFindings(With(observation, goal => goal with { Replicas = replicas })).All(),
+            static found => found.Code != FindingCode.TwoCopies);
         Assert.Equal((FindingCode.MemoryFilling, Severity.Note, command), (found.Code, found.Severity, found.Remedy.Commands[0].Text));
     }
 

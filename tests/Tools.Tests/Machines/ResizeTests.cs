@@ -42,7 +42,7 @@ public sealed class ResizeTests
         // This one would have sufficed at the set-up.
         Assert.Contains("too small", machines.Type(10, $"join {machines.Type(4, "token")}", exitCode: 1));
         machines.Type(4, Advised(machines.Type(7, $"join {machines.Type(4, "token")} --successor-of 10.1.0.4", exitCode: 1)));
-        Assert.DoesNotContain("hexad scale", ReplaceAll(machines, load, first: 7));
+        Assert.DoesNotContain("hexad scale --node-memory", ReplaceAll(machines, load, first: 7));
         Assert.Equal((smallMegabytes * Megabyte, smallMegabytes * Megabyte / 32), MemoryOf(machines, 9));
 
         load.StopAndCheck();
@@ -56,10 +56,10 @@ public sealed class ResizeTests
         OnSteps(machines, step => slotMoves += step.Contains("\nIMPORT\r") ? 1 : 0);
         Form(machines, "--nodes 2 --lost-after 10s");
         machines.Type(1, "cli -e mset a 1 b 2 c 3 d 4");
-        Assert.Contains("1 shard with 3 copies", machines.Type(1, "scale --replicas 2 --dry-run"));
+        Assert.Contains("1 shard with 3 copies", machines.Type(1, "scale --replicas 2 --shards 1 --dry-run"));
         Assert.Null(GoalOf(machines).Resize);
 
-        machines.Begin(2, "scale --replicas 2");
+        machines.Begin(2, "scale --replicas 2 --shards 1");
         Until(() => slotMoves == 2);
         for (int number = 1; number <= 3; number++) machines.Reboot(number);
         for (int number = 1; number <= 3; number++) machines.Type(number, "service start");
@@ -257,7 +257,9 @@ public sealed class ResizeTests
 
     private static void Until(Func<bool> holds) => Assert.True(Polling.Until(holds, 120_000, 10));
 
-    private static string Advised(string output) => Assert.Single(Regex.Matches(output, "hexad (scale [^'\n]+)")).Groups[1].Value;
+    // The note on two copies has a step of its own.
+    private static string Advised(string output) =>
+        Assert.Single(Regex.Matches(output, "(?<!To keep three: )hexad (scale [^'\n]+)")).Groups[1].Value;
 
     private static ClusterGoal GoalOf(SimulatedMachines machines) =>
         ClusterGoal.Parse(machines.Type(1, "cli -p 6380 cluster facts get manager:goal"))!;

@@ -26,7 +26,7 @@ internal sealed class RestoreScene
     public RestoreScene(SimulatedMachines machines, bool isSharded = false, bool isBucket = true)
     {
         _machines = machines;
-        machines.Type(1, isSharded ? "create --sharded" : "create");
+        machines.Type(1, isSharded ? "create --sharded --replicas 1" : "create");
         machines.Join(2);
         machines.Join(3);
         machines.Type(1, "status --wait");

@@ -113,7 +113,6 @@ public sealed class SetupTests : SetupScene
 
     [Theory]
     [InlineData("--nodes 0", "from 1 to 32")]
-    [InlineData("--nodes 1 --replicas 2", "no spare node")]
     [InlineData("--node-memory 4", "at least 32mb")]
     [InlineData("--lost-after 10", "a duration")]
     [InlineData("--address 0.0.0.0", "one IP address")]

@@ -40,7 +40,7 @@ public sealed class SimulatedStatusTests
     public void Each_setting_that_breaks_or_weakens_the_promise_is_named_and_its_remedy_works() => Play(static machines =>
     {
         machines.Form();
-        Assert.Equal(FindingCode.NoBackup, Assert.Single(PrintedFinding.AllIn(machines.Type(1, "status --strict --json", 1))).Code);
+        Assert.Equal(FindingCode.NoBackup, Assert.Single(StrictRisksOn(1)).Code);
         machines.Type(1, "backup /var/lib/hexad/backup");
         (string Command, FindingCode Code)[] changes =
         [
@@ -55,7 +55,7 @@ public sealed class SimulatedStatusTests
         {
             Assert.Equal("OK", machines.Type(1, $"cli {change}"));
             machines.Type(2, "status", code == FindingCode.WeakSetting ? 0 : 1);
-            PrintedFinding[] findings = PrintedFinding.AllIn(machines.Type(2, "status --strict --json", 1));
+            PrintedFinding[] findings = StrictRisksOn(2);
             Assert.Equal([code], findings.Select(static found => found.Code).Distinct());
             foreach (PrintedCommand command in findings.SelectMany(static found => found.Commands))
                 Assert.Equal("OK", machines.Type(2, string.Join(' ', command.Fill(static _ => null)!)));
@@ -63,6 +63,10 @@ public sealed class SimulatedStatusTests
         }
 
         Assert.Equal("0", machines.Type(1, "cli DBSIZE"));
+
+        PrintedFinding[] StrictRisksOn(int number) =>
+            Array.FindAll(PrintedFinding.AllIn(machines.Type(number, "status --strict --json", 1)),
+                static found => found.Code != FindingCode.TwoCopies);
     });
 
     [Fact]

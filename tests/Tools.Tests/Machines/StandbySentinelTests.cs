@@ -16,7 +16,7 @@ public sealed class StandbySentinelTests
 {
     [Theory]
     [InlineData("")]
-    [InlineData(" --sharded", Traits = ["stage", "soak"])]
+    [InlineData(" --sharded --replicas 1", Traits = ["stage", "soak"])]
     public void A_standby_names_the_primary_of_its_source_through_a_failover_and_a_switch(string shape) => Play(machines =>
     {
         Form(machines, 1, $"create{shape}");

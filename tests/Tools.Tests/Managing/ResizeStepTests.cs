@@ -35,7 +35,7 @@ public sealed class ResizeStepTests
     public void At_any_step_a_drain_comes_first() => AtEachStep(ThreeCopies, 4, 1, static (cluster, resize) =>
     {
         cluster.Set("d", MachineState.Draining);
-        AssertSize(cluster, resize.From with { Shards = 2 });
+        AssertSize(cluster, resize.From);
         Assert.Equal((3, UndoCause.TooFewNodes), (cluster.Goal.Machines.Count, cluster.Goal.Resize?.Cause));
     });
 

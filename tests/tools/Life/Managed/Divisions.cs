@@ -12,8 +12,7 @@ namespace Hexad.Life;
 /// </summary>
 internal static class Divisions
 {
-    private const int MachineCount = 5, EndMs = 600_000, LookEveryMs = 500;
-    private const string Command = "scale --shards 2 --yes --force";
+    private const int EndMs = 600_000, LookEveryMs = 500;
     private const string Undeclared = "redis.call('SET', KEYS[1], 1) redis.call('SET', ARGV[1], 1) redis.call('DEL', KEYS[1], ARGV[1])";
 
     public static void DivideShard(ManagedLife life) => Divide(life, DivisionStage.Spreading, region =>
@@ -57,7 +56,9 @@ internal static class Divisions
             return;
         }
 
-        while (life.Source.Members.Length < MachineCount) MachineChanges.Enter(life, life.Source.Add());
+        // Two shards and a spare. Three copies need two more servers, which make the rest of the life dearer.
+        int replicas = life.Dice.OneIn(3) ? 2 : 1;
+        while (life.Source.Members.Length < (2 * (replicas + 1)) + 1) MachineChanges.Enter(life, life.Source.Add());
         life.Mend();
 
         // This gives the first step a group to add.
@@ -65,7 +66,7 @@ internal static class Divisions
 
         // Each restart closes the connections to its machine.
         using IDisposable allowance = life.Outages.Allow(Impact.Failover);
-        long id = Begin(life);
+        long id = Begin(life, replicas);
         Region region = life.AnyRegion;
         AwaitStep(life, region, id, (DivisionStage)life.Dice.Below((int)latest + 1));
         disturb(region);
@@ -76,10 +77,10 @@ internal static class Divisions
         CheckShapes(life);
     }
 
-    private static long Begin(ManagedLife life)
+    private static long Begin(ManagedLife life, int replicas)
     {
         long? former = life.Source.Goal.Division?.Id;
-        var scale = life.Operator.Begin(life.Source.Any, Command.Split(' '));
+        var scale = life.Operator.Begin(life.Source.Any, $"scale --shards 2 --replicas {replicas} --yes --force".Split(' '));
         ManagedLife.AwaitRepair(() => scale.HasEnded || life.Source.Goal.Division?.Id != former ? null : "no division begins");
         Result result = life.Operator.Await(scale, killAfterMs: 1);
         ClusterLife.Require(life.Source.Goal.Division?.Id != former, Rule.NoDeadEnd, $"a cluster at rest is not divided: {result.Output}");

@@ -97,7 +97,7 @@ internal static class Repairs
     private static Server? DrawReplaceable(ManagedLife life)
     {
         Server server = DrawAtRest(life);
-        if (life.IsSingleShard && !HasSpares(server.Region))
+        if (server.Region.Members.Length <= server.Region.Copies)
         {
             MachineChanges.Enter(life, server.Region.Add());
             life.Mend();
