@@ -100,7 +100,7 @@ public sealed class OperationPagesTests : MachinesScene
 
     private static string[] Losses =>
     [
-        .. TotalLoss, "grep 'single-shard yes' c/machine.conf", .. LostMachines, Joins('a', "hi"), "hexad status --wait",
+        .. TotalLoss, "grep 'single-shard yes' c/machine.conf", .. LostMachines, Joins('a', "hijk"), "hexad status --wait",
         .. Recipes("division"), "hexad cli get bob     # prints 0", On('a', Sessions(Read("docs/start/export.md"))[0]), """
         redis-server --port 6400 --dbfilename dump.rdb --logfile log --daemonize yes
         hexad cli -h 127.0.0.1 -p 6400 --wait 60 get bob     # prints 0

@@ -71,7 +71,7 @@ public sealed class DurableStories
     public void Five_pods_reshard_their_single_shard() => DurableRelease.Run("reshard", static release =>
     {
         release.Change("install five pods", "pods=5");
-        release.Step("reshard", () => Assert.Contains("Shards: 2 of 2", release.Type(0, "hexad scale --shards 2 --yes")));
+        release.Step("reshard", () => Assert.Contains("Shards: 2 of 2", release.Type(0, "hexad scale --shards 2 --replicas 1 --yes")));
     });
 
     [Fact(Explicit = true)]
