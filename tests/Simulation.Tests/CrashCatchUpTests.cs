@@ -56,7 +56,7 @@ public sealed class CrashCatchUpTests
             Assert.StartsWith("Background", scene.Ask(seat, "BGREWRITEAOF"));
         }
 
-        scene.World.RunFor(Second / 5);
+        scene.World.RunFor(isFinished ? Second : Second / 5);
         Assert.All(All[..2], seat => Assert.Equal(isFinished ? 0 : 1, Number(scene, seat, "aof_rewrite_in_progress")));
         if (isFinished) StallLog(scene, 2);
         Write(scene, 0);

@@ -39,8 +39,8 @@ internal sealed class IncomingStream(
     /// <summary>The bytes of commands that are incomplete, or may not run yet.</summary>
     public long PendingBytes => _applier?.Pending ?? 0;
 
-    /// <summary>The same, and when bytes have last arrived.</summary>
-    public (long Bytes, MonotonicMs At) Unapplied => (PendingBytes, _receivedAt);
+    /// <summary>Only those that wait for more bytes, and when bytes have last arrived.</summary>
+    public (long Bytes, MonotonicMs At) Arriving => (PendingBytes > 0 && target.MayApply ? PendingBytes : 0, _receivedAt);
 
     /// <summary>The data is that of the stream's start, so commands may be applied.</summary>
     public void Begin() => _applier = new StreamApplier(target);

@@ -89,7 +89,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         + ReadLease.GrantedMs;
 
     /// <inheritdoc/>
-    public (long Bytes, MonotonicMs At) Unapplied => replication.Replica.Stream.Unapplied;
+    public (long Bytes, MonotonicMs At) Arriving => replication.Replica.Stream.Arriving;
 
     /// <inheritdoc/>
     public FileState Log => storage.Aof.Writer.Appends;

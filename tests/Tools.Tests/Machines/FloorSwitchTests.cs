@@ -1,6 +1,4 @@
-using System.Linq;
 using Hexad.Client;
-using Hexad.Life;
 using Hexad.Simulator.Virtual;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -12,7 +10,7 @@ namespace Hexad.Tools.Tests;
 public sealed class FloorSwitchTests
 {
     [Fact]
-    public void A_switch_to_a_standby_below_its_floor_leaves_a_region_that_accepts_writes() => Play(static machines =>
+    public void A_switch_to_a_standby_below_its_floor_is_refused_until_a_replica_has_caught_up() => Play(static machines =>
     {
         machines.Type(4, "create");
         machines.Type(1, $"create --standby-of {machines.Type(4, "token")}");
@@ -24,11 +22,12 @@ public sealed class FloorSwitchTests
         machines.Type(4, "cli -e set other 1");
         Ambient.Sleep(10_000);
         Assert.Contains("below-floor", machines.Type(1, "cli -p 6380 info durability"));
-        VirtualTool run = machines.Begin(4, "switch 10.1.0.1 --yes");
-        Assert.True(run.WaitForExit(120_000), run.Output);
-        VirtualTool[] writes = [machines.Begin(4, "cli -e set key new"), machines.Begin(1, "cli -e set key new")];
-        Ambient.Sleep(20_000);
-        Assert.True(writes.Any(static write => write.ExitCode == 0),
-            $"{string.Concat(writes.Select(static write => write.Output))}The switch ends with {run.ExitCode}:\n{run.Output}");
+        Assert.Contains("no replica of 10.1.0.1:6380 is in sync", machines.Type(4, "switch 10.1.0.1 --yes", exitCode: 1));
+        machines.Type(4, "cli -e set key new");
+
+        machines[2].Disk.Ailments.Clear();
+        Ambient.Sleep(10_000);
+        machines.Type(4, "switch 10.1.0.1 --yes");
+        Assert.Equal("new", machines.Type(1, "cli -e set key newer get"));
     });
 }

@@ -237,7 +237,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         FailWrites([.. _held.FindAll(link => link != caller), .. _open.FindAll(link => link != caller)]);
     }
 
-    /// <summary>The term of a durable shard has ended: the replies that it has not committed will never be.</summary>
+    /// <summary>The term of a durable shard has ended, or has no second copy: the replies that it has not committed never leave.</summary>
     internal void FailUncommitted()
     {
         Gate.Refresh();

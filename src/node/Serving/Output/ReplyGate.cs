@@ -107,6 +107,9 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     }
 
     /// <inheritdoc/>
+    public void GiveUpWaiting() => serving.Commit.FailUncommitted();
+
+    /// <inheritdoc/>
     public void SwitchedOff()
     {
         _term = null;

@@ -58,8 +58,8 @@ public interface IMemberData
     /// <summary>The time of the last confirmation, or of the node's start, plus <see cref="ReadLease.GrantedMs"/>.</summary>
     MonotonicMs GrantedUntil { get; }
 
-    /// <summary>The part of the stream that has arrived and is not applied, as of a large value, and when bytes last arrived.</summary>
-    (long Bytes, MonotonicMs At) Unapplied { get; }
+    /// <summary>What has arrived of a command or a transaction that is not complete yet, and when bytes last arrived.</summary>
+    (long Bytes, MonotonicMs At) Arriving { get; }
 
     /// <summary>The bytes of the append-only file that output waits for, with any <c>appendfsync</c>.</summary>
     FileState Log { get; }

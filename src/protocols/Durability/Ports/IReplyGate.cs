@@ -27,6 +27,9 @@ public interface IReplyGate
     /// <summary>The term has ended: the outcome of the replies that still wait for it is unknown.</summary>
     void TermEnded();
 
+    /// <summary>The same for the replies that wait now, while the term goes on.</summary>
+    void GiveUpWaiting();
+
     /// <summary>Durability is switched off: the replies that wait for the term may leave.</summary>
     void SwitchedOff();
 

@@ -34,7 +34,7 @@ internal sealed class FloorPolicy(Tenure tenure, Heartbeats beats, LocalNode loc
     public void Waive() => _isWaived = true;
 
     /// <summary>Ends the wait of the clients when it has lasted long enough.</summary>
-    public void Watch()
+    public void Watch(IReplyGate gate)
     {
         if (!tenure.Commit.IsBelowFloor)
         {
@@ -45,6 +45,8 @@ internal sealed class FloorPolicy(Tenure tenure, Heartbeats beats, LocalNode loc
 
         _belowSince ??= host.Now;
         if (_hasWaited || host.Now - _belowSince.Value < host.Waits.BelowFloorMs) return;
+        // From here on, the gate takes what only this node has for committed. No reply that has waited for it may leave.
+        gate.GiveUpWaiting();
         _hasWaited = true;
         host.Warn("The durable shard refuses writes: this node has the only copy in sync. They go on when a replica has caught up. " +
             $"{host.Advice.Recover} can accept one copy instead.", EventKind.Trouble);

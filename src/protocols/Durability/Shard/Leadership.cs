@@ -138,6 +138,10 @@ internal sealed class Leadership : ITermCommit
     // A change is proposed, or is due and could not be decided.
     private bool AwaitsVoters => !Tenure.IsSettled || (Tenure.Commit.Planned is not null && !Beats.HearsMajority);
 
+    // A member that nobody reaches has been elected while the third restarts. Once it has removed both, neither can ever succeed it.
+    private bool AwaitsSecondOfSuccessor => Tenure.Proposed.SparesOne && !Tenure.Commit.CoversMarker && !Successors.Tested.IsNone
+        && _host.Now - _proposedAt < _host.Waits.SecondOfSuccessorMs;
+
     // So many members have promised a later term that this one commits nothing more.
     private bool IsFenced => !Tenure.IsUnfenced
         && Tenure.Proposed.InSync.Count(member => Beats.Find(member.Node)?.Answer?.Term > Tenure.Term) > (NeedsOwnSync ? 0 : 1);
@@ -302,9 +306,8 @@ internal sealed class Leadership : ITermCommit
         if (_ownLag.PendingMs(_host.Now) > _host.Waits.SuspectWriteMs && !HasLogFailed && NeedsOwnSync) InSync.ResetLags();
         if (Tenure.Decided!.Mode == ShardMode.Offered) return;
         if (Tenure.Decided.Mode == ShardMode.On && !HasLostData) _data.NoteCommitted(new Position(Tenure.Term, Committed));
-        Floor.Watch();
         InSync.Watch();
-        if (TryHandOverIfCutOff()) return;
+        if (LeavesShardToReplicas()) return;
         InSync.Step();
         if (IsHandingOver) return;
         if (Tenure.Proposed.Mode == ShardMode.Starting && MaySwitchOn()) Tenure.TrySwitchOn();
@@ -341,11 +344,12 @@ internal sealed class Leadership : ITermCommit
 
     // No replica confirms, although they vote and can store, so the fault is likely to be this node's. Removing them would stop the
     // writes at the floor. If this term is the result of such a hand-over and has fared no better, the fault is everywhere.
-    private bool TryHandOverIfCutOff()
+    private bool LeavesShardToReplicas()
     {
         Beats.AsksForTest = Tenure.Proposed.HasFloor && InSync.DoAllStall;
         if (!Beats.AsksForTest || !InSync.HasRunOutOfPatience || (FollowsUnfit && !Tenure.Commit.CoversMarker)) return false;
-        if (Successors.Furthest is not { IsNone: false } successor || !Successors.CanBeElected(withMyVote: true)) return false;
+        if (!Successors.CanBeElected(withMyVote: true)) return false;
+        if (Successors.Furthest is not { IsNone: false } successor) return AwaitsSecondOfSuccessor;
         _handOver = (new Resignation("no replica gets its writes, although they answer on the bus", successor, IsUnfit: true), _host.Now);
         return true;
     }

@@ -7,8 +7,8 @@ namespace Hexad.Durability;
 /// <summary>This node as the sender of messages, which carry its state. Those to the node itself wait in a queue.</summary>
 internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberData data, StorageHealth health)
 {
-    // A smaller write passes any usable link and disk well within the timeout.
-    private const int LargeWriteBytes = 64 << 10;
+    // Less passes any usable link, or any usable disk, well within the timeout. An ordinary load also fills appends of some megabytes.
+    private const int LargeCommandBytes = 64 << 10, LargeAppendBytes = 16 << 20;
 
     /// <summary>The shard that the node's data has joined.</summary>
     public ShardId Joined { get; set; }
@@ -42,8 +42,8 @@ internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberD
 
     public NodeId Myself => routing.Myself;
 
-    private bool TakesLargeWrite => (data.Unapplied.Bytes >= LargeWriteBytes && host.Now - data.Unapplied.At < host.Waits.StandstillMs)
-        || (health.LogBacklogBytes >= LargeWriteBytes && !health.CannotStore);
+    private bool TakesLargeWrite => (data.Arriving.Bytes >= LargeCommandBytes && host.Now - data.Arriving.At < host.Waits.StandstillMs)
+        || (health.LogBacklogBytes >= LargeAppendBytes && !health.CannotStore);
 
     public void Send(NodeId node, ShardMessage message)
     {

@@ -236,6 +236,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
             if (local.Health.IsSuspect) local.Health.Test();
             leadership.HandOverIfSick();
             leadership.HandOverIfPreferred();
+            leadership.Floor.Watch(ports.Gate);
             leadership.Govern();
         }
 

@@ -198,15 +198,16 @@ public sealed class ShardMachine : IShardDecisions
     public string? Failover(FailoverKind kind)
     {
         if (_member is not { } member) return "This node is no member of a durable shard";
-        if (member.Serving is { } serving && (kind != FailoverKind.Takeover || (IsCurrent && !HasOpenMoves)))
+        // A move that has only begun may be waiting for the floor itself.
+        if (kind == FailoverKind.Takeover && IsCurrent && Leading is { IsBelowFloor: true, Moves.IsEmpty: true })
         {
-            if (kind != FailoverKind.Takeover || serving.Floor.State == FloorState.Met)
-                return "You should send CLUSTER FAILOVER to a replica";
-            serving.Floor.Waive();
+            member.Serving!.Floor.Waive();
             _tickAt = default;
             return null;
         }
 
+        if (member.Serving is not null && (kind != FailoverKind.Takeover || (IsCurrent && !HasOpenMoves)))
+            return "You should send CLUSTER FAILOVER to a replica";
         if (_ports.Data.State == DataState.Damaged) return "The data files of this node are damaged";
         if (!_ports.Data.IsLoaded) return "This node is loading its data";
         _tickAt = default;
@@ -283,7 +284,8 @@ public sealed class ShardMachine : IShardDecisions
     public bool BeginReceiving(Move move)
     {
         _tickAt = default;
-        return _member?.Serving is { } serving && serving.Moves.BeginReceiving(move, serving.StreamEnd);
+        return _member?.Serving is { Floor.State: not FloorState.Refusing } serving
+            && serving.Moves.BeginReceiving(move, serving.StreamEnd);
     }
 
     public bool IsOpen(int slot) => HasOpenMoves && _member!.Serving!.Moves.Open.Any(move => move.Slots.Has(slot));

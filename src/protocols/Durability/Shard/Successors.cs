@@ -25,10 +25,11 @@ internal sealed class Successors(
     {
         get
         {
-            ShardMessage[] answers = [.. Answering().Select(static replica => replica.Answer)];
+            ShardMessage[] answers =
+                [.. Answering().Where(static it => it.Answer.Life == it.Member.Life).Select(static it => it.Answer)];
             if (answers.Length < (tenure.Proposed.SparesOne ? 2 : 1)) return default;
             Position furthest = answers.Max(static answer => answer.Position);
-            return Preferred(answer => IsTested(answer) && answer.Position == furthest);
+            return Preferred(answer => IsTested(answer) && answer.Position == furthest && answers.Contains(answer));
         }
     }
 

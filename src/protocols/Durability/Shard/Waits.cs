@@ -152,6 +152,9 @@ internal readonly struct Waits(long timeoutMs)
     /// <summary>Clients are paused this long at most, while the successor confirms the last writes.</summary>
     public long HandOverMs => timeoutMs / 2;
 
+    /// <summary>A new primary that no replica reaches waits this long for a third member, as for a reboot. It serves no read.</summary>
+    public long SecondOfSuccessorMs => 30 * timeoutMs;
+
     /// <summary>If commits need the sync of a primary that cannot store, the last writes are unlikely to be committed at all.</summary>
     public long UnfitHandOverMs => timeoutMs / 8;
 

@@ -40,23 +40,17 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         int exitCode = new PlanRun(request, log) { Perform = order => Perform(side, order, guard) }.Run(plan);
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (side.Status() is not { } now) return 1;
-        LowerFloors(side);
+        side.ForEachBelowFloor(LowerFloor);
         return Conclude(side, now);
     }
 
-    // The other side is lost, so nothing else can take the writes. The check comes just before the order, on the same connection: at a
-    // replica, or with an open move, that order would be a real takeover.
-    private void LowerFloors(Side side)
+    // The other side is lost, so nothing else can take the writes. With an open move, the same order would be a real takeover.
+    private void LowerFloor(ClusterNode primary, DurabilityStatus shard)
     {
-        using ClusterMap? map = ClusterMap.LoadLiving(side.Endpoint, ClusterLog.Quiet(), request.Credentials);
-        foreach (ClusterNode primary in map?.Masters ?? [])
-        {
-            if (!primary.TryAskDurability(out DurabilityStatus? shard) || shard is not { IsBelowFloor: true, OpenMoves: 0 }) continue;
-            primary.ReportTo(log);
-            if (!primary.Do("CLUSTER", "FAILOVER", "TAKEOVER")) continue;
-            log.Warn($"[WARNING] {primary.Address} has the only copy in sync, and now accepts writes on one disk. It requires two copies "
-                + "again as soon as three are in sync.");
-        }
+        primary.ReportTo(log);
+        if (shard.OpenMoves > 0 || !primary.Do("CLUSTER", "FAILOVER", "TAKEOVER")) return;
+        log.Warn($"[WARNING] {primary.Address} has the only copy in sync, and now accepts writes on one disk. It requires two copies "
+            + "again as soon as three are in sync.");
     }
 
     // Clients must not take parked keys for missing ones. The last changes that a promotion applies can begin or end a move.

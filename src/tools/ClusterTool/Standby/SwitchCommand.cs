@@ -102,7 +102,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
             return Fail($"{from} could not follow {via}. If its nodes need another address, add {log.Option("via")} HOST:PORT.");
         if (described.Find("era")?.Integer > 0) return Fail($"At {via}, the nodes of {from} reach a cluster that is no standby.");
         if (!DoShapesFit(from, to, isStandbySharded: described.Find("sharded")?.Integer == 1)) return false;
-        if (!AreNodesReady(from, to, via) || !new LastReaders(from, request, log).MayBegin()) return false;
+        if (!AreNodesReady(from, to, via) || !HasEnoughCopies(to) || !new LastReaders(from, request, log).MayBegin()) return false;
 
         StandbyStatus? status = null;
         bool IsClose() => status is { State: StandbyState.Following, Stamp: > 0, LagMs: <= LongestLagMs, NeedsOperator: false };
@@ -118,6 +118,15 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (from.IsConverting() is not { } isSourceConverting || to.IsConverting() is not { } isStandbyConverting) return false;
         return !isSourceConverting || !(isStandbySharded || isStandbyConverting)
             || Fail($"The single shard of {from} is being resharded, and might not be able to follow {to}. Finish or cancel that.");
+    }
+
+    // Such a shard keeps following, so its lag shows nothing.
+    private bool HasEnoughCopies(Side to)
+    {
+        List<string> alone = [];
+        to.ForEachBelowFloor((primary, _) => alone.Add(primary.Address));
+        return alone.Count == 0 || Fail($"{to} would accept no writes, since no replica of {string.Join(", ", alone)} is in sync. "
+            + "Try again when one has caught up.");
     }
 
     private bool AreNodesReady(Side from, Side to, Endpoint via)
