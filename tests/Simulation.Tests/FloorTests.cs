@@ -114,6 +114,33 @@ public sealed class FloorTests
     }
 
     [Fact]
+    public void A_new_primary_does_not_wait_for_a_third_member_once_its_replica_needs_a_full_copy()
+    {
+        using DurableScene scene = Start(Three with { BacklogBytes = 16 * 1024 });
+        scene.World.Network.Rejects.Add(new RejectRule(scene[2].Machine, scene[0].Machine, scene[0].Port));
+        Block(scene, 1);
+        for (int i = 0; i < 20; i++) Assert.Equal("OK", scene.Ask(0, "SET", $"large:{i}", new string('x', 10_000)));
+        scene.Kill(0);
+        scene.World.RunFor(5 * Second);
+        Assert.Equal(("primary", "3"), (scene.Status(1, "state"), scene.Status(1, "copies")));
+        scene.World.Network.Rejects.Clear();
+        scene.Await(() => scene.Ask(1, "SET", Key, "new") == "OK", 10 * Second, "writes go on");
+    }
+
+    [Fact]
+    public void A_message_that_has_waited_for_a_write_reaches_other_nodes_below_the_floor()
+    {
+        using DurableScene scene = Start(Three);
+        foreach (int seat in (int[])[1, 2]) scene[seat].Machine.Disk.Ailments.Add(scene[seat].Folder + "/appendonlydir/", Ailment.Stalled);
+        scene.Send(0, "SET", "other", "1");
+        scene.World.RunFor(Second / 10);
+        Assert.Equal("0", scene.Ask(0, "PUBLISH", "news", "1"));
+        bool HasArrived() => scene.Ask(1, "CLUSTER", "INFO").Contains("publish_received:1");
+        Assert.False(HasArrived());
+        scene.Await(HasArrived, 8 * Second, "the message is on the bus");
+    }
+
+    [Fact]
     public void Members_that_cannot_reach_each_other_hand_over_once_and_then_serve_reads()
     {
         using DurableScene scene = Start(Three);

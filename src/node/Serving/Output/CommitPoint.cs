@@ -237,19 +237,28 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         FailWrites([.. _held.FindAll(link => link != caller), .. _open.FindAll(link => link != caller)]);
     }
 
-    /// <summary>The term of a durable shard has ended, or has no second copy: the replies that it has not committed never leave.</summary>
+    /// <summary>The term of a durable shard has ended: the replies that it has not committed will never be.</summary>
     internal void FailUncommitted()
+    {
+        FailWaiting(static _ => true);
+        UncommittedFailed?.Invoke();
+    }
+
+    /// <summary>The shard has no second copy for the replies that wait. Messages leave later, since the writes before them stay.</summary>
+    internal void FailWaitingReplies() =>
+        FailWaiting(static link => HoldsWrites(link) || ((SessionTable.Of(link)?.Flags ?? 0) & SessionFlags.PubSub) == 0);
+
+    private void FailWaiting(Predicate<Link> isConcerned)
     {
         Gate.Refresh();
         EndHolds();
         foreach (Link link in (Link[])[.. _held, .. _open])
         {
-            bool waits = link.Commit.IsHeld && link.Commit.LastOffset > Gate.Committed;
-            if ((waits || link.Commit.HasNeeds) && link.Owner is not Session { IsClient: false }) Fail(link, mayReply: true);
+            bool waits = link.Commit.HasNeeds || (link.Commit.IsHeld && link.Commit.LastOffset > Gate.Committed);
+            if (waits && link.Owner is not Session { IsClient: false } && isConcerned(link)) Fail(link, mayReply: true);
         }
 
         _progress.Clear();
-        UncommittedFailed?.Invoke();
     }
 
     // The gate notes nothing for a client that does not wait for the shard, and one that has sent QUIT has no session to ask.

@@ -107,7 +107,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     }
 
     /// <inheritdoc/>
-    public void GiveUpWaiting() => serving.Commit.FailUncommitted();
+    public void GiveUpWaiting() => serving.Commit.FailWaitingReplies();
 
     /// <inheritdoc/>
     public void SwitchedOff()

@@ -48,6 +48,10 @@ internal sealed class InSyncPolicy(
     /// <summary>Whether a replica is to be removed because writes have waited for it too long.</summary>
     public bool HasRunOutOfPatience => _due.Exists(static removal => removal.IsSlow);
 
+    /// <summary>Whether a replica of the set needs a snapshot or has lost its data, so that only its removal leads on.</summary>
+    public bool HasLostReplica => Replicas.Any(member => Of(member.Node).LifeToRemove == member.Life
+        || (beats.Recent(member.Node, host.Waits.RecentAnswerMs) is { Life.IsNone: false } answer && answer.Life != member.Life));
+
     private IEnumerable<Member> Replicas => tenure.Proposed.InSync.Where(member => member.Node != local.Myself);
 
     /// <summary>Whether a replica has left a write unconfirmed for longer than paused clients should wait.</summary>

@@ -28,6 +28,7 @@ internal sealed class Leadership : ITermCommit
     private Resignation? _preparing;
     private Lag _ownLag;
     private Lag _commitLag;
+    private bool _hasAwaitedSecond;
 
     // Where the stream ended when the log failed or ran short of space; null while that works.
     private ReplicationOffset? _failedAt;
@@ -137,10 +138,6 @@ internal sealed class Leadership : ITermCommit
 
     // A change is proposed, or is due and could not be decided.
     private bool AwaitsVoters => !Tenure.IsSettled || (Tenure.Commit.Planned is not null && !Beats.HearsMajority);
-
-    // A member that nobody reaches has been elected while the third restarts. Once it has removed both, neither can ever succeed it.
-    private bool AwaitsSecondOfSuccessor => Tenure.Proposed.SparesOne && !Tenure.Commit.CoversMarker && !Successors.Tested.IsNone
-        && _host.Now - _proposedAt < _host.Waits.SecondOfSuccessorMs;
 
     // So many members have promised a later term that this one commits nothing more.
     private bool IsFenced => !Tenure.IsUnfenced
@@ -348,10 +345,21 @@ internal sealed class Leadership : ITermCommit
     {
         Beats.AsksForTest = Tenure.Proposed.HasFloor && InSync.DoAllStall;
         if (!Beats.AsksForTest || !InSync.HasRunOutOfPatience || (FollowsUnfit && !Tenure.Commit.CoversMarker)) return false;
-        if (!Successors.CanBeElected(withMyVote: true)) return false;
-        if (Successors.Furthest is not { IsNone: false } successor) return AwaitsSecondOfSuccessor;
+        if (!Successors.CanBeElected(withMyVote: true) || Successors.Furthest is not { IsNone: false } successor)
+            return AwaitsSecondOfSuccessor();
         _handOver = (new Resignation("no replica gets its writes, although they answer on the bus", successor, IsUnfit: true), _host.Now);
         return true;
+    }
+
+    // A member that nobody reaches has been elected while the third restarts. Once it has removed both, neither can ever succeed it.
+    private bool AwaitsSecondOfSuccessor()
+    {
+        bool mayHelp = Tenure.Proposed.SparesOne && !Tenure.Commit.CoversMarker && !InSync.HasLostReplica;
+        if (!mayHelp || _host.Now - _proposedAt >= _host.Waits.SecondOfSuccessorMs) return false;
+        if (_hasAwaitedSecond || Successors.Tested is not { IsNone: false } cutOff) return _hasAwaitedSecond;
+        _host.Warn($"{_local.Name(cutOff)} answers on the bus, but does not replicate this node: is this node's port blocked? " +
+            "The shard serves nothing while it waits for a third member, with which that one could take over.", EventKind.Trouble);
+        return _hasAwaitedSecond = true;
     }
 
     private ReplicationOffset OffsetOf(NodeId replica) => Tenure.Commit.OffsetOf(new Member(replica, Tenure.Proposed.LifeOf(replica)));

@@ -48,9 +48,11 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
     private void LowerFloor(ClusterNode primary, DurabilityStatus shard)
     {
         primary.ReportTo(log);
-        if (shard.OpenMoves > 0 || !primary.Do("CLUSTER", "FAILOVER", "TAKEOVER")) return;
-        log.Warn($"[WARNING] {primary.Address} has the only copy in sync, and now accepts writes on one disk. It requires two copies "
-            + "again as soon as three are in sync.");
+        string alone = $"[WARNING] {primary.Address} has the only copy in sync";
+        if (shard.OpenMoves > 0)
+            log.Warn($"{alone}, and accepts no writes. After its move of slots: {log.Commands.Tool($"recover {primary.Address}")}");
+        else if (primary.Do("CLUSTER", "FAILOVER", "TAKEOVER"))
+            log.Warn($"{alone}, and now accepts writes on one disk. It requires two copies again as soon as three are in sync.");
     }
 
     // Clients must not take parked keys for missing ones. The last changes that a promotion applies can begin or end a move.
