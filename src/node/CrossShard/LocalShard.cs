@@ -193,7 +193,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     {
         var rpc = (IncomingRpc)request.Sender!;
         if (onceReplicated && MayBeReplaced) rpc.RespondAtOnce(Response.Unknown("a primary has lost its role during a script").Encode());
-        else if ((_node.Options.MinReplicasToWrite > 0 || _node.IsDurableMember) && ReportsWrites(request, response))
+        else if ((_node.Options.MinReplicasToWrite > 0 || _serving.Commit.Gate.HasTooFewReplicas) && ReportsWrites(request, response))
             RespondIfCopied(rpc, request, response, onceReplicated);
         else if (onceReplicated) rpc.Respond(response.Encode());
         else rpc.RespondAtOnce(response.Encode());
