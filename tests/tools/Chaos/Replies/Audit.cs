@@ -9,6 +9,8 @@ namespace Hexad.Chaos.Replies;
 /// <summary>Compares all copies of the data with the model, while no client runs.</summary>
 internal sealed class Audit(Deployment deployment, Dictionary<KeySet, Contents[]> model, Tally tally)
 {
+    private readonly HashSet<Endpoint> _disconnected = [];
+
     /// <summary>Where the model allows several contents, each later check allows only the one that this one has found.</summary>
     /// <exception cref="ViolationException">A primary differs from the model.</exception>
     /// <exception cref="System.TimeoutException">A replica stays different from its primary.</exception>
@@ -25,7 +27,7 @@ internal sealed class Audit(Deployment deployment, Dictionary<KeySet, Contents[]
         {
             if (primary is null) continue;
             string[] different = [];
-            Patience.Until(() => (different = Differences(Read(replica), primaries[primary])).Length == 0,
+            Patience.Until(() => TryRead(replica) is { } copy && (different = Differences(copy, primaries[primary])).Length == 0,
                 $"{replica} has the data of {primary} {when}", explanation: () => string.Join(' ', different.Take(20)));
             tally.Add(Kind.KeysCompared, primaries[primary].Count);
         }
@@ -58,6 +60,19 @@ internal sealed class Audit(Deployment deployment, Dictionary<KeySet, Contents[]
 
     private static IEnumerable<string?> StoredAs(Contents contents) =>
         KeySet.RepliesFor(contents).Select(static reply => KeySet.IsAbsent(reply) ? null : reply);
+
+    // A former primary of a single shard disconnects its clients once more, a second after the others have stopped naming it.
+    private Dictionary<string, string>? TryRead(Endpoint replica)
+    {
+        try
+        {
+            return Read(replica);
+        }
+        catch (BrokenLinkException) when (_disconnected.Add(replica))
+        {
+            return null;
+        }
+    }
 
     private Dictionary<string, string> Read(Endpoint node)
     {

@@ -77,7 +77,7 @@ internal sealed class Machines(ReplySettings settings) : Deployment
 
     public override void AwaitRedundancy() => Await("each shard has all its copies", () =>
     {
-        (int shards, int copies) = IsSharded ? (Hosts.Length, 2) : (1, Hosts.Length);
+        (int shards, int copies) = (IsSharded ? Hosts.Length : 1, Hosts.Length);
         return shards == Nodes.Select(node => Call(node, "INFO", "durability").Text).Count(info =>
             ServerProcess.FieldOf(info, "durability_state") == "primary"
             && ServerProcess.FieldOf(info, "durability_in_sync").Split(',').Length == copies);
