@@ -564,7 +564,10 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         byte[] copy = bytes.ToArray();
         // If the host read on, it could find the end of a client's input, and close the link before the kept request has its reply.
         // And it could begin to relay later bytes by itself.
-        bool mayReadOn = (!bytes.ContainsAnyExcept((byte)'\n') && link.RelaysTo is null) || link.Owner is Session { IsClient: false };
+        // A newline from a client is no keepalive: it can be the last byte of a request.
+        bool isKeepAlive = link is { Kind: LinkKind.Primary or LinkKind.AsClient, RelaysTo: null }
+            && !bytes.ContainsAnyExcept((byte)'\n');
+        bool mayReadOn = isKeepAlive || link.Owner is Session { IsClient: false };
         return Serving.LongScripts.Keeps(link, Take, mayReadOn ? copy.Length : int.MaxValue);
 
         void Take()

@@ -50,6 +50,27 @@ public sealed class LongScriptTests
     }
 
     [Fact]
+    public void A_request_whose_last_byte_comes_during_a_script_runs_although_the_input_ends()
+    {
+        _other.Send("*2\r\n$4\r\nINCR\r\n$1\r\na\r"u8.ToArray());
+        _family.Net.At(100, () =>
+        {
+            _other.Send("\n"u8.ToArray());
+            // As the real host does if it reads on, and finds the end.
+            if (!_other.IsRead || _other.IsBeingAnswered) return;
+            _other.Link.Output.Close();
+            _other.Leave();
+        });
+        _host.Step(() =>
+        {
+            _host.Node.Received(_host.Time, _client.Link, "EVAL \"for i = 1, 5e5 do end\" 0\r\n"u8);
+            _host.Node.Tick(_host.Time);
+        });
+        Assert.Equal("$1\r\n1\r\n", _host.Connect().Run("GET a"));
+        Assert.Equal(":1\r\n", _other.Read());
+    }
+
+    [Fact]
     public void A_change_of_options_that_waits_for_its_listener_takes_effect_after_the_script()
     {
         _host.Step(() =>
