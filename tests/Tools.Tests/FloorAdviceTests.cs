@@ -35,6 +35,13 @@ public sealed class FloorAdviceTests
         FindingIn(Observe("145", Below), CommandText.Verbs).Remedy.Commands.Select(static command => (command.Verb, command.Condition)));
 
     [Fact]
+    public void Without_a_majority_of_the_voters_the_finding_advises_no_join()
+    {
+        ObservedCluster cluster = Observe("14", [.. Below, "1 durability_warnings:one-copy,below-floor,no-majority"]);
+        Assert.Equal(["recover"], FindingIn(cluster, CommandText.Verbs).Remedy.Commands.Select(static command => command.Verb));
+    }
+
+    [Fact]
     public void Recover_lets_the_primary_go_on_alone_and_says_that_writes_rest_on_one_disk()
     {
         var plan = RecoveryPlan.Of(Observe("145", Below).Nodes);

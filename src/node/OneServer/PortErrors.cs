@@ -42,8 +42,7 @@ internal static class PortErrors
 
     public static string Unreadable(string? fault) => $"ERR This node cannot read a value of another node: {fault ?? "it is incomplete"}";
 
-    public static string Aborted(string error) => "EXECABORT Transaction discarded because of: "
-        + (error.StartsWith("ERR ", System.StringComparison.Ordinal) ? error[4..] : error);
+    public static string Aborted(string error) => Serving.Transactions.Aborted(error);
 
     public static string NameOf(CommandRow row) => row.FullName.ToUpperInvariant().Replace('|', ' ');
 }

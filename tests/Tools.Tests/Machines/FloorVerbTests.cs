@@ -1,4 +1,6 @@
+using System.IO;
 using System.Linq;
+using System.Text;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Life;
@@ -24,7 +26,7 @@ public sealed class FloorVerbTests
         scene.Keys.Write(KnownKeys.PortOf(machines[2]), 10);
 
         PrintedFinding finding = StopSecondCopy(machines, scene);
-        Assert.Contains("10.1.0.2:6380 does not respond", machines.Type(1, "status", exitCode: 1));
+        Assert.Matches("(?s)Commits:  none, until.*10.1.0.2:6380 does not respond", machines.Type(1, "status", exitCode: 1));
         Assert.Contains("Nothing was changed", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", "recover")));
         Assert.True(IsWriteRefused(machines, scene));
         Assert.Matches("(?s)rest on the disk of 10.1.0.1:6380 alone.*Writes: accepted", scene.Follow(finding.Commands[^1]));
@@ -76,6 +78,25 @@ public sealed class FloorVerbTests
         machines[4].PowerFailure();
         Assert.Matches("(?s)accepts writes on one disk.*Writes: accepted", machines.Type(1, "promote --yes"));
         Assert.Equal("old", machines.Type(1, "cli -e set key new get"));
+    });
+
+    [Fact]
+    public void A_transaction_on_several_shards_gets_the_error_after_which_workers_retry() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines, "create --sharded");
+        machines.Type(3, "service stop");
+        machines.Type(2, "service stop --yes");
+        Ambient.Sleep(RefusalMs);
+        foreach (string second in (string[])["a", "b", "c"])
+        {
+            using var input = new MemoryStream(Encoding.ASCII.GetBytes($"multi\nset a 1\nset {second} 1\nexec\n"));
+            string replies = AssertExit(0, machines.World.StartHexad(machines[1], ["cli"], input));
+            Assert.Contains("LOADING This shard has only one copy", replies);
+            Assert.DoesNotContain("because of: LOADING", replies);
+        }
+
+        machines.Type(2, "service start");
+        scene.Keys.Write(KnownKeys.PortOf(machines[1]), 10);
     });
 
     // The spare takes the vote of machine 3, and the pause keeps it from taking its copy.

@@ -93,16 +93,16 @@ public sealed class Transactions
         if (row is not null && IsExec(row))
         {
             Discard(session);
-            // Clients retry by the code of these errors, which EXECABORT would hide.
-            if (isRedirection || error == Refusals.IsBelowFloor) return error;
-            return "EXECABORT Transaction discarded because of: " + (error.StartsWith("ERR ", StringComparison.Ordinal)
-                ? error[4..]
-                : error);
+            return isRedirection ? error : Aborted(error);
         }
 
         if ((session.Flags & SessionFlags.Multi) != 0) session.Flags |= SessionFlags.DirtyExec;
         return error;
     }
+
+    /// <summary>The reply to an EXEC that has not run. EXECABORT would hide the code by which workers retry below the floor.</summary>
+    public static string Aborted(string error) => error == Refusals.IsBelowFloor ? error
+        : "EXECABORT Transaction discarded because of: " + (error.StartsWith("ERR ", StringComparison.Ordinal) ? error[4..] : error);
 
     /// <summary>Ends a transaction: drops its calls, and the watches of the session.</summary>
     public void Discard(Session session)

@@ -37,6 +37,7 @@ public static class CommitFindings
 
     private static string GuaranteeOf(Survival survival) => survival.Copies switch
     {
+        1 when survival.Floor > 1 => "none, until a second copy is in sync",
         1 => "on the only copy in sync, whose loss loses writes",
         int count when survival.SparesOne => $"on {count - 1} of {count} copies, so a write survives while two keep their data",
         int count => $"on {count} of {count} copies, so a write survives while one keeps its data",

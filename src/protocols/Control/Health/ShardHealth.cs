@@ -181,7 +181,10 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
             ? "let another machine join. To print a token for that: " + commands.ForMachine("token").If(Precondition.Chosen)
             : "add one: " + commands.ForCluster("add-node", Placeholder.NewNode, cluster.Any, commands.Option("slave"),
                 commands.Option("master-id"), primary.Id).If(Precondition.Chosen);
-        Remedy secondCopy = wait.CatchingUp.Length > 0 ? $"Wait for {wait.CatchingUp} to catch up" : "Bring a replica back, or " + newCopy;
+        // A copy enters the set by a vote.
+        Remedy secondCopy = primary.Durability!.Warnings.Contains("no-majority")
+            ? "Bring a replica back. A new machine does not help, since too few voters respond to admit it"
+            : wait.CatchingUp.Length > 0 ? $"Wait for {wait.CatchingUp} to catch up" : "Bring a replica back, or " + newCopy;
         return Finding.Fault(FindingCode.BelowFloor, primary.Address, $"The shard of {primary.Address} accepts no writes.",
             string.Join(' ', wait.Causes.Prepend("Each write needs two copies, and it waits for a replica.")),
             secondCopy + ". To accept writes on one disk meanwhile: " + Recover.If(Precondition.Chosen));
