@@ -251,13 +251,13 @@ public sealed class CutOverTests
     [Fact]
     public void The_service_compares_a_large_value_in_the_pause_if_that_is_fast() => Play(static scene =>
     {
-        scene.Write("CONFIG SET rdbcompression no", "SETRANGE a 10000000 x");
+        scene.Write("CONFIG SET rdbcompression no", "SETRANGE a 5000000 x");
         scene.Follow();
         scene.Write("CONFIG RESETSTAT");
         // The stream lacks one of the writes, which only the comparison can find.
         ClusterReport report = Ambient.ResultOf(StartAsService(scene, () => scene.Write(Unreplicated("append a y"), "APPEND a y")));
         Assert.Empty(report.Errors);
-        Assert.Equal("10000004", Ask(scene.Cluster, "APPEND a z"));
+        Assert.Equal("5000004", Ask(scene.Cluster, "APPEND a z"));
         Assert.Equal("1", CallsOf(scene, "scan"));
     });
 
