@@ -21,7 +21,10 @@ public sealed class FloorCheck(World world, Verdict verdict, Lineage lineage)
         if (process.Occupant is not ClusterOccupant { Shards: { Shard.IsNone: false } machine, Cluster: { } cluster } occupant) return;
         NodeId node = cluster.Myself.Id;
         Note(node, occupant.Log.Synced);
-        if (!occupant.Member.IsLifeStored) Note(node, occupant.State);
+        // A replica logs no write that changes nothing there, so a file with nothing outstanding has all its data.
+        bool isAtRest = occupant.Member.Log is { Error.Length: 0 } log && log.Asked == log.Done
+            && occupant.Log.Written == occupant.Log.Synced;
+        if (isAtRest || !occupant.Member.IsLifeStored) Note(node, occupant.State);
         if (machine.Leading is not { HasFloor: true } record || occupant.RefusesWrites || occupant.Committed is not { } offset) return;
         ReplicationOffset last = occupant.LastWrite <= offset ? occupant.LastWrite : occupant.Member.CommittedWrite;
         DataState write = occupant.State with { Offset = last };
