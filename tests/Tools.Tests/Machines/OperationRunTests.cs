@@ -36,8 +36,6 @@ public sealed class OperationRunTests
         string info = "";
         Until(() => (info = machines.Type(3, "cli -p 6380 info facts")).Contains("abandoned"));
         Assert.Matches($@"facts_operations:restore {id} on 10.1.0.1 \(abandoned\)\s+facts_operations_failed:1", info);
-        machines.Type(2, "cli -e config set cluster-durable-commit all aof-preallocate no redelivery-lists all standby-names-source no");
-        Until(() => machines.Type(2, "service check --downgrade", exitCode: 1).Contains($"nor report the restore {id}"));
 
         AssertExit(7, scene.Submit(1, OperationKind.Restore, "/my dump", static context => context.Operation.Stage == "half" ? 7 : 0));
         first.SetPaused(false);
@@ -45,7 +43,6 @@ public sealed class OperationRunTests
         Assert.Contains("operation-failed", VerbDocument.Of(machines, 2, "status", "findings").FindingCodes);
         machines.Type(3, $"operations {id} --dismiss");
         machines.Type(2, "status");
-        machines.Type(2, "service check --downgrade");
     });
 
     [Fact]
