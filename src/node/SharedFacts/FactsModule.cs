@@ -91,7 +91,7 @@ public sealed class FactsModule : IModule
     public IObservationStore? Observations => _observations;
 
     /// <summary>
-    /// Whether a backup or a standby may lack a change from before the start of this node. A node with damaged files cannot tell which
+    /// Whether a backup or a standby may lack a change from before the start of this node. A node with damaged files does not know which
     /// changes they have, only that none is later than that.
     /// </summary>
     public bool MayReadersNeedEarlierChanges => _copy.IsDamaged

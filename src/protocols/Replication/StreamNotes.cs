@@ -5,7 +5,7 @@
 //   stream           SET a  ping  SET b
 //
 //     #STREAM:offset:id           this append continues that place. It precedes each #REPL with an id that has a description
-//     #DIFF:same:own:base64       of the append's commands, the stream has so many bytes, lacks so many, and then has these instead
+//     #DIFF:same:own:base64       counts the next bytes of the commands that the stream has and lacks, then gives its own bytes
 //
 // The commands after the last #DIFF are the same in both, so a usual append needs no annotation. A #REPL with an id and without #STREAM
 // ends the description. Every writer begins with such a line, so nobody takes the appends of an older release for described.

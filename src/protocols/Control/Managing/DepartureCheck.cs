@@ -37,7 +37,7 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
                 + $"{string.Join(", ", silent)} does not respond.";
     }
 
-    /// <summary>What those who leave have, if they cause this shortage in these shards.</summary>
+    /// <summary>What the departing nodes have, if they cause this shortage in these shards.</summary>
     internal static string Describe(Shortage shortage, string shards) => shortage switch
     {
         Shortage.LastCopy => $"the last current copy of {shards}",

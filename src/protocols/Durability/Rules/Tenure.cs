@@ -114,8 +114,8 @@ internal sealed class Tenure
         && TryPropose(Proposed with { InSync = Proposed.InSync.RemoveRange(replicas) });
 
     /// <summary>
-    /// Proposes a record without a replica, and bars it, if at least <paramref name="copies"/> members stay. Whoever asks for one copy
-    /// has chosen to do without the floor.
+    /// Proposes a record without a replica, and bars it, if at least <paramref name="copies"/> members stay. A release down to one copy
+    /// also lowers the floor.
     /// </summary>
     public bool TryRelease(Member replica, int copies)
     {

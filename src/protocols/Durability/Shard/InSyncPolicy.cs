@@ -42,7 +42,7 @@ internal sealed class InSyncPolicy(
     /// <summary>Whether a replica is about to enter or to leave the set.</summary>
     public bool IsUrgent { get; private set; }
 
-    /// <summary>Whether the set has replicas, and each of them has stood still for a while.</summary>
+    /// <summary>Whether the set has replicas, and none of them has confirmed a write for half the timeout.</summary>
     public bool DoAllStall => Replicas.Any() && Replicas.All(member => Of(member.Node).Lag.PendingMs(_lagNow) >= host.Waits.StandstillMs);
 
     /// <summary>Whether a replica is to be removed because writes have waited for it too long.</summary>
