@@ -45,6 +45,6 @@ internal sealed record Attempt(Transaction Transaction, string[][] Commands, Act
 
     // As Redis: within one slot, EXEC runs a script without flags, whose write is then refused. Any other write would have aborted EXEC.
     private bool IsRefusedInScript(Reply[] results) =>
-        Commands.Zip(results).Any(static each => each is (["EVAL", ..], { IsError: true, Code: "MISCONF" }))
+        Commands.Zip(results).Any(static each => each is (["EVAL", ..], { IsError: true, Code: "MISCONF" or "LOADING" }))
         && Transaction.Steps.DistinctBy(static step => step.Key.Split('}')[0]).Count() == 1;
 }

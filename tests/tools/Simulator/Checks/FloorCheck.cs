@@ -15,11 +15,13 @@ public sealed class FloorCheck(World world, Verdict verdict, Lineage lineage)
     // How far each node has ever come in each history. It may lose that before its confirmation arrives.
     private readonly Dictionary<NodeId, Dictionary<ReplicationId, ReplicationOffset>> _reached = [];
     private readonly Dictionary<NodeId, DataState> _checked = [];
+    private readonly Dictionary<NodeId, Process> _processes = [];
 
     public void Stepped(Process process)
     {
         if (process.Occupant is not ClusterOccupant { Shards: { Shard.IsNone: false } machine, Cluster: { } cluster } occupant) return;
         NodeId node = cluster.Myself.Id;
+        _processes[node] = process;
         Note(node, occupant.Log.Synced);
         // A replica logs no write that changes nothing there, so a file with nothing outstanding has all its data.
         bool isAtRest = occupant.Member.Log is { Error.Length: 0 } log && log.Asked == log.Done
@@ -27,14 +29,18 @@ public sealed class FloorCheck(World world, Verdict verdict, Lineage lineage)
         if (isAtRest || !occupant.Member.IsLifeStored) Note(node, occupant.State);
         if (machine.Leading is not { HasFloor: true } record || occupant.RefusesWrites || occupant.Committed is not { } offset) return;
         ReplicationOffset last = occupant.LastWrite <= offset ? occupant.LastWrite : occupant.Member.CommittedWrite;
-        DataState write = occupant.State with { Offset = last };
-        // While the primary is alone, it may know a later write than it releases.
-        if (write.Offset > offset || _checked.GetValueOrDefault(node) == write) return;
+        DataState write = lineage.InFirstHistory(occupant.State with { Offset = last });
+        // While the primary is alone, it may know a later write than it releases. After a restart, it may know none.
+        if (last > offset || last.Value == 0 || _checked.GetValueOrDefault(node) == write) return;
         _checked[node] = write;
         world.Counters.Count(Counter.CommitsAtTheFloor);
-        if (_reached.Keys.Count(holder => Had(holder, write)) < ShardRecord.FloorCopies)
-            verdict.Violated($"{process.Name} acknowledges {write} on one copy, with the record {record}");
+        if (HasEnoughCopies(write)) return;
+        // LogWatch follows no append that precedes the first base, or a cut of the file.
+        foreach ((NodeId holder, Process its) in _processes) Note(holder, SyncedLog.Read(its.Machine.Disk, its.Folder));
+        if (!HasEnoughCopies(write)) verdict.Violated($"{process.Name} acknowledges {write} on one copy, with the record {record}");
     }
+
+    private bool HasEnoughCopies(DataState write) => _reached.Keys.Count(holder => Had(holder, write)) >= ShardRecord.FloorCopies;
 
     private void Note(NodeId node, DataState state)
     {
@@ -42,6 +48,7 @@ public sealed class FloorCheck(World world, Verdict verdict, Lineage lineage)
         if (state.Offset >= reached.GetValueOrDefault(state.History)) reached[state.History] = state.Offset;
     }
 
-    private bool Had(NodeId node, DataState write) => _reached[node].TryGetValue(write.History, out ReplicationOffset offset)
-        ? offset >= write.Offset : _reached[node].Any(known => lineage.Holds(new DataState(known.Key, known.Value), write));
+    private bool Had(NodeId node, DataState write) =>
+        (_reached[node].TryGetValue(write.History, out ReplicationOffset offset) && offset >= write.Offset)
+        || _reached[node].Any(known => lineage.Holds(new DataState(known.Key, known.Value), write));
 }

@@ -55,6 +55,14 @@ public sealed class Lineage
     /// <summary>Whether somebody has said this id.</summary>
     public bool Knows(ReplicationId history) => _origins.ContainsKey(history);
 
+    /// <summary>The same state, named by the history in which its last byte was written.</summary>
+    public DataState InFirstHistory(DataState state)
+    {
+        while (_origins.TryGetValue(state.History, out DataState origin) && !origin.History.IsNone && origin.History != state.History
+            && origin.Offset >= state.Offset) state = state with { History = origin.History };
+        return state;
+    }
+
     /// <summary>
     /// Whether data in the state <paramref name="all"/> holds everything that data in the state <paramref name="part"/> holds.
     /// </summary>
