@@ -12,6 +12,8 @@ namespace Hexad.Life;
 /// </summary>
 internal static class Divisions
 {
+    public const int Shards = 2;
+
     private const int EndMs = 600_000, LookEveryMs = 500;
     private const string Undeclared = "redis.call('SET', KEYS[1], 1) redis.call('SET', ARGV[1], 1) redis.call('DEL', KEYS[1], ARGV[1])";
 
@@ -58,7 +60,7 @@ internal static class Divisions
 
         // Two shards and a spare. Three copies need two more servers, which make the rest of the life dearer.
         int replicas = life.Dice.OneIn(3) ? 2 : 1;
-        while (life.Source.Members.Length < (2 * (replicas + 1)) + 1) MachineChanges.Enter(life, life.Source.Add());
+        while (life.Source.Members.Length < (Shards * (replicas + 1)) + 1) MachineChanges.Enter(life, life.Source.Add());
         life.Mend();
 
         // This gives the first step a group to add.
@@ -80,7 +82,7 @@ internal static class Divisions
     private static long Begin(ManagedLife life, int replicas)
     {
         long? former = life.Source.Goal.Division?.Id;
-        var scale = life.Operator.Begin(life.Source.Any, $"scale --shards 2 --replicas {replicas} --yes --force".Split(' '));
+        var scale = life.Operator.Begin(life.Source.Any, $"scale --shards {Shards} --replicas {replicas} --yes --force".Split(' '));
         ManagedLife.AwaitRepair(() => scale.HasEnded || life.Source.Goal.Division?.Id != former ? null : "no division begins");
         Result result = life.Operator.Await(scale, killAfterMs: 1);
         ClusterLife.Require(life.Source.Goal.Division?.Id != former, Rule.NoDeadEnd, $"a cluster at rest is not divided: {result.Output}");

@@ -114,7 +114,7 @@ internal static class IdentityChanges
     private static IDisposable Replace(ManagedLife life, Server server)
     {
         IDisposable outage = MachineChanges.Lose(life, server);
-        if (server.Region.Members.Length < ClusterGoal.FewestMachines) MachineChanges.Enter(life, server.Region.Add());
+        MachineChanges.Replenish(life, server.Region);
         MachineChanges.DeclareLost(life, server);
         life.ComeToRest();
         return outage;

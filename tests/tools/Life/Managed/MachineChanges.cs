@@ -59,7 +59,7 @@ internal static class MachineChanges
         life.ComeToRest();
         Server lost = life.Dice.Of(life.AnyRegion.Members);
         IDisposable outage = Lose(life, lost);
-        if (lost.Region.Members.Length < ClusterGoal.FewestMachines) Enter(life, lost.Region.Add());
+        Replenish(life, lost.Region);
         DeclareLost(life, lost);
         if (life.Dice.OneIn(2)) return;
         life.Tell($"{lost} returns");
@@ -81,7 +81,7 @@ internal static class MachineChanges
         Enter(life, region.Add());
         ManagedLife.AwaitRepair(region.LackOfVoters);
         DeclareLost(life, first);
-        if (region.Members.Length < ClusterGoal.FewestMachines) Enter(life, region.Add());
+        Replenish(life, region);
         DeclareLost(life, second);
     }
 
@@ -100,6 +100,13 @@ internal static class MachineChanges
         Enter(life, region.Add());
         life.Mend();
         return region;
+    }
+
+    /// <summary>After a loss, lets servers join until there is one for each copy. A division has left one node on each.</summary>
+    public static void Replenish(ManagedLife life, Region region)
+    {
+        int fewest = life.IsSingleShard && !region.IsSingleShard ? Divisions.Shards * region.Copies : ClusterGoal.FewestMachines;
+        while (region.Members.Length < fewest) Enter(life, region.Add());
     }
 
     public static void BeginLeaving(ManagedLife life, Server server)

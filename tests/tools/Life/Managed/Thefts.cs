@@ -32,7 +32,7 @@ internal static partial class Thefts
             ShutOut(life, stolen);
             stolen.CutPower();
             ClusterLife.Require(!region.IsInGoal(stolen), Rule.NoFalseOk, $"{stolen} is stolen, and still in the goal");
-            if (region.Members.Length < ClusterGoal.FewestMachines) MachineChanges.Enter(life, region.Add());
+            MachineChanges.Replenish(life, region);
             life.Backups.MoveOff(stolen);
             life.Backups.ReplaceLogins();
             life.Mend();
