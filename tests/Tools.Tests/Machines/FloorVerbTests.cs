@@ -64,6 +64,32 @@ public sealed class FloorVerbTests
     });
 
     [Fact]
+    public void Choosing_two_copies_lets_writes_go_on_before_any_machine_is_back() => Play(static machines =>
+    {
+        TroubleScene scene = WithTwoCopies(machines);
+        StopSecondCopy(machines, scene);
+        Assert.Contains("not wholly up", machines.Type(1, "scale --replicas 1 --node-memory 200mb --yes", exitCode: 1));
+        Assert.Matches("(?s)on one disk.*keeps 2 copies.*Writes: accepted", machines.Type(1, "scale --replicas 1 --yes"));
+        scene.Keys.Write(KnownKeys.PortOf(machines[1]), 10);
+
+        foreach (int number in (int[])[2, 3]) machines.Type(number, "service start");
+        machines.Type(1, "manager resume");
+        Ambient.Sleep(RefusalMs);
+        Assert.Contains("on 2 of 2 copies", machines.Type(1, "status --wait"));
+        scene.Keys.RequireAll(KnownKeys.PortOf(machines[1]));
+    });
+
+    [Fact]
+    public void A_drain_after_which_the_shard_is_still_below_its_floor_says_so() => Play(static machines =>
+    {
+        TroubleScene scene = WithTwoCopies(machines);
+        StopSecondCopy(machines, scene);
+        machines[4].Disk.Ailments.Add($"{Root}/node-1/appendonlydir/", Ailment.Stalled);
+        machines.Type(1, "manager resume");
+        Assert.Matches("(?s)Writes: NOT accepted.*only one copy in sync.*hexad status", machines.Type(1, "drain 10.1.0.3 --lost"));
+    });
+
+    [Fact]
     public void A_standby_below_its_floor_accepts_writes_once_it_is_promoted() => Play(static machines =>
     {
         machines.Type(4, "create");

@@ -54,6 +54,24 @@ public sealed class ManagedImportTests
     });
 
     [Fact, Trait("length", "long")]
+    public void The_source_stays_open_while_the_cluster_is_below_its_floor() => Play(static machines =>
+    {
+        OldServers source = Prepare(machines);
+        machines.Type(1, $"import {source.Url}");
+        foreach (int number in (int[])[2, 3])
+            machines[number].Disk.Ailments.Add($"{Root}/node-1/appendonlydir/", Simulator.Virtual.Ailment.Stalled);
+        source.Call("SET", "b", "2");
+        Ambient.Sleep(10_000);
+        Assert.Contains("no replica of 10.1.0.1:6380 is in sync", machines.Type(1, "import --cut-over", exitCode: 1));
+        source.Call("INCR", "b");
+
+        machines[2].Disk.Ailments.Clear();
+        Ambient.Sleep(10_000);
+        machines.Type(1, "import --cut-over");
+        Assert.Equal("4", machines.Type(1, "cli -e incr b"));
+    });
+
+    [Fact, Trait("length", "long")]
     public void A_cluster_with_keys_gets_the_others_as_advised() => Play(static machines =>
     {
         OldServers source = Prepare(machines);

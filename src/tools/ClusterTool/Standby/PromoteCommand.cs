@@ -40,7 +40,7 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         int exitCode = new PlanRun(request, log) { Perform = order => Perform(side, order, guard) }.Run(plan);
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (side.Status() is not { } now) return 1;
-        side.ForEachBelowFloor(LowerFloor);
+        side.Floors.ForEachBelow(LowerFloor);
         return Conclude(side, now);
     }
 

@@ -85,13 +85,8 @@ public sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog l
     public bool IsOrdinaryPort() => _node is { IsSingleShard: false } && _node.TryRequest(out Reply info, out _, "INFO", "cluster")
         && InfoText.Field(info.Text, "cluster_enabled") == "1";
 
-    /// <summary>Calls an action for each primary that is below its floor of two copies, right after it has said so.</summary>
-    public void ForEachBelowFloor(Action<ClusterNode, DurabilityStatus> action)
-    {
-        using ClusterMap? map = ClusterMap.LoadLiving(endpoint, ClusterLog.Quiet(), request.Credentials);
-        foreach (ClusterNode primary in map?.Masters ?? [])
-            if (primary.TryAskDurability(out DurabilityStatus? shard) && shard is { IsBelowFloor: true }) action(primary, shard);
-    }
+    /// <summary>What can be asked about the copies of its shards.</summary>
+    public ShardFloors Floors => new(endpoint, request.Credentials);
 
     /// <summary>Whether it is a single shard on its way to a sharded cluster; null after an error.</summary>
     public bool? IsConverting() => Ask(out Reply info, "INFO", "cluster") ? InfoText.Number(info.Text, "cluster_converting") == 1 : null;

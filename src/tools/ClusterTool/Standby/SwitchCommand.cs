@@ -120,14 +120,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
             || Fail($"The single shard of {from} is being resharded, and might not be able to follow {to}. Finish or cancel that.");
     }
 
-    // Such a shard keeps following, so its lag shows nothing.
-    private bool HasEnoughCopies(Side to)
-    {
-        List<string> alone = [];
-        to.ForEachBelowFloor((primary, _) => alone.Add(primary.Address));
-        return alone.Count == 0 || Fail($"{to} would accept no writes, since no replica of {string.Join(", ", alone)} is in sync. "
-            + "Try again when one has caught up.");
-    }
+    private bool HasEnoughCopies(Side to) => to.Floors.WhyNoWrites($"{to}") is not { } reason || Fail(reason);
 
     private bool AreNodesReady(Side from, Side to, Endpoint via)
     {

@@ -77,6 +77,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
 
         request.Import.Progress.Step = "waiting until the cluster has caught up";
         CatchUp();
+        if (target.Floors.WhyNoWrites("The cluster") is { } reason) throw new ImportException(reason);
         // This comes last: an observation waits for silent members, and all later changes are left for the pause.
         _comparison?.Narrow(LimitsPause ? ComparesUntilMs : long.MaxValue);
         return _view;

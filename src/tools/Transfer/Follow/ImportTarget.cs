@@ -38,6 +38,8 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
 
     public KeyGroups Groups => _groups;
 
+    public ShardFloors Floors => new(entrance.Endpoint, request.Credentials);
+
     /// <summary>The run that this command has last given the first shard.</summary>
     public long? OwnRun { get; private set; }
 

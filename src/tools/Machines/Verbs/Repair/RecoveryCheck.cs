@@ -80,7 +80,15 @@ internal static class RecoveryCheck
                select Finding.Fault(FindingCode.MemoryFull, node.Address, $"{node.Address} has reached maxmemory.", "",
                    "Raise that limit if the machines have the memory. " + SeeStatus(commands)),
         ];
-        foreach (Finding found in full.Concat(new WriteFindings(state, full, commands).All())) yield return found;
+        Finding[] known =
+        [
+            .. full,
+            .. from node in primaries
+               where node.Durability is { IsBelowFloor: true }
+               select Finding.Fault(FindingCode.BelowFloor, node.Address, $"The shard of {node.Address} has only one copy in sync.",
+                   "Writes resume when a second has caught up.", SeeStatus(commands)),
+        ];
+        foreach (Finding found in known.Concat(new WriteFindings(state, known, commands).All())) yield return found;
     }
 
     private static ManagedState Observe(CommandLine line, NodeSession node)

@@ -44,6 +44,7 @@ internal sealed class ResizeCommand(CommandLine line, ScaleObservation observati
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();
         ManagedCluster cluster = node.Manage(_log);
+        if (change is { State: ResizeState.Applying } && observation.DropsCopiesInOutage(change.To)) return DropCopies(cluster, change.To);
         if (change is { State: ResizeState.Applying } && change != observation.State.Goal.Resize)
             OperationGate.Guard(line, node, ClusterOperations.KindOf(observation.Size, change.AppliedTo(observation.Size)), cluster);
         if (cluster.Amend(goal => Amended(goal, change)))
@@ -52,6 +53,18 @@ internal sealed class ResizeCommand(CommandLine line, ScaleObservation observati
             else Await(cluster, node, change);
             // Until the manager's next round, status would report work. Other work than this is no reason to fail.
             _ = Polling.Until(IsManagerIdle, NextRoundMs, PollEveryMs);
+        }
+
+        return ScaleOutput.ExitCodeOf(_log);
+    }
+
+    private int DropCopies(ManagedCluster cluster, ClusterSize size)
+    {
+        if (cluster.Amend(goal => goal.Replicas == size.Replicas ? goal : Amended(goal, null) is { } unchanged
+            ? unchanged with { Replicas = size.Replicas } : null))
+        {
+            _log.Line($"The cluster keeps {size.Copies} copies of each shard. Further ones go when all machines are up or drained.");
+            RecoveryCheck.Run(line);
         }
 
         return ScaleOutput.ExitCodeOf(_log);

@@ -100,6 +100,18 @@ internal sealed record ScaleObservation(
 
     public long? MemoryOf(ManagedMachine machine) => Services[machine.Name].Report?.MemoryBytes;
 
+    public bool IsWhollyUp(ManagedMachine machine) =>
+        Services[machine.Name].Answers && State.NodesOf(machine).Count() >= machine.Addresses.Count;
+
+    /// <summary>
+    /// Whether a size only has fewer copies, while a machine is down. That asks nothing of any machine, and may be what lets writes
+    /// go on. The goal takes it at once: a <see cref="Resize"/> would wait for that machine, and keep others from joining.
+    /// </summary>
+    public bool DropsCopiesInOutage(ClusterSize wanted) => wanted.Replicas < Size.Replicas
+        && wanted with { Replicas = Size.Replicas, BacklogBytes = Size.BacklogBytes } == Size
+        && State.Goal is { IsResizing: false, IsDividing: false, AwaitsMachines: false, WhyNotUnderstood: null }
+        && !Staying.All(IsWhollyUp);
+
     /// <summary>False for a machine that has not reported its memory.</summary>
     public bool IsTooSmall(ManagedMachine machine, long nodeBytes) =>
         MemoryOf(machine) < NewMachine.NeededBytes(nodeBytes, machine.Addresses.Count);

@@ -29,7 +29,8 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
     private bool KnowsAllData => Cluster.Nodes.Count(static node => node is { Serves: true, IsLoading: false }) >= _present.Shards;
 
     /// <summary>The figures count only if all machines have reported them.</summary>
-    public IEnumerable<Finding> All() => OfState().ToArray() is [_, ..] obstacles ? obstacles
+    public IEnumerable<Finding> All() => observation.DropsCopiesInOutage(wanted) ? OfQuorum()
+        : OfState().ToArray() is [_, ..] obstacles ? obstacles
         : [.. OfMachineMemory(), .. OfMachineCount(), .. OfData(), .. OfDisks(), .. OfQuorum(), .. OfRegions()];
 
     public IEnumerable<Finding> OfData()
@@ -87,7 +88,7 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
         if (State.Goal.WhyNotUnderstood is { } reason) yield return Finding.Risk(FindingCode.UnknownGoal, "", reason, "", status);
         foreach (ManagedMachine machine in State.Goal.Machines.Where(static machine => machine.State != MachineState.Lost))
         {
-            if (!observation.Services[machine.Name].Answers || State.NodesOf(machine).Count() < machine.Addresses.Count)
+            if (!observation.IsWhollyUp(machine))
             {
                 yield return Finding.Risk(FindingCode.MachineAbsent, machine.Name, $"The machine {machine.Name} is not wholly up.",
                     "So it is unknown what it can bear.", status + byHand);
