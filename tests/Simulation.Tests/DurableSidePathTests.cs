@@ -37,6 +37,24 @@ public sealed class DurableSidePathTests
     }
 
     [Fact]
+    public void Below_the_floor_a_subscriber_gets_its_messages_and_no_result_that_rests_on_one_copy()
+    {
+        using var scene = new DurableScene(new ClusterPlan { Primaries = 1 }.WithMajority());
+        scene.AwaitStatus(0, "floor", "2", 20 * Second);
+        (Client listener, Client writer) = (new Client(scene, 0), new Client(scene, 0));
+        listener.Send(["SUBSCRIBE", "news"]);
+        foreach (int seat in (int[])[1, 2]) scene[seat].Machine.Disk.Ailments.Add(scene[seat].Folder + "/appendonlydir/", Ailment.Stalled);
+        scene.Send(0, "SADD", "set", "member");
+        scene.World.RunFor(Second / 10);
+        writer.Send(["SADD", "set", "member"], ["SUBSCRIBE", "news"]);
+        scene.Send(0, "PUBLISH", "news", "1");
+        scene.Await(() => listener.Replies.Count == 2, 30 * Second, "the message has arrived");
+        scene.World.RunFor(Second);
+        Assert.DoesNotContain(listener.Replies, static reply => reply.StartsWith("UNCOMMITTED"));
+        Assert.All(writer.Replies, static reply => Assert.StartsWith("UNCOMMITTED", reply));
+    }
+
+    [Fact]
     public void A_primary_whose_life_has_ended_answers_no_read()
     {
         using var scene = new DurableScene(InMemory with { DurableTimeoutMs = 2000 });

@@ -178,6 +178,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
             long offset = Gate.IsOn ? Gate.OffsetOf(link) : ReplyGate.Nothing;
             bool waitsForLog = Log.IsBehind && (!Gate.IsOn || MayShowUnlogged(link, offset));
             if (link.Commit.HasWrites) link.Commit.WritesTo = link.Output.Written;
+            if (link.Commit.HasResults) link.Commit.ResultsTo = link.Output.Written;
             if (link.Commit.HasWrites && stopsWriters) _throttle.Stop(link);
             (link.Commit.IsOpen, link.Commit.HasNeeds, link.Commit.HasWrites) = (false, false, false);
             Seal(link, offset, waitsForLog);
@@ -245,8 +246,11 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     }
 
     /// <summary>The shard has no second copy for the replies that wait. Messages leave later, since the writes before them stay.</summary>
-    internal void FailWaitingReplies() =>
-        FailWaiting(static link => HoldsWrites(link) || ((SessionTable.Of(link)?.Flags ?? 0) & SessionFlags.PubSub) == 0);
+    internal void FailWaitingReplies() => FailWaiting(static link => !HoldsOnlyMessages(link));
+
+    // A subscriber can also use data, and a write that has changed nothing may rest on one that has no second copy.
+    private static bool HoldsOnlyMessages(Link link) => ((SessionTable.Of(link)?.Flags ?? 0) & SessionFlags.PubSub) != 0
+        && !HoldsWrites(link) && !link.Commit.HasResults && link.Commit.ResultsTo <= link.Commit.ClearTo;
 
     private void FailWaiting(Predicate<Link> isConcerned)
     {

@@ -44,6 +44,9 @@ internal struct LinkCommit
     /// <summary>The end of the sealed output that does so.</summary>
     public long WritesTo;
 
+    /// <summary>The end of the sealed output with the reply to a call that has used data. Messages are no such replies.</summary>
+    public long ResultsTo;
+
     private Queue<Hold>? _holds;
 
     /// <summary>Whether some of the output waits.</summary>
@@ -69,6 +72,9 @@ internal struct LinkCommit
 
     /// <summary>Where the stream ended after its last read: a confirmation of later bytes proves that the data was current.</summary>
     public long ReadAt { readonly get; private set; }
+
+    /// <summary>Whether the open output has the reply to a call that has used data.</summary>
+    public readonly bool HasResults => HasNeeds && ReadAt != ReplyGate.Nothing;
 
     /// <summary>Adds to what the open output depends on.</summary>
     public void Need(long offset, long readAt)
