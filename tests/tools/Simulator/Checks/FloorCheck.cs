@@ -15,13 +15,13 @@ public sealed class FloorCheck(World world, Verdict verdict, Lineage lineage)
     // How far each node has ever come in each history. It may lose that before its confirmation arrives.
     private readonly Dictionary<NodeId, Dictionary<ReplicationId, ReplicationOffset>> _reached = [];
     private readonly Dictionary<NodeId, DataState> _checked = [];
-    private readonly Dictionary<NodeId, Process> _processes = [];
+    private readonly Dictionary<(Disk Disk, string Folder), NodeId> _folders = [];
 
     public void Stepped(Process process)
     {
         if (process.Occupant is not ClusterOccupant { Shards: { Shard.IsNone: false } machine, Cluster: { } cluster } occupant) return;
         NodeId node = cluster.Myself.Id;
-        _processes[node] = process;
+        _folders[(process.Machine.Disk, process.Folder)] = node;
         Note(node, occupant.Log.Synced);
         // A replica logs no write that changes nothing there, so a file with nothing outstanding has all its data.
         bool isAtRest = occupant.Member.Log is { Error.Length: 0 } log && log.Asked == log.Done
@@ -36,7 +36,7 @@ public sealed class FloorCheck(World world, Verdict verdict, Lineage lineage)
         world.Counters.Count(Counter.CommitsAtTheFloor);
         if (HasEnoughCopies(write)) return;
         // LogWatch follows no append that precedes the first base, or a cut of the file.
-        foreach ((NodeId holder, Process its) in _processes) Note(holder, SyncedLog.Read(its.Machine.Disk, its.Folder));
+        foreach (((Disk disk, string folder), NodeId holder) in _folders) Note(holder, SyncedLog.Read(disk, folder));
         if (!HasEnoughCopies(write)) verdict.Violated($"{process.Name} acknowledges {write} on one copy, with the record {record}");
     }
 
@@ -48,7 +48,8 @@ public sealed class FloorCheck(World world, Verdict verdict, Lineage lineage)
         if (state.Offset >= reached.GetValueOrDefault(state.History)) reached[state.History] = state.Offset;
     }
 
+    // A replica learns a new history at its own offset, which may be before the beginning of that history.
     private bool Had(NodeId node, DataState write) =>
         (_reached[node].TryGetValue(write.History, out ReplicationOffset offset) && offset >= write.Offset)
-        || _reached[node].Any(known => lineage.Holds(new DataState(known.Key, known.Value), write));
+        || _reached[node].Any(known => lineage.Holds(lineage.InFirstHistory(new DataState(known.Key, known.Value)), write));
 }
