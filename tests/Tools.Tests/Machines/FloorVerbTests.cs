@@ -69,7 +69,9 @@ public sealed class FloorVerbTests
         TroubleScene scene = WithTwoCopies(machines);
         StopSecondCopy(machines, scene);
         Assert.Contains("not wholly up", machines.Type(1, "scale --replicas 1 --node-memory 200mb --yes", exitCode: 1));
-        Assert.Matches("(?s)on one disk.*keeps 2 copies.*Writes: accepted", machines.Type(1, "scale --replicas 1 --yes"));
+        string output = machines.Type(1, "scale --replicas 1 --yes");
+        Assert.Matches("(?s)Only 10.1.0.1:6380 has current data.*keeps 2 copies.*Writes: accepted", output);
+        Assert.DoesNotContain("Backlog:", output);
         scene.Keys.Write(KnownKeys.PortOf(machines[1]), 10);
 
         foreach (int number in (int[])[2, 3]) machines.Type(number, "service start");
@@ -77,6 +79,17 @@ public sealed class FloorVerbTests
         Ambient.Sleep(RefusalMs);
         Assert.Contains("on 2 of 2 copies", machines.Type(1, "status --wait"));
         scene.Keys.RequireAll(KnownKeys.PortOf(machines[1]));
+    });
+
+    [Fact]
+    public void Two_copies_cannot_be_chosen_while_that_would_not_let_writes_go_on() => Play(static machines =>
+    {
+        _ = new TroubleScene(machines, "create");
+        machines.Type(3, "service stop");
+        machines.Type(2, "service stop --yes");
+        Ambient.Sleep(RefusalMs);
+        Assert.Matches("(?s)not wholly up.*hexad status", machines.Type(1, "scale --replicas 1 --yes", exitCode: 1));
+        Assert.Contains("hexad recover", machines.Type(1, "status", exitCode: 1));
     });
 
     [Fact]

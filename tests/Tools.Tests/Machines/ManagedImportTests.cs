@@ -64,6 +64,11 @@ public sealed class ManagedImportTests
         Ambient.Sleep(10_000);
         Assert.Contains("no replica of 10.1.0.1:6380 is in sync", machines.Type(1, "import --cut-over", exitCode: 1));
         source.Call("INCR", "b");
+        Until(() => machines.Type(1, "cli get b") == "3");
+        VirtualMachine[] cluster = [.. Enumerable.Range(1, 3).Select(number => new VirtualMachine(machines[number]))];
+        Action mend = machines.World.Cut([.. cluster], source.Machines);
+        Assert.Contains("no replica of 10.1.0.1:6380 is in sync", machines.Type(1, "import --cut-over --accept-loss", exitCode: 1));
+        mend();
 
         machines[2].Disk.Ailments.Clear();
         Ambient.Sleep(10_000);

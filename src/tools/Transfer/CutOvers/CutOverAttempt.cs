@@ -63,6 +63,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         if (_isSourceLost)
         {
             AwaitFollowedShards(_view);
+            RequireCopies();
             return _view;
         }
 
@@ -77,7 +78,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
 
         request.Import.Progress.Step = "waiting until the cluster has caught up";
         CatchUp();
-        if (target.Floors.WhyNoWrites("The cluster") is { } reason) throw new ImportException(reason);
+        RequireCopies();
         // This comes last: an observation waits for silent members, and all later changes are left for the pause.
         _comparison?.Narrow(LimitsPause ? ComparesUntilMs : long.MaxValue);
         return _view;
@@ -152,6 +153,11 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         _risks.AddRange(fence.Members.Except(primaries).Where(static member => member.Failure is not null)
             .Select(static member => $"{member.Address} cannot be closed ({member.Failure!.Message}), so stop it after the cut-over."));
         _risks.AddRange(fence.Shortcomings());
+    }
+
+    private void RequireCopies()
+    {
+        if (target.Floors.WhyNoWrites("The cluster") is { } reason) throw new ImportException(reason);
     }
 
     private void CatchUp()

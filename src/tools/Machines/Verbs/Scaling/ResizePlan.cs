@@ -52,6 +52,13 @@ internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest req
     {
         if (wanted.Replicas >= observation.Size.Replicas) yield break;
         (int now, int then) = (observation.LossesOf(observation.Size), observation.LossesOf(wanted));
+        string[] alone = [.. observation.Primaries.Where(static it => it.Durability?.InSync.Count == 1).Select(static it => it.Address)];
+        if (alone.Length > 0 && wanted.Copies < Survival.FewestForFloor)
+        {
+            yield return $"Only {string.Join(", ", alone)} {(alone.Length == 1 ? "has" : "have")} current data, so new writes rest on one "
+                + "disk. If that is lost before a replica has caught up, so are they. The following holds after that catch-up.";
+        }
+
         yield return $"The data survives the loss of {then} of its machines at once, "
             + (then < now ? $"instead of {now}." : "as now, but only one copy is left then.")
             + (wanted.Replicas == 1 ? $" {CostOfTwoCopies}" : "");
@@ -78,7 +85,7 @@ internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest req
         ClusterSize wanted = basis with { Replicas = replicas, Shards = shards };
         long bytes = request.NodeMemoryBytes ?? basis.NodeMemoryBytes;
         ClusterSize withBacklog = wanted with { NodeMemoryBytes = bytes, BacklogBytes = MachineSettings.BacklogBytesFor(bytes) };
-        bool takesBacklog = wanted != basis && basis.BacklogBytes == DefaultBacklogBytes
+        bool takesBacklog = wanted != basis && basis.BacklogBytes == DefaultBacklogBytes && !observation.DropsCopiesInOutage(wanted)
             && withBacklog.Holds(observation.State.Cluster, SizeRefusals.RoomyPercent);
         return request.NodeMemoryBytes is not null || takesBacklog ? withBacklog : wanted;
     }

@@ -57,6 +57,8 @@ internal sealed record ScaleObservation(
 
     public bool IsStandby => StandbyStatus.Of(State.Cluster) is { IsStandby: true };
 
+    public IEnumerable<ObservedNode> Primaries => State.Cluster.Nodes.Where(static node => node.Serves);
+
     /// <summary>The regions that must hold this one's data.</summary>
     public IEnumerable<RegionSize> Standbys => IsStandby ? [] : Regions.Where(static region => !region.TakesWrites);
 
@@ -106,9 +108,10 @@ internal sealed record ScaleObservation(
     /// <summary>
     /// Whether a size only has fewer copies, while a machine is down. That asks nothing of any machine, and may be what lets writes
     /// go on. The goal takes it at once: a <see cref="Resize"/> would wait for that machine, and keep others from joining.
+    /// A shard without most of its voters could not act on it, and needs a recovery instead.
     /// </summary>
     public bool DropsCopiesInOutage(ClusterSize wanted) => wanted.Replicas < Size.Replicas
-        && wanted with { Replicas = Size.Replicas, BacklogBytes = Size.BacklogBytes } == Size
+        && wanted with { Replicas = Size.Replicas } == Size && Primaries.Count(HasMajority) >= Size.Shards
         && State.Goal is { IsResizing: false, IsDividing: false, AwaitsMachines: false, WhyNotUnderstood: null }
         && !Staying.All(IsWhollyUp);
 
@@ -139,4 +142,7 @@ internal sealed record ScaleObservation(
 
     public Finding Busy(string reason) => Finding.Risk(FindingCode.ClusterBusy, "", "The cluster is busy with another change.", reason,
         "Try again after its end. To see what is left: " + Commands.ForMachine("status"));
+
+    private bool HasMajority(ObservedNode primary) => primary.Durability is { State: "primary", Voters: var voters }
+        && Survival.IsMajority(voters.Count(State.Cluster.Responds), voters.Count);
 }
