@@ -21,7 +21,8 @@
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one
 # make chaos      counts the writes that real clusters of Hexad and Redis lose in faults; CHAOS="--help" lists the options
 # make life       operates real or simulated clusters through faults; LIFE="--help" lists the options
-# make soak       plays lives and stories for MINUTES=60 of CPU time, and the tests that CI leaves out; TRIALS chooses others
+# make gate       runs all fixed tests, which a release must pass, and remembers each part's result for the commit; PARTS selects some
+# make hunt       plays lives and stories with new seeds for MINUTES=60 of CPU time; TRIALS chooses others
 
 PREFIX ?= /usr/local
 INSTRUCTION_SET ?=
@@ -34,7 +35,8 @@ CASE ?=
 RELEASE ?=
 SECONDS ?= 60
 MINUTES ?= 60
-TRIALS ?= lives stories tests
+TRIALS ?=
+PARTS ?=
 
 export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = 1
 export DOTNET_CLI_TELEMETRY_OPTOUT = 1
@@ -42,7 +44,7 @@ export DOTNET_NOLOGO = 1
 export INSTRUCTION_SET
 
 .PHONY: all install deb packages dist try try-stop demo test test-rest test-all test-kubernetes test-arm64 test-packages
-.PHONY: lint format bench sim chaos life soak fuzz clean
+.PHONY: lint format bench sim chaos life gate hunt fuzz clean
 
 all:
 	@scripts/build
@@ -127,9 +129,12 @@ life:
 	@scripts/prepare build test
 	@scripts/life $(LIFE)
 
-soak:
+gate:
+	@scripts/gate $(PARTS)
+
+hunt:
 	@scripts/prepare build
-	@SEED="$(SEED)" scripts/soak "$(MINUTES)" $(TRIALS)
+	@SEED="$(SEED)" scripts/hunt "$(MINUTES)" $(TRIALS)
 
 fuzz:
 	@scripts/prepare build

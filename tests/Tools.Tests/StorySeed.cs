@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>The seeds of the tests that run in the simulator. <c>make soak</c> varies them.</summary>
+/// <summary>The seeds of the tests that run in the simulator. <c>make hunt</c> varies them.</summary>
 internal static class StorySeed
 {
     private static readonly ulong Offset = Environment.GetEnvironmentVariable("HEXAD_STORY_SEED") is [_, ..] text

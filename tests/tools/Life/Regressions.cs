@@ -45,7 +45,7 @@ internal static class Regressions
         new("rotation-during-restore", SingleShard("RotationDuringRestore"), ManagedEvent.CommandsOverlapped),
     ];
 
-    /// <summary><c>make soak</c> plays these.</summary>
+    /// <summary>The gate plays these.</summary>
     public static readonly Regression[] Long =
     [
         new("managed-repeats", Sharded("RotateAuthority+PowerFailure,MoveBackup+BucketFailure --twice"), ManagedEvent.OperationWatched),
