@@ -14,7 +14,9 @@ public sealed class ObjectStoragePageTests : PageScene
         Assert.SkipUnless(File.Exists(weed), "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
         // SeaweedFS names its sockets in /tmp by its ports, so these must be unique even in a namespace.
         int port = FreePorts.Take(4);
+        // Machines store the caller's settings. With a system's bundle of authorities, that adds half to the CPU time of a page.
         return $$"""
+            unset $(env | grep -oE '^AWS_\w+')
             export AWS_ACCESS_KEY_ID=made-up AWS_SECRET_ACCESS_KEY=made-up-secret AWS_ENDPOINT_URL=http://127.0.0.1:{{port}}
             echo '{"identities": [{"name": "test", "actions": ["Admin"], "credentials": [
                 {"accessKey": "made-up", "secretKey": "made-up-secret"}, {"accessKey": "second", "secretKey": "second-secret"}]}]}' > logins
