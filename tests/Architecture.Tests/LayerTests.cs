@@ -82,6 +82,12 @@ public sealed class LayerTests
         Assert.Empty(wrong);
     }
 
+    [Theory]
+    [InlineData("Records")]
+    [InlineData("Service")]
+    public void Below_the_verbs_no_project_refers_to_the_command_line(string layer) =>
+        Assert.DoesNotContain("src/tools/Cli/Cli.csproj", ReferencesOf($"src/tools/Machines/{layer}/{layer}.csproj"));
+
     [Fact]
     public void References_within_a_layer_have_no_cycle()
     {

@@ -17,6 +17,7 @@ public sealed class ServiceErrorTests
     [Theory]
     [InlineData("silences a log", @"ClusterLog\.Quiet|Stream\.Null, Stream\.Null")]
     [InlineData("runs a command", @"new (?!Advised)\w+Commands?\(|new Managed(Cluster|Scale)\(|LayoutGuard\.")]
+    [InlineData("asks a question", @"\bQuestion[.(]|[cC]onsole\.(ReadLine|IsInteractive|InputIsTerminal)\b")]
     [InlineData("logs in without the client", @"\.Authenticate\(")]
     [InlineData("reads the errors of a log", @"\.Errors\b|\.ErrorLine|\[ERR\]")]
     public void No_file_of_the_service(string offense, string pattern)

@@ -44,31 +44,5 @@ internal static class SourceText
         Parse(text).DescendantNodes().OfType<TypeDeclarationSyntax>()
             .Select(type => (type.Identifier.Text, type.Modifiers.Any(SyntaxKind.PartialKeyword)));
 
-    /// <summary>The types of a file that are not nested in others, with its enums and delegates.</summary>
-    public static IEnumerable<string> OuterTypes(string text) =>
-        Parse(text).DescendantNodes(static node => node is not BaseTypeDeclarationSyntax)
-            .Select(static node => node switch
-            {
-                BaseTypeDeclarationSyntax type => type.Identifier.Text,
-                DelegateDeclarationSyntax type => type.Identifier.Text,
-                _ => null,
-            }).OfType<string>();
-
-    /// <summary>The names that a file uses where a type is possible. Before a dot, a property of the file hides a type.</summary>
-    public static IEnumerable<string> PossibleTypeNames(string text)
-    {
-        SyntaxNode[] nodes = [.. Parse(text).DescendantNodes()];
-        HashSet<string> properties =
-        [
-            .. nodes.OfType<PropertyDeclarationSyntax>().Select(static property => property.Identifier.Text),
-            .. nodes.OfType<ParameterSyntax>().Select(static parameter => parameter.Identifier.Text),
-        ];
-        return nodes.OfType<SimpleNameSyntax>().Where(MayBeType).Select(static name => name.Identifier.Text).Distinct();
-
-        bool MayBeType(SimpleNameSyntax name) => name.Parent is MemberAccessExpressionSyntax access
-            ? access.Expression == name && !properties.Contains(name.Identifier.Text)
-            : name.Parent is ConstantPatternSyntax || SyntaxFacts.IsInNamespaceOrTypeContext(name);
-    }
-
     private static SyntaxNode Parse(string text) => Parsed.GetOrAdd(text, static t => CSharpSyntaxTree.ParseText(t, Options).GetRoot());
 }

@@ -16,7 +16,7 @@ internal static class Instrumentation
     [
         "Hexad.Wire.dll", "Hexad.Lua.dll", "Hexad.Options.dll", "Hexad.Structures.dll", "Hexad.Keyspace.dll", "Hexad.Commands.dll",
         "Hexad.Cluster.dll", "Hexad.Persistence.dll", "Hexad.Search.dll", "Hexad.ChangeLog.dll",
-        "Hexad.Control.dll", "Hexad.Client.dll", "Hexad.Machines.dll",
+        "Hexad.Control.dll", "Hexad.Client.dll", "Hexad.Records.dll", "Hexad.Service.dll", "Hexad.Verbs.dll",
     ];
 
     /// <summary>Whether this process runs on instrumented copies.</summary>
