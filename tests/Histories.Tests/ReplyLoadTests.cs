@@ -13,13 +13,14 @@ public sealed class ReplyLoadTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
+    // A run goes on until each kind of action has happened.
     [Theory, Trait("length", "long")]
     [InlineData("plain", 1)]
     [InlineData("classic", 4)]
     [InlineData("relayed", 1)]
     [InlineData("direct", 4)]
     public void Every_reply_belongs_to_its_own_request(string setUp, int ioThreads) =>
-        AssertPasses("--replies", setUp, "--io-threads", $"{ioThreads}", "--seconds", "15");
+        AssertPasses("--replies", setUp, "--io-threads", $"{ioThreads}", "--seconds", "4");
 
     [Theory, Trait("length", "long"), Trait("stage", "soak")]
     [InlineData("classic", "portable")]
