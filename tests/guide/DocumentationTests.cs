@@ -75,7 +75,7 @@ public sealed partial class DocumentationTests : PageScene
             """);
     }
 
-    [Fact, Trait("stage", "smoke")]
+    [Fact]
     public void The_first_command_of_the_README_starts_machines_that_survive_the_printed_kill() => Run(
         $"{{\n{Commands(Read("README.md"))[0]}}} > printed", Played(Sessions(Read("README.md"))[0]), """
         hint() { sed -n "s/^$1: *//p" printed | grep .; }
