@@ -6,7 +6,7 @@ using Xunit;
 namespace Hexad.Releases.Tests;
 
 /// <summary>Follows the changelog's notice on passwords in slow logs. Each advised command must be in the changelog as it is run.</summary>
-[Trait("length", "long")]
+[Trait("length", "long"), Trait("stage", "soak")]
 public sealed class SecurityNoticeTests
 {
     private const string Functions = """
@@ -26,14 +26,9 @@ public sealed class SecurityNoticeTests
 
     private static readonly string Changelog = File.ReadAllText(SourceTree.PathTo("CHANGELOG.md"));
 
-    public static TheoryData<string, string> Machines =>
-    [
-        new TheoryDataRow<string, string>("three_created", "6380"),
-        new TheoryDataRow<string, string>("three_machines", "6380 6381 6382").WithTrait("stage", "soak"),
-    ];
-
     [Theory]
-    [MemberData(nameof(Machines))]
+    [InlineData("three_created", "6380")]
+    [InlineData("three_machines", "6380 6381 6382")]
     public void Machines_have_empty_slow_logs_refuse_all_old_passwords_and_keep_their_data(string setUp, string ports)
     {
         Terminal.SkipUnlessAvailable();

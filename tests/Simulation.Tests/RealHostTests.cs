@@ -12,7 +12,7 @@ public sealed class RealHostTests
     public void Each_client_gets_its_own_replies() => Play("--schedules", $"{HostCampaign.SchedulesForCoverage}");
 
     [Fact]
-    [Trait("length", "long")]
+    [Trait("length", "long"), Trait("stage", "soak")]
     public void Each_client_gets_its_own_replies_in_many_schedules() => Play("--seed", "1000", "--schedules", "500");
 
     [Fact]
