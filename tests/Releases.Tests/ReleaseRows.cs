@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>The releases whose programs a test runs. CI builds only the last, so the others belong to <c>make soak</c>.</summary>
+/// <summary>The releases whose programs a test runs. CI builds only the last, so the others belong to the gate.</summary>
 public static class ReleaseRows
 {
     public static TheoryData<string> All => Since("0.0.0");
