@@ -2,9 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Text;
-
-using Hexad.Core;
 
 namespace Hexad.Bench.Harness;
 
@@ -144,10 +143,10 @@ public sealed class CaseTable
 
     private CallTemplate Template(string text)
     {
-        Span<byte> digest = stackalloc byte[Sha1.Length];
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
         foreach ((string name, string source) in _scripts)
         {
-            Sha1.Of(Encoding.ASCII.GetBytes(source), digest);
+            SHA1.HashData(Encoding.ASCII.GetBytes(source), digest);
             text = text.Replace($"source({name})", $"'{source}'").Replace($"sha({name})", Convert.ToHexStringLower(digest));
         }
 

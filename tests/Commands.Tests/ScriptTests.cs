@@ -1,4 +1,5 @@
 using System;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Options;
 using Xunit;
@@ -210,8 +211,8 @@ public sealed class ScriptTests
 
     private static string Sha(string script)
     {
-        Span<byte> digest = stackalloc byte[Hexad.Core.Sha1.Length];
-        Hexad.Core.Sha1.Of(Encoding.Latin1.GetBytes(script), digest);
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
+        SHA1.HashData(Encoding.Latin1.GetBytes(script), digest);
         return Convert.ToHexStringLower(digest);
     }
 }

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Hexad.Core;
 
 namespace Hexad.Structures;
@@ -28,8 +29,8 @@ public readonly struct KeyHasher
     /// <summary>A hasher whose key follows from a text.</summary>
     public static KeyHasher OfSeed(string seed)
     {
-        Span<byte> digest = stackalloc byte[Sha1.Length];
-        Sha1.Of(System.Text.Encoding.UTF8.GetBytes(seed), digest);
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
+        SHA1.HashData(System.Text.Encoding.UTF8.GetBytes(seed), digest);
         return new KeyHasher(BinaryPrimitives.ReadUInt64LittleEndian(digest), BinaryPrimitives.ReadUInt64LittleEndian(digest[8..]));
     }
 

@@ -1,5 +1,5 @@
 using System;
-using Hexad.Core;
+using System.Security.Cryptography;
 using Hexad.Options;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -45,7 +45,7 @@ public sealed class Admission(NodeState node, ServingModule serving, UserTable u
             session.User = user;
             session.Flags &= ~SessionFlags.Unauthenticated;
             // A transaction that only tries a login repeats it when it takes effect.
-            if (users.Planned is null) session.Link?.Login = new PasswordLogin(user.Name, Sha256.Of(password));
+            if (users.Planned is null) session.Link?.Login = new PasswordLogin(user.Name, SHA256.HashData(password));
             return true;
         }
 

@@ -4,6 +4,7 @@
 // checked when it arrives, again when EXEC runs it, when a client that waited for a key is served, and for each command of a script.
 using System;
 using System.Buffers;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
@@ -109,8 +110,8 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
     // A rule may name the SHA-1 of a script.
     private bool AllowsAsEvalSha(Session session, CommandRow eval, in Arguments call)
     {
-        Span<byte> digest = stackalloc byte[Sha1.Length];
-        Sha1.Of(call[1], digest);
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
+        SHA1.HashData(call[1], digest);
         byte[] name = Encoding.ASCII.GetBytes(Convert.ToHexString(digest));
         var words = new ArrayBufferWriter<byte>();
         var ranges = new ArgumentRange[call.Count];

@@ -166,7 +166,7 @@ public sealed class UserRights
     public void SetPassword(string? password)
     {
         ClearPasswords(hasNoPassword: password is null);
-        if (password is not null) AddPassword(Sha256.Of(LosslessUtf8.GetBytes(password)));
+        if (password is not null) AddPassword(SHA256.HashData(LosslessUtf8.GetBytes(password)));
     }
 
     /// <summary>A selector that is not part of the user yet.</summary>

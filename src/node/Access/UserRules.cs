@@ -12,9 +12,9 @@ using System;
 using System.Buffers;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Commands;
-using Hexad.Core;
 using Hexad.Serving;
 
 namespace Hexad.Access;
@@ -247,8 +247,8 @@ internal static class UserRules
     // By the original names of commands: rename-command changes no permissions.
     private static CommandRow? Find(Selector selector, string name) => selector.Known.FindFull(Encoding.Latin1.GetBytes(name));
 
-    private static byte[] DigestOf(string rule) => Sha256.Of(Encoding.Latin1.GetBytes(rule, 1, rule.Length - 1));
+    private static byte[] DigestOf(string rule) => SHA256.HashData(Encoding.Latin1.GetBytes(rule, 1, rule.Length - 1));
 
     private static bool IsDigest(ReadOnlySpan<char> text) =>
-        text.Length == Sha256.Length * 2 && !text.ContainsAnyExcept(HexDigits);
+        text.Length == SHA256.HashSizeInBytes * 2 && !text.ContainsAnyExcept(HexDigits);
 }

@@ -65,7 +65,7 @@ public sealed class UserTable
     /// <summary>The user as which this node logs in to others, and the digest of its password if it has one.</summary>
     public (string Name, byte[]? Digest) NodeLogin => _node.Options.MasterAuth is not { Length: > 0 } password ? (DefaultName, null) : (
         _node.Options.MasterUser is { Length: > 0 } name ? Encoding.Latin1.GetString(LosslessUtf8.GetBytes(name)) : DefaultName,
-        Sha256.Of(LosslessUtf8.GetBytes(password)));
+        SHA256.HashData(LosslessUtf8.GetBytes(password)));
 
     /// <summary>Whether a user may have this name.</summary>
     public static bool IsName(string name) => !UserRules.HasSpaces(name);
@@ -81,10 +81,10 @@ public sealed class UserTable
     {
         User? user = Find(Encoding.Latin1.GetString(name));
         if (AreUnconfirmed && !isOnUnixSocket
-            && !(user?.Name == NodeLogin.Name & CryptographicOperations.FixedTimeEquals(Sha256.Of(password), NodeLogin.Digest)))
+            && !(user?.Name == NodeLogin.Name & CryptographicOperations.FixedTimeEquals(SHA256.HashData(password), NodeLogin.Digest)))
             return null;
         UserRights rights = (user ?? Default).Rights;
-        return rights.HasPassword(Sha256.Of(password)) & rights.IsOn ? user : null;
+        return rights.HasPassword(SHA256.HashData(password)) & rights.IsOn ? user : null;
     }
 
     /// <summary>The node starts with users that may be outdated.</summary>

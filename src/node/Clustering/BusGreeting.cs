@@ -97,9 +97,9 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
 
     private Result ReadChallenge(ReadOnlySpan<byte> bytes, ref int used)
     {
-        if (bytes.Length < NonceBytes + Sha256.Length) return Result.Waits;
+        if (bytes.Length < NonceBytes + SHA256.HashSizeInBytes) return Result.Waits;
         bytes[..NonceBytes].CopyTo(_nonces.AsSpan(NonceBytes));
-        used = NonceBytes + Sha256.Length;
+        used = NonceBytes + SHA256.HashSizeInBytes;
         if (!CryptographicOperations.FixedTimeEquals(bytes[NonceBytes..used], Proof("accepts"))) return Result.Refused;
         send(Proof("connects"));
         return Result.Done;
@@ -107,9 +107,9 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
 
     private Result ReadProof(ReadOnlySpan<byte> bytes, ref int used)
     {
-        if (bytes.Length < Sha256.Length) return Result.Waits;
-        used += Sha256.Length;
-        return CryptographicOperations.FixedTimeEquals(bytes[..Sha256.Length], Proof("connects")) ? Result.Done : Result.Refused;
+        if (bytes.Length < SHA256.HashSizeInBytes) return Result.Waits;
+        used += SHA256.HashSizeInBytes;
+        return CryptographicOperations.FixedTimeEquals(bytes[..SHA256.HashSizeInBytes], Proof("connects")) ? Result.Done : Result.Refused;
     }
 
     /// <summary>The secret of this node that has an id; null if none has.</summary>
@@ -131,10 +131,10 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
     private byte[] Proof(string role) => Derive(Secret!, role);
 
     private byte[] Derive(string secret, string role) =>
-        Hmac.Of(LosslessUtf8.GetBytes(secret), [.. Encoding.ASCII.GetBytes(role), .. _nonces]);
+        HMACSHA256.HashData(LosslessUtf8.GetBytes(secret).AsSpan(), [.. Encoding.ASCII.GetBytes(role), .. _nonces]);
 
     /// <summary>What names a secret on the wire.</summary>
-    public static byte[] IdOf(string secret) => Hmac.Of(LosslessUtf8.GetBytes(secret), "id"u8)[..IdBytes];
+    public static byte[] IdOf(string secret) => HMACSHA256.HashData(LosslessUtf8.GetBytes(secret), "id"u8)[..IdBytes];
 
     /// <summary>What is wrong with the options that protect the cluster bus; null if nothing is.</summary>
     public static string? WhyUnprotected(NodeOptions options)

@@ -1,7 +1,6 @@
 using System;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Hexad.Core;
 
 namespace Hexad.Clustering;
 
@@ -32,6 +31,6 @@ public sealed class BusSeal(byte[] sends, byte[] receives)
         var data = new byte[8 + packet.Length];
         BinaryPrimitives.WriteInt64BigEndian(data, number);
         packet.CopyTo(data.AsSpan(8));
-        return Hmac.Of(key, data).AsSpan(0, Bytes);
+        return HMACSHA256.HashData(key, data).AsSpan(0, Bytes);
     }
 }

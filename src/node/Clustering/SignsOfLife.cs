@@ -5,7 +5,7 @@
 // that change. Whoever still knew the old secret and could write into the connection would only delay a failover.
 using System;
 using System.Collections.Generic;
-using Hexad.Core;
+using System.Security.Cryptography;
 using Hexad.Options;
 using Hexad.Serving.Seam;
 
@@ -48,5 +48,5 @@ public sealed class SignsOfLife
     /// <summary>Whether this is the code of the peer's next sign.</summary>
     internal bool TryReceive(ReadOnlySpan<byte> code) => _seal?.IsValid(Packet, code) != false;
 
-    private static byte[] KeyFrom(byte[] packetKey) => Hmac.Of(packetKey, "busy"u8);
+    private static byte[] KeyFrom(byte[] packetKey) => HMACSHA256.HashData(packetKey, "busy"u8);
 }

@@ -1,6 +1,6 @@
 using System;
 using System.Buffers.Binary;
-using Hexad.Core;
+using System.Security.Cryptography;
 
 namespace Hexad.Scripting;
 
@@ -8,12 +8,12 @@ namespace Hexad.Scripting;
 public readonly record struct ScriptId(ulong First, ulong Second, uint Third)
 {
     /// <summary>The length of the text that clients use.</summary>
-    public const int TextLength = 2 * Sha1.Length;
+    public const int TextLength = 2 * SHA1.HashSizeInBytes;
 
     public static ScriptId Of(ReadOnlySpan<byte> source)
     {
-        Span<byte> digest = stackalloc byte[Sha1.Length];
-        Sha1.Of(source, digest);
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
+        SHA1.HashData(source, digest);
         return FromDigest(digest);
     }
 
@@ -21,7 +21,7 @@ public readonly record struct ScriptId(ulong First, ulong Second, uint Third)
     public static bool TryParse(ReadOnlySpan<byte> text, out ScriptId id)
     {
         id = default;
-        Span<byte> digest = stackalloc byte[Sha1.Length];
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
         if (text.Length != TextLength || Convert.FromHexString(text, digest, out _, out _) != System.Buffers.OperationStatus.Done)
             return false;
         id = FromDigest(digest);
@@ -30,7 +30,7 @@ public readonly record struct ScriptId(ulong First, ulong Second, uint Third)
 
     public override string ToString()
     {
-        Span<byte> digest = stackalloc byte[Sha1.Length];
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
         BinaryPrimitives.WriteUInt64BigEndian(digest, First);
         BinaryPrimitives.WriteUInt64BigEndian(digest[8..], Second);
         BinaryPrimitives.WriteUInt32BigEndian(digest[16..], Third);

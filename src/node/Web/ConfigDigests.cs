@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Hexad.Access;
 using Hexad.Commands;
 using Hexad.Core;
@@ -46,5 +47,5 @@ internal sealed class ConfigDigests(NodeOptions options, UserTable users)
     }
 
     private static string Of(IEnumerable<string> lines) =>
-        Convert.ToHexStringLower(Sha256.Of(LosslessUtf8.GetBytes(string.Join('\n', lines))), 0, DigestBytes);
+        Convert.ToHexStringLower(SHA256.HashData(LosslessUtf8.GetBytes(string.Join('\n', lines))), 0, DigestBytes);
 }

@@ -1,9 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Client;
-using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -24,8 +24,8 @@ public sealed class StateFile
     {
         _log = log;
         if (request.StateFolder is null) return;
-        byte[] digest = new byte[Sha1.Length];
-        Sha1.Of(Encoding.UTF8.GetBytes(string.Join('\n', key)), digest);
+        byte[] digest = new byte[SHA1.HashSizeInBytes];
+        SHA1.HashData(Encoding.UTF8.GetBytes(string.Join('\n', key)), digest);
         _path = Path.Combine(request.StateFolder, $"{request.Command}-{Convert.ToHexStringLower(digest)}");
     }
 

@@ -1,7 +1,7 @@
 using System;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Text;
-using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
 using Hexad.Wire;
@@ -157,7 +157,7 @@ public sealed class JsonCommandTests
     {
         string document = Members(30_000);
         _client.Call("JSON.SET", "k", "$", document);
-        byte[] whole = new byte[Sha1.Length], inParts = new byte[Sha1.Length];
+        byte[] whole = new byte[SHA1.HashSizeInBytes], inParts = new byte[SHA1.HashSizeInBytes];
         using var items = new ElementBuffer();
         Databases.Collections.Of(ObjectType.Json).CopyPage(Databases[0].PeekRaw("k"u8).Root, 0, items, int.MaxValue);
         ValueDigest.Add(whole, ObjectType.Json, ObjectEncoding.Native, items.Bytes);

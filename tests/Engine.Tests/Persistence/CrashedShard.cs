@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.SingleShard;
@@ -55,7 +56,7 @@ internal sealed class CrashedShard
 
     public static string DataOf(NetHost host)
     {
-        byte[] digest = new byte[Core.Sha1.Length];
+        byte[] digest = new byte[SHA1.HashSizeInBytes];
         DatasetDigest.OfAll(host.Node.State.Databases, digest);
         return Convert.ToHexString(digest);
     }

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
@@ -83,7 +84,7 @@ public sealed class SeriesCopyTests
     private string Digest(NetHost host)
     {
         _family.Net.Run(500);
-        Span<byte> digest = stackalloc byte[Sha1.Length];
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
         Storage.DatasetDigest.OfAll(host.Node.State.Databases, digest);
         return Convert.ToHexString(digest);
     }

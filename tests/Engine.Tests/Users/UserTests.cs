@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Access;
 using Hexad.Engine.Tests.Cluster;
@@ -70,8 +71,8 @@ public sealed class UserTests
         var rights = new UserRights(CommandTable.Set, allChannelsByDefault: false);
         string[] passwords = ["first", "second", "third"];
         foreach (string password in passwords) UserRules.Apply(rights, ">" + password);
-        foreach (string password in passwords) Assert.True(rights.HasPassword(Core.Sha256.Of(Encoding.ASCII.GetBytes(password))));
-        Assert.False(rights.HasPassword(Core.Sha256.Of("fourth"u8)));
+        foreach (string password in passwords) Assert.True(rights.HasPassword(SHA256.HashData(Encoding.ASCII.GetBytes(password))));
+        Assert.False(rights.HasPassword(SHA256.HashData("fourth"u8)));
         Assert.False(rights.HasPassword([]));
     }
 

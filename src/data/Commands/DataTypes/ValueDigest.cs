@@ -1,5 +1,5 @@
 using System;
-using Hexad.Core;
+using System.Security.Cryptography;
 using Hexad.Structures;
 
 namespace Hexad.Commands;
@@ -10,7 +10,7 @@ namespace Hexad.Commands;
 /// </summary>
 public readonly ref struct ValueDigest(Span<byte> digest)
 {
-    private readonly Span<byte> _digest = digest[..Sha1.Length];
+    private readonly Span<byte> _digest = digest[..SHA1.HashSizeInBytes];
 
     /// <summary>Adds a part of a value.</summary>
     public static void Add(Span<byte> digest, ObjectType type, ObjectEncoding encoding, ReadOnlySpan<byte> part) =>
@@ -20,23 +20,23 @@ public readonly ref struct ValueDigest(Span<byte> digest)
     public void Mix(ReadOnlySpan<byte> data)
     {
         Xor(data);
-        Span<byte> mixed = stackalloc byte[Sha1.Length];
-        Sha1.Of(_digest, mixed);
+        Span<byte> mixed = stackalloc byte[SHA1.HashSizeInBytes];
+        SHA1.HashData(_digest, mixed);
         mixed.CopyTo(_digest);
     }
 
     /// <summary>Adds data whose order does not matter.</summary>
     public void Xor(ReadOnlySpan<byte> data)
     {
-        Span<byte> hash = stackalloc byte[Sha1.Length];
-        Sha1.Of(data, hash);
+        Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
+        SHA1.HashData(data, hash);
         for (int i = 0; i < hash.Length; i++) _digest[i] ^= hash[i];
     }
 
     /// <summary>Adds a pair, such as a field and its value. The order of pairs does not matter.</summary>
     public void XorPair(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, bool expires = false)
     {
-        Span<byte> own = stackalloc byte[Sha1.Length];
+        Span<byte> own = stackalloc byte[SHA1.HashSizeInBytes];
         own.Clear();
         var pair = new ValueDigest(own);
         pair.Mix(first);

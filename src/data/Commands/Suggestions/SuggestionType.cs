@@ -3,7 +3,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Globalization;
-using Hexad.Core;
+using System.Security.Cryptography;
 using Hexad.Keyspace;
 using Hexad.Structures;
 
@@ -30,7 +30,7 @@ internal sealed class SuggestionType() : ModuleType(ObjectType.Suggestions, name
     /// <summary>Adds the strings in any order.</summary>
     public override void Digest(ValueDigest digest, ObjectEncoding encoding, ReadOnlySpan<byte> part)
     {
-        Span<byte> bytes = stackalloc byte[Sha1.Length];
+        Span<byte> bytes = stackalloc byte[SHA1.HashSizeInBytes];
         for (var items = new ModuleReader(part); !items.IsAtEnd;)
         {
             ModuleItem text = items.Next();

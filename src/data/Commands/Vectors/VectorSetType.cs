@@ -1,6 +1,6 @@
 using System;
 using System.Buffers.Binary;
-using Hexad.Core;
+using System.Security.Cryptography;
 using Hexad.Structures;
 
 namespace Hexad.Commands;
@@ -27,7 +27,7 @@ internal sealed class VectorSetType() : ModuleType(ObjectType.VectorSet, name: "
     public override void Digest(ValueDigest digest, ObjectEncoding encoding, ReadOnlySpan<byte> part)
     {
         // A part has whole pieces: numbers for the head, strings for the matrix, and for an element three strings followed by numbers.
-        Span<byte> bytes = stackalloc byte[Sha1.Length];
+        Span<byte> bytes = stackalloc byte[SHA1.HashSizeInBytes];
         ReadOnlySpan<byte> name = default, attributes = default, vector = default;
         bool followsString = false;
         for (var items = new ModuleReader(part); !items.IsAtEnd;)

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Security.Cryptography;
 
 using Hexad.Core;
 using Hexad.Host.Files;
@@ -131,11 +132,11 @@ internal sealed class TlsContexts(TlsContext server, TlsContext client, PeerChec
         all.Append(LosslessUtf8.GetBytes(settings.ToString()));
         foreach (string? file in (string?[])[settings.CertificateFile, settings.KeyFile, settings.ClientCertificateFile,
             settings.ClientKeyFile, settings.SniCertificateFile, settings.SniKeyFile, settings.DhParametersFile, settings.AuthorityFile])
-            if (at(file) is { } path && Files.Read(path, out byte[] bytes) == SystemError.None) all.Append(Sha256.Of(bytes));
+            if (at(file) is { } path && Files.Read(path, out byte[] bytes) == SystemError.None) all.Append(SHA256.HashData(bytes));
         if (at(settings.AuthorityFolder) is { } folder)
             foreach (string found in FilesIn(folder))
-                if (Files.Read(found, out byte[] bytes) == SystemError.None) all.Append(Sha256.Of(bytes));
-        return Sha256.Of(all.Written);
+                if (Files.Read(found, out byte[] bytes) == SystemError.None) all.Append(SHA256.HashData(bytes));
+        return SHA256.HashData(all.Written);
     }
 
     private static string[] FilesIn(string folder)

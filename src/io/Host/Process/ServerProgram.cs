@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Threading;
 
 using Hexad.Core;
@@ -54,6 +55,8 @@ public static class ServerProgram
         }
 
         if (ThreadChoice.Fault is { } fault) return Refuse(fault + "\n");
+        // The first hash loads OpenSSL, and ends the process if that fails. It must not be a client's, when no descriptor may be left.
+        SHA256.HashData(""u8);
         if (onlyChecks) return Approve(loaded);
 
         // As Redis: a supervisor wants the process that it has started, so daemonize does not count.

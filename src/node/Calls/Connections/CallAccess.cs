@@ -79,7 +79,8 @@ public sealed class CallAccess(NodeState node, UserTable users)
     /// <summary>The bus may be signed and not encrypted. Reading a token there is then of no use without the secret.</summary>
     internal static string ProofOf(ClusterNode caller, ClusterNode target, string? secret) =>
         secret is null or "" or BusGreeting.NoSecret ? caller.CallToken!
-        : Convert.ToHexStringLower(Hmac.Of(LosslessUtf8.GetBytes(secret), Encoding.Latin1.GetBytes($"calls{target.Id}{caller.CallToken}")));
+        : Convert.ToHexStringLower(
+            HMACSHA256.HashData(LosslessUtf8.GetBytes(secret), Encoding.Latin1.GetBytes($"calls{target.Id}{caller.CallToken}")));
 
     /// <summary>The secret with which a caller has signed its token: empty if it needs none, null if the proof is wrong.</summary>
     internal string? SecretOf(ReadOnlySpan<byte> proof, ClusterNode caller, ClusterNode myself)
@@ -97,7 +98,7 @@ public sealed class CallAccess(NodeState node, UserTable users)
     }
 
     internal Credentials WithLogin(Credentials shown, ReadOnlySpan<byte> name, ReadOnlySpan<byte> password) =>
-        shown with { User = users.Authenticate(name, password), Digest = Sha256.Of(password) };
+        shown with { User = users.Authenticate(name, password), Digest = SHA256.HashData(password) };
 
     internal bool Admits(Credentials shown)
     {
@@ -133,7 +134,7 @@ public sealed class CallAccess(NodeState node, UserTable users)
         if (IsOpen(rightsOf(UserTable.DefaultName)!)) return true;
         string name = Encoding.Latin1.GetString(LosslessUtf8.GetBytes(NameOr(Value(OptionId.MasterUser, options.MasterUser))));
         return Value(OptionId.MasterAuth, options.MasterAuth) is { Length: > 0 } password && rightsOf(name) is { } rights
-            && MayCall(rights) && rights.HasPassword(Sha256.Of(LosslessUtf8.GetBytes(password)));
+            && MayCall(rights) && rights.HasPassword(SHA256.HashData(LosslessUtf8.GetBytes(password)));
 
         string? Value(OptionId id, string? present) => values.TryGetValue(id, out string? value) ? value : present;
     }

@@ -3,6 +3,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
@@ -139,14 +140,14 @@ internal static class DebugCommands
 
     private static void Digest(ref CommandContext call)
     {
-        Span<byte> digest = stackalloc byte[Sha1.Length];
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
         DatasetDigest.OfAll(call.Services.Databases, digest);
         call.Reply.Simple(Encoding.ASCII.GetBytes(Convert.ToHexStringLower(digest)));
     }
 
     private static void DigestValues(ref CommandContext call)
     {
-        Span<byte> digest = stackalloc byte[Sha1.Length];
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
         call.Reply.Array(call.Count - 2);
         for (int i = 2; i < call.Count; i++)
         {

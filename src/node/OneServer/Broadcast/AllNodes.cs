@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Calls;
 using Hexad.Core;
@@ -108,7 +109,7 @@ internal sealed class AllNodes(BroadcastRunner runner)
         Calls.RequestFromAllSlots(broadcast.For(BroadcastRunner.OnData, isRepeatable: true), responses =>
         {
             if (broadcast.FailsWith(responses)) return;
-            byte[] sum = new byte[Sha1.Length], own = new byte[Sha1.Length];
+            byte[] sum = new byte[SHA1.HashSizeInBytes], own = new byte[SHA1.HashSizeInBytes];
             foreach (RpcResponse part in responses.Parts.DistinctBy(static part => part.Node))
             {
                 _ = Convert.FromHexString(new RespReader(part.Body).Text(), own, out _, out int length);

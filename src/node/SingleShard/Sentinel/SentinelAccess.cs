@@ -43,10 +43,10 @@ internal sealed class SentinelAccess(NodeState node, UserTable users, Permission
         // A user without a password would make that of the port useless.
         if (HasPassword && user is { Rights.HasNoPassword: true }) user = null;
         bool isOfPort = HasPassword && name.SequenceEqual("default"u8) && CryptographicOperations.FixedTimeEquals(
-            Sha256.Of(password), Sha256.Of(LosslessUtf8.GetBytes(node.Options.SentinelPassword!)));
+            SHA256.HashData(password), SHA256.HashData(LosslessUtf8.GetBytes(node.Options.SentinelPassword!)));
         if (user is not null || isOfPort)
         {
-            link.Login = user is null ? null : new PasswordLogin(user.Name, Sha256.Of(password));
+            link.Login = user is null ? null : new PasswordLogin(user.Name, SHA256.HashData(password));
             return true;
         }
 

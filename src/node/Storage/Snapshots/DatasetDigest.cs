@@ -9,8 +9,8 @@
 // The operations mix and xor are those of ValueDigest. Each data type computes the part of its values: see DataType.
 using System;
 using System.Buffers.Binary;
+using System.Security.Cryptography;
 using Hexad.Commands;
-using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
 
@@ -28,9 +28,9 @@ public static class DatasetDigest
             if (database.KeyCount == 0) continue;
             BinaryPrimitives.WriteInt32BigEndian(number, database.Index);
             new ValueDigest(digest).Mix(number);
-            var sum = new Sum(databases.Collections, new byte[Sha1.Length]);
+            var sum = new Sum(databases.Collections, new byte[SHA1.HashSizeInBytes]);
             database.Visit(ref sum);
-            for (int j = 0; j < Sha1.Length; j++) digest[j] ^= sum.Joined[j];
+            for (int j = 0; j < SHA1.HashSizeInBytes; j++) digest[j] ^= sum.Joined[j];
         }
     }
 
@@ -52,7 +52,7 @@ public static class DatasetDigest
 
         public bool Visit(EntryRef entry)
         {
-            Span<byte> own = stackalloc byte[Sha1.Length];
+            Span<byte> own = stackalloc byte[SHA1.HashSizeInBytes];
             own.Clear();
             new ValueDigest(own).Mix(entry.Key);
             AddValue(collections, entry, own);

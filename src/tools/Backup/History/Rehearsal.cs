@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -32,8 +33,8 @@ internal sealed class Rehearsal(HistoryFolder history, ClusterLog log)
 
     private static byte[] Sha1Of(byte[] bytes)
     {
-        byte[] digest = new byte[Sha1.Length];
-        Sha1.Of(bytes, digest);
+        byte[] digest = new byte[SHA1.HashSizeInBytes];
+        SHA1.HashData(bytes, digest);
         return digest;
     }
 

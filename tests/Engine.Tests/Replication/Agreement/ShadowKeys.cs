@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -37,7 +38,7 @@ internal sealed class ShadowKeys(Collections collections) : KeyObserver(ObjectTy
 
     protected override void Changed(EntryRef entry)
     {
-        byte[] digest = new byte[Sha1.Length];
+        byte[] digest = new byte[SHA1.HashSizeInBytes];
         DatasetDigest.AddValue(collections, entry, digest);
         entry.TryGetExpiry(out UnixMs expiry);
         _values[Encoding.Latin1.GetString(entry.Key)] = $"{Convert.ToHexString(digest)} {expiry.Value}";

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Cluster;
 using Hexad.Commands.Tests;
@@ -173,7 +174,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override string Digest()
     {
-        Span<byte> digest = stackalloc byte[Sha1.Length];
+        Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
         DatasetDigest.OfAll(_node.State.Databases, digest);
         return Convert.ToHexString(digest);
     }
@@ -228,7 +229,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     {
         public bool Visit(EntryRef entry)
         {
-            byte[] digest = new byte[Sha1.Length];
+            byte[] digest = new byte[SHA1.HashSizeInBytes];
             DatasetDigest.AddValue(Collections, entry, digest);
             string expiry = entry.TryGetExpiry(out UnixMs at) ? $" until {at}" : "";
             Lines.Add($"{Encoding.Latin1.GetString(entry.Key)} ({entry.Type} {Convert.ToHexString(digest, 0, 4)}{expiry})");
