@@ -1,3 +1,5 @@
+using System.IO;
+using System.Linq;
 using System.Text;
 using Xunit;
 
@@ -23,26 +25,41 @@ public sealed class TextFileTests
     }
 
     [Theory]
-    [InlineData("utf-8", true)]
-    [InlineData("utf-16", true)]
-    [InlineData("utf-16", false)]
-    [InlineData("utf-16BE", true)]
-    [InlineData("utf-16BE", false)]
-    [InlineData("utf-32", true)]
-    [InlineData("utf-32BE", true)]
-    public void Every_encoding_of_Unicode_and_every_line_end_gives_the_same_text(string name, bool hasMark)
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    [InlineData("utf-32")]
+    [InlineData("utf-32BE")]
+    public void Every_encoding_of_Unicode_with_its_mark_and_every_line_end_gives_the_same_text(string name)
     {
-        foreach (string end in (string[])["\n", "\r\n", "\r"])
+        foreach (string text in (string[])["", "a", Clean, string.Concat(Enumerable.Repeat("é💀\u2028\f\n", 5000))])
         {
-            string text = (hasMark ? "\uFEFF" : "") + Clean.ReplaceLineEndings(end);
-            Assert.Equal(Clean, TextFile.Read(Encoding.GetEncoding(name).GetBytes(text)));
+            foreach (string end in (string[])["\n", "\r\n", "\r"])
+                Assert.Equal(text, TextFile.Read(Encoding.GetEncoding(name).GetBytes("\uFEFF" + text.Replace("\n", end)), "file"));
         }
     }
 
     [Fact]
-    public void Joined_files_lose_their_marks_and_other_bytes_stay()
+    public void Bytes_that_are_not_UTF_8_stay_with_and_without_a_mark()
     {
-        Assert.Equal("a\nb\n", TextFile.Read("\uFEFFa\r\n\uFEFFb\r\n\u001a"u8));
+        byte[][] files = [[0xEF], [0xEF, 0xBB], [0xFF], [0xEF, 0xBB, 0x41], [.. "grüße"u8, 0xFC, 0xDF, 0x85, 0, 0x1A, 0xE2, 0x82]];
+        foreach (byte[] file in files)
+        {
+            Assert.Equal(file, LosslessUtf8.GetBytes(TextFile.Read(file)));
+            Assert.Equal(file, LosslessUtf8.GetBytes(TextFile.Read([.. TextFile.ByteOrderMark, .. file])));
+        }
+
         Assert.Equal("grüße\n", TextFile.ReadAsLatin1(Encoding.Latin1.GetBytes("grüße\r")));
     }
+
+    [Theory]
+    [InlineData("utf-16", Clean, "file has zero bytes")]
+    [InlineData("utf-16BE", Clean, "file has zero bytes")]
+    [InlineData("utf-32BE", Clean, "file has zero bytes")]
+    [InlineData("utf-8", "\uFEFFa\r\n\uFEFFb\r\n", "file has a byte order mark")]
+    [InlineData("utf-16", "\uFEFF\uFEFFa", "file has a byte order mark")]
+    [InlineData("utf-8", "requirepass a\u001a", "file ends with Ctrl-Z")]
+    public void A_file_that_would_be_misread_is_refused_with_the_cause(string name, string text, string cause) =>
+        Assert.StartsWith(
+            cause, Assert.Throws<IOException>(() => TextFile.Read(Encoding.GetEncoding(name).GetBytes(text), "file")).Message);
 }

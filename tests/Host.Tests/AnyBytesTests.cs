@@ -77,8 +77,8 @@ public sealed class AnyBytesTests : IDisposable
         3
         4
         5
-        The input is UTF-16
-        The input is UTF-16
+        The input has zero bytes, as UTF-16 has
+        The input has zero bytes, as UTF-16 has
         The lines of the input end with CR only
         it is not UTF-8
 

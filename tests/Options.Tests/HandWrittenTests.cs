@@ -48,6 +48,18 @@ public sealed class HandWrittenTests
     [InlineData("cluster-announce-ip \"10.0.0.1 \"", "must be an IP address or a hostname")]
     public void An_error_names_its_cause(string line, string cause) => Assert.Contains(cause, Load(line).Error, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("\0r\0e\0q", "has zero bytes")]
+    [InlineData("port 1\n\uFEFFrequirepass secret", "has a byte order mark")]
+    [InlineData("requirepass secret\u001a", "ends with Ctrl-Z")]
+    public void Text_that_would_be_misread_is_refused_from_every_source(string text, string cause)
+    {
+        _files["a.conf"] = text;
+        Assert.Contains($"'main.conf' {cause}", Load(text).Error, StringComparison.Ordinal);
+        Assert.Contains($"'a.conf' {cause}", Load("include a.conf").Error, StringComparison.Ordinal);
+        Assert.Contains($"'-' {cause}", Load("", text).Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_pattern_without_a_match_causes_a_warning() =>
         Assert.Equal("No configuration file matches the pattern 'none/*'.", Assert.Single(Load("include none/*").Warnings));

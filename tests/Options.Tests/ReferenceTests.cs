@@ -41,7 +41,7 @@ public sealed class ReferenceTests
             | In a configuration file | Rule |
             |---|---|
             | comments | `#` starts a comment only at the beginning of a line |
-            | encoding | Values are bytes, and need not be UTF-8. A byte order mark, UTF-16, and CR LF or CR as line ends are accepted |
+            | encoding | Values are bytes, and need not be UTF-8. A file may have a byte order mark, which UTF-16 needs, and CR LF or CR |
             | memory sizes | `"75% of 2gb"` is a share of a size, such as the memory limit of a container. `CONFIG SET` takes it, too |
             | `include` | It takes the patterns of glob(3), such as `conf.d/[0-9]*.conf`. A pattern without a match causes a warning |
             | relative `include` | After a line with `dir`, it is looked for in that directory first, then in the working directory |

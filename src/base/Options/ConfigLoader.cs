@@ -113,7 +113,12 @@ public sealed class ConfigLoader
 
         if (sources.DefaultProtectedMode == "no") loader.Options.ProtectedMode = false;
         if (sources.Path is not null && !loader.TryReadMain(sources.Path, ref text, out path)) return loader;
-        if (sources.StandardInput is not null) text = Joined(text, sources.StandardInput);
+        if (sources.StandardInput is { } input)
+        {
+            if (!loader.IsReadable(new ConfigFileText("-", input, null))) return loader;
+            text = Joined(text, input);
+        }
+
         loader._isRewritten = text.Contains(ConfigRewriter.Marker, StringComparison.Ordinal);
         loader._fileLines = text.Split('\n').Length;
         if (sources.CommandLine is not null) text += "\n" + sources.CommandLine;
@@ -129,15 +134,14 @@ public sealed class ConfigLoader
         path = null;
         foreach (ConfigFileText file in _sources.Read(name))
         {
-            if (file.Text is null)
+            if (!IsReadable(file))
             {
-                CannotOpen(file);
                 // "server -p 7000" reads as two file names, but the user means an option.
                 if (name.StartsWith('-')) Error += "Options begin with two dashes, for example: --port 6380\n";
                 return false;
             }
 
-            text = Joined(text, file.Text);
+            text = Joined(text, file.Text!);
             path = file.Path;
         }
 
@@ -147,9 +151,11 @@ public sealed class ConfigLoader
 
     private void WarnOfNoMatch(string pattern) => Warn(pattern, "No configuration file matches the pattern '" + pattern + "'.");
 
-    private bool CannotOpen(ConfigFileText file)
+    private bool IsReadable(ConfigFileText file)
     {
-        Fault = "can't open config file '" + file.Path + "': " + file.Error;
+        if (file.Text is null) Fault = "can't open config file '" + file.Path + "': " + file.Error;
+        else if (TextFile.FaultOf(file.Text) is { } fault) Fault = "config file '" + file.Path + "' " + fault;
+        else return true;
         Error = "Fatal error, " + Fault + "\n";
         return false;
     }
@@ -243,7 +249,7 @@ public sealed class ConfigLoader
         if (files.Count == 0) WarnOfNoMatch(name);
         foreach (ConfigFileText file in files)
         {
-            if (file.Text is null ? !CannotOpen(file) : !Lines(file.Text, file.Path, depth + 1)) return null;
+            if (!IsReadable(file) || !Lines(file.Text!, file.Path, depth + 1)) return null;
         }
 
         return null;

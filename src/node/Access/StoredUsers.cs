@@ -136,6 +136,12 @@ public sealed class StoredUsers(NodeState node, UserTable users)
                 return;
             }
 
+            if (TextFile.FaultOf(TextFile.Read(done.Result)) is { } fault)
+            {
+                then(null, $"Error loading ACLs: the file '{Path}' {fault}");
+                return;
+            }
+
             string text = TextFile.ReadAsLatin1(done.Result);
             then(UserFile.Read(text, node.Options.AclFile, node.Commands, users.AllChannelsByDefault, Warn, out string errors), errors);
         },

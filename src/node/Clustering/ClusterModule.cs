@@ -443,7 +443,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
                 ConfigFault.NoMyself => "exactly one line must have the flag \"myself\"",
                 _ => $"\"{badLine}\"",
             };
-            RefuseConfig(what);
+            RefuseConfig(TextFile.FaultOf(TextFile.Read(work.Result)) is { } cause ? $"{what}. It {cause}" : what);
             return;
         }
 

@@ -202,7 +202,8 @@ public static class CliProgram
         byte[] script;
         try
         {
-            script = TextFile.ToUtf8(File.ReadAllBytes(options.ScriptFile!)).ToArray();
+            string text = TextFile.Decode(File.ReadAllBytes(options.ScriptFile!));
+            script = TextFile.FaultOfStart(text) is { } fault ? throw new IOException($"it {fault}") : LosslessUtf8.GetBytes(text);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

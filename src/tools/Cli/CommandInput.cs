@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Text;
 using Hexad.Client;
 using Hexad.Core;
 
@@ -10,22 +9,20 @@ namespace Hexad.Cli;
 internal sealed class CommandInput(ToolConsole console)
 {
     private readonly Queue<string> _lines = new();
-    private bool _hasBegun;
 
     /// <summary>Why the input cannot be read; null if it can.</summary>
     public string? Fault { get; private set; }
 
-    /// <summary>Why input that begins with these bytes cannot be read as commands, or null.</summary>
-    public static string? FaultOfStart(ReadOnlySpan<byte> start) => TextFile.WideEncodingOf(start) is Encoding wide
-        ? $"The input is {wide.WebName.ToUpperInvariant()}. Save it as UTF-8, or convert it: iconv -f {wide.WebName} -t utf-8" : null;
+    /// <summary>Why input that begins with this text cannot be read as commands, or null.</summary>
+    public static string? FaultOfStart(string start) =>
+        TextFile.FaultOfStart(start) is { } fault ? $"The input {fault}, or convert it: iconv -f utf-16 -t utf-8" : null;
 
     /// <summary>Reads the next line; null at the end of the input, or after a <see cref="Fault"/>.</summary>
     public string? ReadLine()
     {
         if (_lines.TryDequeue(out string? waiting)) return waiting;
         if (console.ReadLine() is not { } line) return null;
-        if (!_hasBegun) Fault = FaultOfStart(LosslessUtf8.GetBytes(line));
-        _hasBegun = true;
+        Fault = FaultOfStart(line);
         if (Fault is not null) return null;
         line = line.TrimStart('\uFEFF');
         string[] parts = line.TrimEnd('\r').Split('\r');

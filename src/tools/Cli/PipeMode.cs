@@ -1,6 +1,7 @@
 using System;
 using System.Diagnostics;
 using System.Security.Cryptography;
+using System.Text;
 using Hexad.Client;
 using Hexad.Core;
 
@@ -67,7 +68,7 @@ public sealed class PipeMode(Connection connection, CliOptions options, ToolCons
         ReadOnlySpan<byte> start = _buffer.AsSpan(0, _end);
         if (start.StartsWith(TextFile.ByteOrderMark)) _start = TextFile.ByteOrderMark.Length;
         bool hasOnlyCr = !start.Contains((byte)'\n') && start.TrimEnd((byte)'\r').Contains((byte)'\r');
-        return CommandInput.FaultOfStart(start)
+        return CommandInput.FaultOfStart(Encoding.Latin1.GetString(start))
             ?? (hasOnlyCr ? "The lines of the input end with CR only. Convert it: tr '\\r' '\\n'" : null);
     }
 

@@ -122,7 +122,7 @@ public sealed class MachineDirectory(string path)
 
     /// <summary>The settings that the file has now.</summary>
     public MachineSettings ReadSettings() =>
-        MachineSettings.Parse(TextFile.Read(Files.ReadAllBytes(SettingsFile)), SettingsFile, AcceptedSettings);
+        MachineSettings.Parse(TextFile.Read(Files.ReadAllBytes(SettingsFile), SettingsFile), SettingsFile, AcceptedSettings);
 
     /// <summary>Decides how the node of a single shard starts next.</summary>
     public void StoreShape(bool isSharded)

@@ -27,6 +27,16 @@ public sealed class UserFileTests
         Assert.Equal("+OK\r\n", node.Connect().Run("AUTH a pw"));
     }
 
+    [Theory]
+    [InlineData("utf-16BE", "user a on >pw\n", "has zero bytes")]
+    [InlineData("utf-8", "user a on >pw\u001a", "ends with Ctrl-Z")]
+    public void A_file_that_would_be_misread_is_refused_with_the_cause(string encoding, string text, string cause)
+    {
+        NetHost node = WithFile(Encoding.GetEncoding(encoding).GetBytes(text));
+        Assert.Equal(1, node.ExitCode);
+        Assert.Contains(node.Lines, line => line.Contains(cause, StringComparison.Ordinal));
+    }
+
     [Fact]
     public void An_empty_file_causes_a_warning() =>
         Assert.Contains(WithFile([]).Lines, line => line.Contains("defines no users", StringComparison.Ordinal));

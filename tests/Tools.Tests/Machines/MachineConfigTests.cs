@@ -141,6 +141,25 @@ public sealed class MachineConfigTests
     });
 
     [Theory]
+    [InlineData(Common)]
+    [InlineData(Node)]
+    [InlineData(Settings)]
+    public void The_check_before_a_restart_names_a_file_that_would_be_misread(string name) => Play(() =>
+    {
+        Start();
+        string file = Machine.PathOf(name), text = Files.ReadAllText(file);
+        foreach ((byte[] saved, string cause) in ((byte[], string)[])
+        [
+            (Encoding.BigEndianUnicode.GetBytes(text), "has zero bytes"), (Encoding.UTF8.GetBytes(text + "\u001a"), "ends with Ctrl-Z"),
+            (Encoding.UTF8.GetBytes(text + "\uFEFF# more\n"), "has a byte order mark"),
+        ])
+        {
+            Files.WriteAllBytes(file, saved);
+            Assert.Contains($"{file} {cause}", Assert.Single(new ConfigCheck(Machine).Faults));
+        }
+    });
+
+    [Theory]
     [InlineData(Common, "io-thread 2", "io-threads")]
     [InlineData(Common, "io-threads 2 # more", "line of their own")]
     [InlineData(Common, "include /nowhere.conf", "can't open")]

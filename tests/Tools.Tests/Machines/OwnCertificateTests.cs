@@ -181,7 +181,7 @@ public sealed class OwnCertificateTests
         On(machines, number, () =>
         {
             Files.WriteAllText("/ca", authority.Root.Pem.ReplaceLineEndings("\r"));
-            Files.WriteAllBytes("/crt", Encoding.Unicode.GetBytes(issued.Certificate));
+            Files.WriteAllBytes("/crt", Encoding.Unicode.GetBytes("\uFEFF" + issued.Certificate));
             Files.WriteAllText("/key", issued.Key.ReplaceLineEndings("\r\n"));
         });
 

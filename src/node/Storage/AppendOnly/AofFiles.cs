@@ -381,6 +381,7 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         {
             node.Host.Log(LogLevel.Warning, "*** FATAL AOF MANIFEST FILE ERROR ***");
             node.Host.Log(LogLevel.Warning, $"Reading the manifest file, at line {line.Number}: '{line.Text}'");
+            if (TextFile.FaultOf(TextFile.Read(text)) is { } cause) node.Host.Log(LogLevel.Warning, $"The manifest file {cause}.");
             RebuildOrRefuse(fault, names, then);
             return;
         }

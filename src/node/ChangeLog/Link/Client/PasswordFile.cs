@@ -1,5 +1,5 @@
 using System;
-using System.Text;
+using Hexad.Core;
 
 namespace Hexad.ChangeLog;
 
@@ -13,17 +13,10 @@ internal static class PasswordFile
     {
         fault = $"it is longer than {MaxBytes} bytes";
         if (bytes.Length > MaxBytes) return null;
-        bytes = bytes switch
-        {
-            [0xEF, 0xBB, 0xBF, .. var rest] => rest,
-            [0xFF, 0xFE, .. var rest] => Encoding.UTF8.GetBytes(Encoding.Unicode.GetString(rest)),
-            [0xFE, 0xFF, .. var rest] => Encoding.UTF8.GetBytes(Encoding.BigEndianUnicode.GetString(rest)),
-            _ => bytes,
-        };
-        bytes = bytes.Trim(" \t\r\n"u8);
+        bytes = LosslessUtf8.GetBytes(TextFile.Read(bytes).Trim(' ', '\t', '\n'));
         fault = bytes.IsEmpty ? "it is empty"
             : bytes.Contains((byte)0) ? "it has zero bytes; save it as UTF-8"
-            : bytes.ContainsAny("\r\n"u8) ? "it has more than one line" : "";
+            : bytes.Contains((byte)'\n') ? "it has more than one line" : "";
         return fault.Length == 0 ? bytes.ToArray() : null;
     }
 }

@@ -43,7 +43,7 @@ internal sealed class ConfigLayout
         _machine = machine;
         Dictionary<int, string?> nodes = ReadNodeFiles(onlyNode is { } only ? [only] : Enumerable.Range(0, machine.Settings.NodeCount));
         ReadableNodes = [.. nodes.Keys];
-        string common = ConfigText.Read(machine.CommonConfigFile) ?? CommonHead;
+        string common = ConfigText.ReadEdited(machine.CommonConfigFile) ?? CommonHead;
         bool isMigrated = Files.Exists(ReleaseFile) || common.Contains(CommonTitle, StringComparison.Ordinal)
             || nodes.Values.Any(IncludesRelease);
         _formerRoot = nodes.Select(node => RootIn(node.Value, node.Key))
@@ -90,7 +90,7 @@ internal sealed class ConfigLayout
         {
             try
             {
-                texts[index] = ConfigText.Read(NodeFile(index));
+                texts[index] = ConfigText.ReadEdited(NodeFile(index));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {

@@ -16,6 +16,9 @@ internal static class ConfigText
     /// <summary>Null if there is no such file.</summary>
     public static string? Read(string file) => Files.Exists(file) ? TextFile.Read(Files.ReadAllBytes(file)) : null;
 
+    /// <summary>The same for a file of the operator. Throws <see cref="IOException"/> if the server would refuse its encoding.</summary>
+    public static string? ReadEdited(string file) => Files.Exists(file) ? TextFile.Read(Files.ReadAllBytes(file), file) : null;
+
     public static string[] Lines(string text) => text.Length == 0 ? [] : text.TrimEnd('\n').Split('\n');
 
     public static string Join(IEnumerable<string> lines) => string.Concat(lines.Select(static line => line + "\n"));

@@ -49,7 +49,8 @@ internal sealed class MountedSecrets(string folder)
         using Stream file = Files.OpenRead(PathOf(name));
         byte[] bytes = new byte[MaxLength + 1];
         int length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-        string text = TextFile.Read(bytes.AsSpan(0, length)).TrimEnd('\r', '\n');
+        string text = TextFile.Read(bytes.AsSpan(0, length)).TrimEnd('\n');
+        if (TextFile.FaultOf(text) is { } fault) throw new MachineException($"{PathOf(name)} {fault}.");
         bool isOneLine = name == BackupKeyFile || !text.Any(char.IsControl);
         return text.Trim().Length > 0 && length <= MaxLength && isOneLine && LosslessUtf8.IsValid(text) ? text
             : throw new MachineException($"{PathOf(name)} needs one line of text, of up to {MaxLength} bytes.");

@@ -20,7 +20,7 @@ internal static class PeerList
     {
         if (IsFile(source) && (!Files.Exists(source) || Files.LengthOf(source) > MaxFileBytes))
             throw new MachineException($"{source} is no file with a list of peers.");
-        string text = IsFile(source) ? TextFile.Read(Files.ReadAllBytes(source)) : source;
+        string text = IsFile(source) ? TextFile.Read(Files.ReadAllBytes(source), source) : source;
         string place = IsFile(source) ? source : "The list of peers";
         string[] names =
         [

@@ -12,7 +12,7 @@ internal static class PasswordOption
     public static string? Read(CommandLine line, string flag = "--password-file")
     {
         if (line.Value(flag) is not { } file) return null;
-        string password = TextFile.Read(Files.ReadAllBytes(file)).Trim(' ', '\t', '\n');
+        string password = TextFile.Read(Files.ReadAllBytes(file), file).Trim(' ', '\t', '\n');
         return password.Length > 0 && !password.Contains('\n', StringComparison.Ordinal) ? password
             : throw new MachineException($"{file} must have one line, with only the password.");
     }
