@@ -74,6 +74,20 @@ public sealed class TlsChoiceTests : TlsScene
     }
 
     [Theory]
+    [InlineData("\n", "", "utf-16", "has zero bytes")]
+    [InlineData("\n\u00A0", "\n", "utf-8", "no-break space")]
+    [InlineData("\n", "", "utf-8", "no line break between two blocks")]
+    public void A_file_that_only_looks_right_is_refused_with_the_cause(string lineEnd, string between, string encoding, string cause)
+    {
+        using ScriptedNode node = Start("portable");
+        TlsSettings settings = Work(TlsClientAuth.No).Settings;
+        string block = File.ReadAllText(settings.CertificateFile!).Trim().ReplaceLineEndings(lineEnd);
+        File.WriteAllBytes(settings.CertificateFile!, Encoding.GetEncoding(encoding).GetBytes(block + between + block));
+        Assert.Contains(cause, Submit(node, settings).Error);
+        Assert.Contains("CN=server", SubjectFor(null));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_key_that_does_not_match_leaves_the_old_certificate_in_use(bool hasOtherAlgorithm)

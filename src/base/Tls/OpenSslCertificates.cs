@@ -7,11 +7,11 @@ namespace Hexad.Tls;
 /// <summary>Reads certificates with OpenSSL.</summary>
 internal static unsafe class OpenSslCertificates
 {
-    /// <summary>The certificates in a PEM file.</summary>
+    /// <summary>The certificates in a PEM file; none if it cannot be read, as OpenSSL treats the files of a directory.</summary>
     internal static List<CertificateInfo> Read(string file)
     {
         List<CertificateInfo> found = [];
-        return OpenSslFiles.TryLoad(file, path => (found = ReadStrictly(path)).Count > 0) ? found : [];
+        return OpenSslFiles.WhyNotLoaded(file, path => (found = ReadStrictly(path)).Count > 0) is null ? found : [];
     }
 
     private static List<CertificateInfo> ReadStrictly(string file)

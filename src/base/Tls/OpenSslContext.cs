@@ -61,8 +61,9 @@ internal sealed unsafe class OpenSslContext : TlsContext
         if (options.AuthorityFile is not null || options.AuthorityFolder is not null)
         {
             bool Trust(string? path) => OpenSsl.TrustFiles(Handle, path, options.AuthorityFolder) == 1;
-            if (!(options.AuthorityFile is { } file ? OpenSslFiles.TryLoad(file, Trust) : Trust(null)))
-                throw OpenSslErrors.Of("Failed to configure CA certificate(s) file/directory");
+            const string Failed = "Failed to configure CA certificate(s) file/directory";
+            if (options.AuthorityFile is { } file) OpenSslFiles.Load(file, Failed, Trust);
+            else if (!Trust(null)) throw OpenSslErrors.Of(Failed);
         }
 
         if (options.TrustsSystem && OpenSsl.TrustSystem(Handle) != 1)
@@ -86,15 +87,9 @@ internal sealed unsafe class OpenSslContext : TlsContext
         {
             OpenSsl.SetPassword(Handle, text);
             OpenSsl.SetPasswordCallback(Handle, &CopyPassword);
-            if (!OpenSslFiles.TryLoad(certificate, path => OpenSsl.UseCertificates(Handle, path) == 1))
-                throw OpenSslErrors.Of("Failed to load certificate: " + certificate);
-            if (OpenSsl.UseKey(Handle, key, OpenSsl.FileIsPem) == 1) return;
-            // OpenSSL may drop the certificate when it refuses a key, and would then accept any.
-            TlsException failure = OpenSslErrors.Of("Failed to load private key: " + key);
-            bool isLoaded = OpenSsl.OwnCertificate(Handle) != 0
-                && OpenSslFiles.TryLoad(key, path => OpenSsl.UseKey(Handle, path, OpenSsl.FileIsPem) == 1);
-            OpenSsl.ClearErrors();
-            if (!isLoaded) throw failure;
+            OpenSslFiles.Load(certificate, "Failed to load certificate: " + certificate,
+                path => OpenSsl.UseCertificates(Handle, path) == 1);
+            OpenSslFiles.Load(key, "Failed to load private key: " + key, path => OpenSsl.UseKey(Handle, path, OpenSsl.FileIsPem) == 1);
         }
         finally
         {

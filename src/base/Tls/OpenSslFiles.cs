@@ -1,47 +1,60 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
-using System.Text;
+
+using Hexad.Core;
 
 using Microsoft.Win32.SafeHandles;
 
 namespace Hexad.Tls;
 
-#pragma warning disable RS0030 // Only the host and the tools call this, and the library reads these files, too.
-
-/// <summary>OpenSSL opens its files itself. If it refuses one, it gets the <see cref="PemText"/> of that as a file in memory.</summary>
-internal static partial class OpenSslFiles
+/// <summary>OpenSSL loads certificates and keys from a path, so it gets the text of a <see cref="PemFile"/> as a file in memory.</summary>
+internal static unsafe partial class OpenSslFiles
 {
     private const uint CloseOnExec = 1;
+    private const int ChunkBytes = 4096, MaxFileBytes = 64 << 20;
 
-    /// <summary>Whether <paramref name="load"/> has succeeded. If not, OpenSSL has the error.</summary>
-    internal static bool TryLoad(string file, Func<string, bool> load)
+    /// <summary>Calls <paramref name="load"/> with the path of the text.</summary>
+    /// <exception cref="TlsException">That has failed. The message begins with <paramref name="what"/>.</exception>
+    internal static void Load(string file, string what, Func<string, bool> load)
     {
-        if (load(file)) return true;
-        if (StrictTextOf(file) is not [_, ..] text) return false;
-        int descriptor = CreateInMemory("pem", CloseOnExec);
-        if (descriptor < 0) return false;
-        using var copy = new SafeFileHandle(descriptor, ownsHandle: true);
-        RandomAccess.Write(copy, Encoding.UTF8.GetBytes(text), fileOffset: 0);
-        OpenSsl.ClearErrors();
-        return load($"/proc/self/fd/{descriptor}");
+        if (WhyNotLoaded(file, load) is { } reason) throw new TlsException($"{what}: {reason}");
     }
 
-    private static string? StrictTextOf(string file)
+    /// <summary>The same, which returns the reason of a failure, or null.</summary>
+    internal static string? WhyNotLoaded(string file, Func<string, bool> load)
     {
         try
         {
-            // A pipe has no length, and cannot be read again.
-            FileSystemInfo target = File.ResolveLinkTarget(Path.GetFullPath(file), returnFinalTarget: true) ?? new FileInfo(file);
-            return target is FileInfo { Length: > 0 } ? PemText.Read(File.ReadAllBytes(file)) : null;
+            string text = PemFile.Read(BytesOf(file));
+            int descriptor = CreateInMemory("pem", CloseOnExec);
+            if (descriptor < 0) return Marshal.GetLastPInvokeErrorMessage();
+            using var copy = new SafeFileHandle(descriptor, ownsHandle: true);
+            RandomAccess.Write(copy, LosslessUtf8.GetBytes(text), fileOffset: 0);
+            if (load($"/proc/self/fd/{descriptor}")) return null;
+            string reason = OpenSslErrors.TakeReason();
+            return PemFile.FaultOf(text) is { } fault ? $"the file {fault}" : reason;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (IOException e)
         {
-            // OpenSSL has met the same error, and its text is reported.
-            return null;
+            return e.Message;
         }
     }
 
-    [LibraryImport("libc", EntryPoint = "memfd_create", StringMarshalling = StringMarshalling.Utf8)]
+    // Unlike .NET, OpenSSL opens names that are not UTF-8.
+    private static byte[] BytesOf(string file)
+    {
+        nint source = OpenSsl.OpenFile(file, "r");
+        if (source == 0) throw new IOException(OpenSslErrors.TakeReason());
+        using var bytes = new MemoryStream();
+        byte* chunk = stackalloc byte[ChunkBytes];
+        int count;
+        while ((count = OpenSsl.Take(source, chunk, ChunkBytes)) > 0 && bytes.Length < MaxFileBytes) bytes.Write(new(chunk, count));
+        OpenSsl.FreeBuffer(source);
+        return count == 0 ? bytes.ToArray()
+            : throw new IOException(count < 0 ? OpenSslErrors.TakeReason() : $"the file has more than {MaxFileBytes >> 20} MB");
+    }
+
+    [LibraryImport("libc", EntryPoint = "memfd_create", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int CreateInMemory(string name, uint flags);
 }

@@ -35,7 +35,11 @@ internal static class PortableCertificates
     }
 
 #pragma warning disable RS0030 // Only the host and the tools call this.
-    internal static string TextOf(string file) => PemText.Read(File.ReadAllBytes(file));
+    internal static string TextOf(string file)
+    {
+        string text = PemFile.Read(File.ReadAllBytes(file));
+        return PemFile.FaultOf(text) is { } fault ? throw new IOException($"the file {fault}") : text;
+    }
 #pragma warning restore RS0030
 
     internal static List<CertificateInfo> Read(string file) => [.. Load(file, "Failed to load " + file).Select(InfoOf)];

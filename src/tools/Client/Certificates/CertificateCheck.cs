@@ -38,9 +38,9 @@ public sealed record CertificateCheck(string? Authorities, string AuthorityPlace
     /// <summary>Checks a text with a certificate, its chain and its key. Messages call it <paramref name="file"/>.</summary>
     public CertificateVerdict Of(string pem, string file)
     {
-        if (PemText.CertificatesIn(pem).Length == 0) return new(Fitness.Incomplete, $"{file} has no certificate in the PEM format.");
-        if (PemText.KeysIn(pem).Length == 0) return new(Fitness.Incomplete, $"The key file of {file} has no key in the PEM format.");
-        if (!PemText.IsComplete(pem)) return new(Fitness.Incomplete, $"{file} or its key is cut off.");
+        if (PemFile.CertificatesIn(pem).Length == 0) return new(Fitness.Incomplete, $"{file} has no certificate in the PEM format.");
+        if (PemFile.KeysIn(pem).Length == 0) return new(Fitness.Incomplete, $"The key file of {file} has no key in the PEM format.");
+        if (!PemFile.IsComplete(pem)) return new(Fitness.Incomplete, $"{file} or its key is cut off.");
         if (pem.Contains("ENCRYPTED", StringComparison.Ordinal))
             return new(Fitness.Unreadable, $"The key of {file} has a passphrase. Remove that with 'openssl pkey'.");
         try
@@ -68,6 +68,7 @@ public sealed record CertificateCheck(string? Authorities, string AuthorityPlace
         if (Now < from || Now > until) return $"is valid from {from:u} until {until:u}, but the clock shows {Now:u}";
         if (CertificateFacts.Of(pem) is not { } facts) return "has a damaged certificate in its chain";
         if (!facts.IsForServers) return "needs the extended key usage serverAuth";
+        if (PemFile.FaultOf(Authorities ?? "") is { } fault) return $"cannot be verified: {AuthorityPlace} {fault}";
         if (Authorities is not null && CertificateFacts.Of(Authorities) is null)
             return $"cannot be verified: {AuthorityPlace} has no certificate, or a damaged one";
         using var chain = new X509Chain();

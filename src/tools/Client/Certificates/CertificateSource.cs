@@ -1,3 +1,4 @@
+using System.IO;
 using Hexad.Tls;
 
 namespace Hexad.Client;
@@ -19,8 +20,14 @@ public enum RenewalWay
 public sealed record CertificateSource(RenewalWay Way, string CertificateFile, string KeyFile)
 {
     /// <summary>The certificates of a file, without any key.</summary>
-    public static string CertificatesIn(string file) => PemText.CertificatesIn(PemText.Read(Files.ReadAllBytes(file)));
+    public static string CertificatesIn(string file) => PemFile.CertificatesIn(TextOf(file));
 
     /// <summary>The certificate, its chain and its key as one text.</summary>
-    public string Read() => CertificatesIn(CertificateFile) + PemText.KeysIn(PemText.Read(Files.ReadAllBytes(KeyFile)));
+    public string Read() => CertificatesIn(CertificateFile) + PemFile.KeysIn(TextOf(KeyFile));
+
+    private static string TextOf(string file)
+    {
+        string text = PemFile.Read(Files.ReadAllBytes(file));
+        return PemFile.FaultOf(text) is { } fault ? throw new IOException($"{file} {fault}.") : text;
+    }
 }

@@ -55,8 +55,9 @@ public sealed class OwnCertificate(MachineDirectory machine)
 
     private CertificateSource Offer => Source is { Way: RenewalWay.ByService } followed ? followed : Inbox;
 
+    // A fault of this file is left to the check, since it must not keep the nodes from starting with the accepted copy.
     private string? OfferedAuthorities => machine.Certificates.AreOwn
-        ? CertificateSource.CertificatesIn(machine.SecretFile(MachineSecrets.OwnAuthority)) : AcceptedAuthorities;
+        ? PemFile.CertificatesIn(PemFile.Read(Files.ReadAllBytes(machine.SecretFile(MachineSecrets.OwnAuthority)))) : AcceptedAuthorities;
 
     /// <summary>Checks what the operator's files have now.</summary>
     public CertificateVerdict CheckOffer() => TryReadOffer(out string pem) ?? CheckOffer(pem);
@@ -93,8 +94,8 @@ public sealed class OwnCertificate(MachineDirectory machine)
 
     public void PutInInbox(string pem)
     {
-        Store(Inbox.KeyFile, PemText.KeysIn(pem));
-        Store(Inbox.CertificateFile, PemText.CertificatesIn(pem));
+        Store(Inbox.KeyFile, PemFile.KeysIn(pem));
+        Store(Inbox.CertificateFile, PemFile.CertificatesIn(pem));
     }
 
     /// <summary>Deletes all copies in the machine's directory.</summary>
