@@ -27,7 +27,7 @@ public sealed partial class NativeCallTests
     [Fact]
     public void Only_the_types_of_the_native_host_and_of_POSIX_declare_native_calls() =>
         Assert.Equal(
-            ["PosixCalls.cs", "PosixSync.cs", "PosixZone.cs"],
+            ["PosixCalls.cs", "PosixSync.cs"],
             OtherSources.Where(static source => NativeCall().IsMatch(source.Text)).Select(static source => Path.GetFileName(source.File))
                 .Order(StringComparer.Ordinal));
 

@@ -62,7 +62,8 @@ public sealed class FailedReplayTests : IDisposable
     }
 
     [Theory]
-    [InlineData("XXX-5:30", "The data until 2001-03-01T14:03:00.000+05:30")]
+    [InlineData("Asia/Kolkata", "The data until 2001-03-01T14:03:00.000+05:30")]
+    [InlineData("XXX-5:30", "no rules for its time zone 'XXX-5:30'")]
     [InlineData("Europe/Nowhere", "no rules for its time zone 'Europe/Nowhere'")]
     public void A_local_time_is_never_taken_for_UTC(string zone, string expected)
     {

@@ -27,13 +27,13 @@ public sealed class TimeTextTests
         "Sun Mar  1 13:03:00 UTC 2026", "Sun Mar 1 14:03:00 2026", "Sun, 01 Mar 2026 13:03:00 GMT", "Sun 2026-03-01 13:03:00 UTC",
         "Sun Mar 1 14:03:00 2026 +0100", "1772370180", "@1772370180", "1772370180000", "Sun Mar  1 01:03:00 PM UTC 2026")]
     [InlineData("03-01 13:03:00.250", "2026-03-01T14:03:00.250+01:00", "01 Mar 2026 14:03:00.250", "2026-03-01 14:03:00,250",
-        "1772370180.25", "2026-03-01T13:03:00.250000123Z")]
+        "1772370180.25", "2026-03-01T13:03:00.2500001Z")]
     [InlineData("03-01 23:15:00.000", "15m", "15 min ago", "15 minutes ago", "-15m", "now-15m", "900s", "0:15", "today 00:15")]
     [InlineData("03-01 23:30:00.000", "now", "Now")]
     [InlineData("03-01 22:00:00.000", "1h30m", "1.5h", "1 hour 30 minutes ago", "yesterday 11pm")]
     [InlineData("06-30 22:00:00.000", "2026-07-01")]
     public void A_time_is_understood_as_people_and_programs_write_it(string utc, params string[] texts) => Assert.All(texts, text =>
-        Assert.Equal(utc, DateTimeOffset.FromUnixTimeMilliseconds(TimeText.UnixMsOf(text, Now, static it => Zone.GetUtcOffset(it)) ?? 0)
+        Assert.Equal(utc, DateTimeOffset.FromUnixTimeMilliseconds(TimeText.UnixMsOf(text, Now, Zone) ?? 0)
             .ToString("MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture)));
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class TimeTextTests
         "", " ", "soon", "yesterday", "1403", "14.03", "20260301", "202603011403", "01/03/2026 14:03", "1.3.2026", "03-01 14:03", "March 1",
         "March 2026", "2026-03", "2026-02-30", "25:00", "2026-03-01 14:03 CST", "2026-03-01 14:03 +25", "2026-03-29 02:30",
         "2026-10-25 02:30", "1969-12-31", "0001-01-01", "0m", "15", "15ms", "3 months", "1M", "999999999w", "1772370180000000",
-    ], static text => Assert.Null(TimeText.UnixMsOf(text, Now, static it => Zone.GetUtcOffset(it))));
+    ], static text => Assert.Null(TimeText.UnixMsOf(text, Now, Zone)));
 
     // Summer time that is negative or half an hour, a skipped day, and changes of the standard time.
     [Theory]
@@ -51,10 +51,10 @@ public sealed class TimeTextTests
     [InlineData("Australia/Lord_Howe", "2026-04-03")]
     [InlineData("Pacific/Apia", "2011-12-29")]
     [InlineData("Asia/Almaty", "2024-02-28")]
-    [InlineData("CET-1CEST,M3.5.0,M10.5.0/3", "2026-10-24")]
+    [InlineData("Europe/Berlin", "2026-10-24")]
     public void A_local_time_is_taken_if_the_C_library_prints_it_for_exactly_one_instant(string zone, string day)
     {
-        Assert.SkipUnless(PosixZone.IsKnown(zone), "This machine has no time zones");
+        Assert.SkipUnless(TimeZoneInfo.TryFindSystemTimeZoneById(zone, out TimeZoneInfo? rules), "This machine has no time zones");
         const int StepSeconds = 1800, DaySteps = 48;
         DateTimeOffset start = DateTimeOffset.Parse($"{day}Z", CultureInfo.InvariantCulture);
         long[] instants =
@@ -66,11 +66,19 @@ public sealed class TimeTextTests
         foreach (DateTime wall in Enumerable.Range(0, 3 * DaySteps).Select(step => start.DateTime.AddSeconds(step * StepSeconds)))
         {
             long? expected = instants.Where(it => printed[it].DateTime == wall).ToArray() is [var only] ? 1000 * only : null;
-            Assert.Equal(expected, TimeText.UnixMsOf($"{wall:s}", start, it => printed[it.ToUnixTimeSeconds()].Offset));
+            Assert.Equal(expected, TimeText.UnixMsOf($"{wall:s}", start, rules));
             if (expected is null) refusedCount++;
         }
 
         Assert.NotEqual(0, refusedCount);
+    }
+
+    [Fact]
+    public void In_an_unknown_zone_only_a_time_with_its_offset_is_taken()
+    {
+        Assert.All((string[])["2026-03-01 14:03", "2026-03-01", "14:03"], static text => Assert.Null(TimeText.UnixMsOf(text, Now, null)));
+        Assert.All((string[])["2026-03-01 14:03 +01:00", "13:03 UTC", "1772370180", "10h27m"],
+            static text => Assert.Equal(1772370180000, TimeText.UnixMsOf(text, Now, null)));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -15,10 +16,11 @@ internal static class OperatorShell
         (Before, commands.MachineFrame.Before), (After, commands.MachineFrame.After),
         (Cli, commands.Program("cli")), (Zone, Ambient.Variable("TZ")));
 
-    /// <summary>It also sets the time zone of this process, and so has to precede the first use of that.</summary>
+    /// <summary>It also sets the time zone of this process.</summary>
     public static CommandText Adopt(Operation operation)
     {
         if (operation[Zone] is { } zone) Ambient.SetVariable("TZ", zone);
+        TimeZoneInfo.ClearCachedData();
         return ClusterLog.CommandsFor(CommandLineForm.Verbs) with
         {
             MachineFrame = new CommandFrame(operation[Before] ?? "hexad", operation[After] ?? ""),
