@@ -1,6 +1,9 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Net.Http;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using Hexad.Client;
@@ -12,9 +15,8 @@ namespace Hexad.ClusterTool;
 /// with a right for the whole Kubernetes cluster, but the EndpointSlices of a Service have the zone of each pod, and are in its namespace.
 /// </summary>
 /// <param name="environment">The variables of the pod.</param>
-/// <param name="accountFolder">The folder with the token and the namespace of the service account.</param>
-/// <param name="options">How the API server is connected to.</param>
-public sealed class KubernetesZone(Func<string, string?> environment, string accountFolder, ConnectOptions options)
+/// <param name="accountFolder">The folder with the token, the namespace and the authority of the service account.</param>
+public sealed class KubernetesZone(Func<string, string?> environment, string accountFolder)
 {
     private const string AccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
     private const int PatienceSeconds = 20, TimeoutMs = 5000, PauseMs = 250;
@@ -36,12 +38,7 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
             return isAsked ? 0 : 1;
         }
 
-        var tls = new TlsArguments();
-        string[] trust = ["--tls", "--cacert", $"{AccountFolder}/ca.crt"];
-        for (int at = 0; at < trust.Length; at++) tls.TryTake(trust, ref at);
-        var options = new ConnectOptions { ConnectTimeoutMs = TimeoutMs, ReplyTimeoutMs = TimeoutMs, Tls = tls.Result };
-        Console.WriteLine(new KubernetesZone(Ambient.Variable, AccountFolder, options)
-            .Store(service, file, TimeSpan.FromSeconds(PatienceSeconds)));
+        Console.WriteLine(new KubernetesZone(Ambient.Variable, AccountFolder).Store(service, file, TimeSpan.FromSeconds(PatienceSeconds)));
         return 0;
     }
 
@@ -93,10 +90,10 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
             fault = "its name is no valid label";
             return zone.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.') ? zone : null;
         }
-        catch (Exception e) when (e is ConnectionException or IOException or UnauthorizedAccessException or JsonException
-            or InvalidOperationException)
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException or UnauthorizedAccessException
+            or CryptographicException or FormatException or JsonException or InvalidOperationException)
         {
-            fault = e.Message.TrimEnd('.');
+            fault = (e is HttpRequestException ? e.GetBaseException() : e).Message.TrimEnd('.');
             return null;
         }
     }
@@ -108,29 +105,21 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
             throw new IOException("KUBERNETES_SERVICE_HOST or KUBERNETES_SERVICE_PORT is not set");
         string Account(string name) => Files.ReadAllText(Path.Combine(accountFolder, name)).Trim();
         string selector = Uri.EscapeDataString($"kubernetes.io/service-name={service}");
-        // With HTTP/1.0, the response is not chunked, and ends with the connection.
-        string request = $"GET /apis/discovery.k8s.io/v1/namespaces/{Account("namespace")}/endpointslices?labelSelector={selector} "
-            + $"HTTP/1.0\r\nHost: kubernetes.default.svc\r\nAccept: application/json\r\nAuthorization: Bearer {Account("token")}\r\n\r\n";
-        using Connection connection = Connection.Open(new Endpoint(host, port), options);
-        connection.Raw(Encoding.UTF8.GetBytes(request));
-        string[] response = ReadToEnd(connection).Split("\r\n\r\n", 2);
-        string status = response[0].Split("\r\n")[0];
-        return response is [_, var body] && status.Split(' ') is [_, "200", ..] ? body
-            : throw new IOException($"the API server has replied '{status}' to a request for endpointslices");
-    }
-
-    private static string ReadToEnd(Connection connection)
-    {
-        using var received = new MemoryStream();
-        try
+        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.ImportFromPem(Account("ca.crt"));
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+        handler.SslOptions.CertificateChainPolicy = trust;
+#pragma warning disable RS0030 // This program runs in an init container, and never in the simulator.
+        using var client = new HttpClient(handler)
         {
-            while (received.Length < MaxResponseBytes) received.Write(connection.ReadRaw(MaxResponseBytes));
-            throw new IOException($"the response has more than {MaxResponseBytes >> 20} MB");
-        }
-        catch (ConnectionException e) when (e.Fault == ConnectionFault.Closed)
-        {
-            return Encoding.UTF8.GetString(received.ToArray());
-        }
+            BaseAddress = new UriBuilder(Uri.UriSchemeHttps, host, port).Uri,
+            Timeout = TimeSpan.FromMilliseconds(TimeoutMs),
+            MaxResponseContentBufferSize = MaxResponseBytes,
+            DefaultRequestHeaders = { Accept = { new("application/json") }, Authorization = new("Bearer", Account("token")) },
+        };
+        return client.GetStringAsync($"/apis/discovery.k8s.io/v1/namespaces/{Account("namespace")}/endpointslices?labelSelector={selector}")
+            .GetAwaiter().GetResult();
+#pragma warning restore RS0030
     }
 
     private static JsonElement[] Elements(JsonElement parent, string name) =>
