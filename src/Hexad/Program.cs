@@ -99,7 +99,7 @@ internal static class Program
         new("Other commands",
         [
             new("kubernetes-zone", static () => KubernetesZone.Help, FirstProcess.EndsOnSigterm(KubernetesZone.Run)),
-            Printer(new("sample-config", "", "Prints a configuration file with all options of a node.", [], "> hexad.conf"),
+            Printer(new("sample-config", "", "Prints a configuration file with the options of a node.", [], "> hexad.conf"),
                 static _ => Print(SampleConfig.Write())),
             Printer(new("completion", "bash|zsh|fish", "Prints the completions for a shell.", [], "bash >> ~/.bash_completion"),
                 PrintCompletions),

@@ -31,7 +31,7 @@ public sealed class ReferenceTests
             These are the options of `hexad server`. Each can stand in a configuration file (`maxmemory 4gb`), on the command line
             (`--maxmemory 4gb`) and in `CONFIG GET`. `CONFIG SET` changes an option while the node runs, unless *restart* stands beside
             it, and `CONFIG REWRITE` saves the changes in the configuration file. For *protected* options, `enable-protected-configs` has
-            to allow that. [hexad.conf](../../hexad.conf) is a sample file with the same options. An option whose default is `yes` or
+            to allow that. [hexad.conf](../../hexad.conf) is a sample file with most of these options. An option whose default is `yes` or
             `no` takes both, and a number is 0 or more, unless its text or the brackets after its default name other values.
 
             Memory sizes accept units: `1k` is 1000 bytes, `1kb` is 1024 bytes, and likewise `m`, `mb`, `g` and `gb`. In a configuration

@@ -23,7 +23,7 @@ public sealed partial class NodeOptions
             + "failover, before the client gets an error. It should be well above the node timeout.")]
     public partial int ClusterCallTimeoutMs { get; set; }
 
-    [Option("cluster-fast-suspicion", true, Live = true, Updates = OptionUpdates.Cluster,
+    [Option("cluster-fast-suspicion", true, Live = true, Updates = OptionUpdates.Cluster, Sample = "",
         Help = "Hexad only. Whether a primary is marked as possibly failing before cluster-node-timeout has passed, when its host refuses "
             + "connections and its replicas have lost it. Turn this off on all nodes if a firewall may reset every port of a living host.")]
     public partial bool ClusterFastSuspicion { get; set; }
@@ -115,12 +115,12 @@ public sealed partial class NodeOptions
             + "possible. Empty means the address of the node.")]
     public partial string? ClusterMachine { get; set; }
 
-    [Option("cluster-adopt-shard", null, Check = OptionCheck.Name,
+    [Option("cluster-adopt-shard", null, Check = OptionCheck.Name, Sample = "",
         Help = "Hexad only. ID of a durable shard with whose files this node may take hash slots at its start, although it is no member. "
             + "Make sure that no member of that shard runs. Empty means that such a node does not start.")]
     public partial string? ClusterAdoptShard { get; set; }
 
-    [Option("cluster-scale-order", null, Live = true,
+    [Option("cluster-scale-order", null, Live = true, Sample = "",
         Help = "Hexad only. The shape that the latest run of --cluster scale or shrink has asked for. These commands set and read it. "
             + "It has no effect on the node.")]
     public partial string? ClusterScaleOrder { get; set; }

@@ -96,7 +96,7 @@ public sealed partial class NodeOptions
             + "what can be read, although values may be wrong and writes missing. With wait, nodes.conf has a checksum too.")]
     public partial DamagedFiles DamagedFiles { get; set; }
 
-    [Option("aof-json-source", "auto", Check = OptionCheck.JsonSource,
+    [Option("aof-json-source", "auto", Check = OptionCheck.JsonSource, Sample = "",
         Help = "Hexad only. The server whose rules the JSON writes of a loaded append-only file get: valkey, redis-VERSION (also for "
             + "Redis Stack), hexad, or auto for the one that the file names. Writes of Hexad 0.4.0 or later keep its rules.")]
     public partial string AppendJsonSource { get; set; }

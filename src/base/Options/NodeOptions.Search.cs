@@ -70,7 +70,7 @@ public sealed partial class NodeOptions
     [Option("search-index-cursor-limit", 128, Live = true, Help = "Number of cursors that a node keeps open for each index.")]
     public partial int SearchIndexCursorLimit { get; set; }
 
-    [Option("search-save-indexes", true, Live = true,
+    [Option("search-save-indexes", true, Live = true, Sample = "",
         Help = "Hexad only. Whether snapshots contain the indexes of search, so that a start or a full copy need not build them again. "
             + "They always contain the definitions.")]
     public partial bool SearchSaveIndexes { get; set; }

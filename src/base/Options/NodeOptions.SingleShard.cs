@@ -35,7 +35,7 @@ public sealed partial class NodeOptions
             + "the clients over them. A node then listens there only while it is in a cluster. Never give two clusters the same one.")]
     public partial bool PrimaryPortShared { get; set; }
 
-    [Option("primary-port-closed", false, Live = true,
+    [Option("primary-port-closed", false, Live = true, Sample = "",
         Help = "Hexad only. Whether this node does not listen on a shared primary-port, as while its cluster is being set up.")]
     public partial bool PrimaryPortClosed { get; set; }
 
@@ -64,7 +64,7 @@ public sealed partial class NodeOptions
     /// <summary>The commands that this node's operator has. Only the service of a machine manages the ports.</summary>
     public NodeAdvice Advice => ClientPortsManaged ? NodeAdvice.OnMachine : NodeAdvice.ByHand;
 
-    [Option("primary-port-tls-only", false, Live = true,
+    [Option("primary-port-tls-only", false, Live = true, Sample = "",
         Help = "Hexad only. Whether primary-port-plain refuses new connections, with an error that names primary-port.")]
     public partial bool PrimaryPortTlsOnly { get; set; }
 
@@ -84,7 +84,7 @@ public sealed partial class NodeOptions
             + "tls-replication yes, or if port is 0, unless it names primary-port-plain.")]
     public partial int SentinelPort { get; set; }
 
-    [Option("sentinel-port-target", SentinelTarget.Port, Live = true,
+    [Option("sentinel-port-target", SentinelTarget.Port, Live = true, Sample = "",
         Help = "Hexad only. The port that sentinel-port names: port (the ordinary one; only in a single shard), primary-port or "
             + "primary-port-plain. With the last two, clients log in to sentinel-port as they do there, and primary-port-shared holds "
             + "for it too.")]

@@ -26,7 +26,7 @@ public sealed partial class NodeOptions
             + "Clients that ask only one sentinel need this to follow a switch of regions. standby-reports-primary takes precedence.")]
     public partial bool StandbyNamesSource { get; set; }
 
-    [Option("standby-window", 67108864L, Live = true, Min = 1, Unit = OptionUnit.Memory,
+    [Option("standby-window", 67108864L, Live = true, Min = 1, Unit = OptionUnit.Memory, Sample = "",
         Help = "Hexad only. Bytes of changes that a standby's shard stores ahead of the slowest shard. maxmemory does not count them.")]
     public partial long StandbyWindowBytes { get; set; }
 }

@@ -32,11 +32,11 @@ public sealed partial class NodeOptions
         Help = "Passphrase of the private key in tls-client-key-file.")]
     public partial string? TlsClientKeyFilePass { get; set; }
 
-    [Option("tls-sni-cert-file", null, Live = true, Updates = OptionUpdates.Tls, Volatile = true,
+    [Option("tls-sni-cert-file", null, Live = true, Updates = OptionUpdates.Tls, Volatile = true, Sample = "",
         Help = "Hexad only. File with a second certificate, for clients that ask for one of its host names (SNI).")]
     public partial string? TlsSniCertFile { get; set; }
 
-    [Option("tls-sni-key-file", null, Live = true, Updates = OptionUpdates.Tls, Volatile = true,
+    [Option("tls-sni-key-file", null, Live = true, Updates = OptionUpdates.Tls, Volatile = true, Sample = "",
         Help = "Hexad only. File with the private key of the certificate in tls-sni-cert-file. Empty means that file.")]
     public partial string? TlsSniKeyFile { get; set; }
 

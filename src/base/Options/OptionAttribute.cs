@@ -70,7 +70,7 @@ public sealed class OptionAttribute : Attribute
     /// <summary>What it does, in whole sentences, for the sample configuration.</summary>
     public string? Help { get; set; }
 
-    /// <summary>The line in the sample configuration, if it is not the default.</summary>
+    /// <summary>The line in the sample configuration, if it is not the default. Empty leaves the option to the reference.</summary>
     public string? Sample { get; set; }
 }
 

@@ -29,12 +29,13 @@ public static class SampleConfig
         text.Append("# \"include FILE\" inserts another file, or all files that match a pattern such as conf.d/*.conf.\n");
         text.Append("# \"rename-command NAME NEWNAME\" renames a command. If NEWNAME is \"\", the command is disabled.\n#\n");
         text.Append("# Memory sizes accept units: 1k is 1000 bytes, 1kb is 1024 bytes, and likewise m, mb, g and gb.\n");
+        text.Append("# Options for rare cases, and those that the tools set, are only in docs/reference/configuration.md.\n");
         foreach ((string section, string title) in Sections)
         {
             text.Append("\n############ ").Append(title).Append(" ############\n");
             foreach (OptionRow row in NodeOptions.Rows)
             {
-                if (row.Section == section && !row.Is(OptionTraits.Hidden)) Entry(text, row);
+                if (row.Section == section && !row.Is(OptionTraits.Hidden) && row.Sample != "") Entry(text, row);
             }
         }
 
