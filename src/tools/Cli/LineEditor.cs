@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Text;
 using Hexad.Core;
+using Spectre.Console;
 
 namespace Hexad.Cli;
 
@@ -291,12 +292,14 @@ public sealed class LineEditor(ITerminal terminal, History history, ILineAdvisor
         var screen = new StringBuilder();
         if (_rowOfCursor > 0) screen.Append($"\x1b[{_rowOfCursor}A");
         screen.Append('\r').Append("\x1b[J").Append(_prompt);
-        int width = TextWidth.Of(_prompt);
+        int width = _prompt.GetCellWidth();
         int widthToCursor = width;
         for (int i = 0; i < _line.Count; i++)
         {
-            screen.Append(Masked ? "*" : LineCharacters.Picture(_line[i]));
-            width += Masked ? 1 : TextWidth.Of(_line[i]);
+            string picture = Masked ? "*" : LineCharacters.Picture(_line[i]);
+            screen.Append(picture);
+            // A control character has the width -1.
+            width += Math.Max(0, picture.GetCellWidth());
             if (i < _cursor) widthToCursor = width;
         }
 
@@ -306,7 +309,7 @@ public sealed class LineEditor(ITerminal terminal, History history, ILineAdvisor
             int room = columns - 1 - (width % columns);
             if (hint.Length > room) hint = hint[..Math.Max(0, room)];
             screen.Append("\x1b[0;90;49m").Append(hint).Append("\x1b[0m");
-            if (hint.Length > 0) screen.Append($"\x1b[{TextWidth.Of(hint)}D");
+            if (hint.Length > 0) screen.Append($"\x1b[{hint.GetCellWidth()}D");
         }
         else if (width > 0 && width % columns == 0)
         {
