@@ -21,7 +21,7 @@ public sealed partial class NodeOptions
             + "sentinel-port. It still refuses writes, so clients cannot follow a switch of regions by these probes.")]
     public partial bool StandbyReportsPrimary { get; set; }
 
-    [Option("standby-names-source", false, Live = true,
+    [Option("standby-names-source", true, Live = true,
         Help = "Hexad only. Whether the sentinel-port of a standby names the primary of its source, while that answers and accepts writes. "
             + "Clients that ask only one sentinel need this to follow a switch of regions. standby-reports-primary takes precedence.")]
     public partial bool StandbyNamesSource { get; set; }

@@ -19,8 +19,9 @@ public sealed class RoleChangeTests
     [InlineData(2, true)]
     public void All_probes_but_the_ordinary_port_find_only_the_side_that_accepts_writes_or_by_option_both(int shards, bool findsBoth)
     {
-        TwoRegions scene = new TwoRegions(shards, shards, change: options => (options.MetricsPort, options.SentinelPort) =
-            (options.Port + MetricsOffset, shards == 0 ? options.Port + SentinelOffset : 0)).Follow();
+        TwoRegions scene = new TwoRegions(shards, shards, change: options =>
+            (options.MetricsPort, options.SentinelPort, options.StandbyNamesSource) =
+            (options.Port + MetricsOffset, shards == 0 ? options.Port + SentinelOffset : 0, false)).Follow();
         scene.Switch();
         foreach (NetHost host in scene.Standby.Hosts.Where(_ => findsBoth))
             Assert.Equal(Ok, scene.Standby.Ask(host, "CONFIG SET standby-reports-primary yes"));
