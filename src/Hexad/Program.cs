@@ -35,15 +35,6 @@ internal static class Program
 
         arguments = ProcessArguments.Recover(arguments);
         string name = Path.GetFileName(Invocation.Typed);
-        if (Compatibility.WhyInvalid() is { } fault)
-        {
-            // Only the tools that it is meant for stop: a mistake in a shared environment must not keep nodes down.
-            string? chosen = (Find(name) ?? Find(arguments.FirstOrDefault("")))?.Name;
-            bool stops = chosen is "up" or "trib" or "restore" or "export" || (chosen == "cli" && arguments.Contains("--cluster"));
-            Console.Error.WriteLine($"hexad: {(stops ? "" : "Warning: ")}{fault}");
-            if (stops) return 1;
-        }
-
         if (Find(name) is { } byName) return byName.Run(Invocation.Typed, arguments);
         if (name is "redis-sentinel" or "valkey-sentinel") return ServerProgram.Run(name, arguments);
         if (arguments.Length == 0) return Explain(1);

@@ -1,4 +1,3 @@
-using Hexad.Client;
 using Hexad.ClusterTool;
 using Xunit;
 using static Hexad.Tools.Tests.ImportScene;
@@ -23,8 +22,7 @@ public sealed class ImportDatabaseTests
         Assert.Equal(("imported", "imported"), Values(scene));
 
         Fill(scene);
-        string script = $"--cluster import {scene.Cluster} --cluster-from {scene.Source} --cluster-copy --cluster-replace";
-        Assert.Contains(Warning, Finish(scene.World.StartTool(script.Split(' '), "")));
+        Assert.Contains(Warning, RunScript(scene, "--cluster-copy --cluster-replace --cluster-all-databases"));
         Assert.Equal(("imported", "imported"), Values(scene));
     }, replicas: isSingleShard ? 2 : 0, isSingleShard);
 
@@ -38,17 +36,28 @@ public sealed class ImportDatabaseTests
     });
 
     [Fact]
-    public void With_the_variable_a_copy_leaves_other_databases_and_functions_alone() => Play(static scene =>
+    public void With_the_flags_of_Redis_a_copy_leaves_other_databases_and_functions_alone() => Play(static scene =>
     {
         Fill(scene);
         scene.Write("FUNCTION LOAD #!lua\tname=lib\nredis.register_function('f',function()return'called'end)");
-        Ambient.SetVariable(Compatibility.Variable, "import-database-0");
 
-        Assert.Matches("(?s)Not imported: 1 keys in DB 1.*Not imported: 1 function libraries", CopyAtTerminal(scene, "no"));
+        Assert.Matches("(?s)Not imported: 1 keys in DB 1.*add --cluster-all-databases.*Not imported: 1 function libraries",
+            RunScript(scene, "--cluster-copy --cluster-replace"));
         Assert.Equal(("imported", "own"), Values(scene));
         Assert.Equal("0", Ask(scene.Cluster, "SELECT 2", "DBSIZE"));
         Assert.Equal("", Ask(scene.Cluster, "FUNCTION LIST"));
     });
+
+    [Fact]
+    public void Other_databases_are_never_moved() => Play(static scene =>
+    {
+        Fill(scene);
+        Assert.Contains("add --cluster-copy", RunScript(scene, "--cluster-replace --cluster-all-databases", exitCode: 1));
+        Assert.Equal(("own", "own"), Values(scene));
+    });
+
+    private static string RunScript(ImportScene scene, string flags, int exitCode = 0) =>
+        Finish(scene.World.StartTool($"--cluster import {scene.Cluster} --cluster-from {scene.Source} {flags}".Split(' '), ""), exitCode);
 
     private static void Fill(ImportScene scene)
     {
@@ -62,6 +71,7 @@ public sealed class ImportDatabaseTests
     private static string CopyAtTerminal(ImportScene scene, string answer, int exitCode = 0)
     {
         var request = new ClusterRequest { Command = "import", From = $"{scene.Source}", Copy = true, Replace = true };
-        return Finish(scene.ImportAtTerminal(request with { StateFolder = scene.Folder }, answer), exitCode);
+        request = request with { StateFolder = scene.Folder, Import = new() { TakesAllDatabases = true } };
+        return Finish(scene.ImportAtTerminal(request, answer), exitCode);
     }
 }

@@ -161,7 +161,7 @@ public sealed class ImportSourceTests
             Run(scene, Scan(address) with { WithSettings = true });
             AssertArrived(scene.Cluster);
             Ask(scene.Cluster, "FLUSHALL", "FUNCTION FLUSH");
-            Finish(scene.Start($"import {scene.Cluster} --cluster-from {address} --cluster-copy"));
+            Finish(scene.Start($"import {scene.Cluster} --cluster-from {address} --cluster-copy --cluster-all-databases"));
             AssertArrived(scene.Cluster);
             Assert.Equal("1 2", Ask(scene.Cluster, "MGET cart:1 cart:2"));
             Ask(scene.Cluster, "FLUSHALL", "FUNCTION FLUSH");

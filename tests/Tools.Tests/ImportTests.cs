@@ -12,8 +12,10 @@ namespace Hexad.Tools.Tests;
 /// <summary>What <c>import</c> reports about its source.</summary>
 public sealed class ImportTests : IDisposable
 {
-    private const string Rest = "*** Not imported: 7 keys in DB 3. Only DB 0 is imported.\n"
-        + "*** Not imported: 2 function libraries. Load them on every master with FUNCTION LOAD.\n";
+    private const string Rest = "*** Not imported: 7 keys in DB 3. Only DB 0 is imported. " + HowToTakeAll
+        + "*** Not imported: 2 function libraries. " + HowToTakeAll;
+
+    private const string HowToTakeAll = "For a whole copy, add --cluster-copy --cluster-all-databases.\n";
 
     private readonly ScriptedNode _node = new('a', "0-16383");
     private readonly ScriptedCluster _cluster;
@@ -47,7 +49,7 @@ public sealed class ImportTests : IDisposable
     [Fact]
     public void A_copy_names_the_databases_that_the_cluster_lacks_and_what_the_source_hides()
     {
-        (int code, string output) = Import("--copy");
+        (int code, string output) = Import("--copy", "--all-databases");
         Assert.Equal(0, code);
         Assert.Matches("(?s)Not imported: 2 function libraries.*7 keys in DB 3. The cluster.*Unknown: whether all writers", output);
         Assert.EndsWith($"[OK] Copied 2 keys from 127.0.0.1:{_source.Port} to 1 masters.\n", output, StringComparison.Ordinal);

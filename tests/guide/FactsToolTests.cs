@@ -36,9 +36,7 @@ public sealed class FactsToolTests : TransferScene
         Call([nodes[1]], 0, "XCHANGES", "STORED", "b1", stream, $"{DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}-0", "0", "0");
         Assert.Contains($"backup b1: has stored {stream}", Succeed("readers", addresses[1]));
         Succeed(["shrink", .. addresses[..5], "--cluster-accept-gap"]);
-        string[] olderCaller = ["HEXAD_COMPAT=accept-gap", $"XDG_STATE_HOME={Folder}", SourceTree.Hexad, "cli", "--cluster"];
-        Outcome shrunk = Shell.Run("/usr/bin/env", [.. olderCaller, "shrink", .. addresses[..4], "--cluster-yes"], limitMs: 240_000);
-        Assert.True(shrunk.Code == 0, $"{shrunk}");
+        Succeed(["shrink", .. addresses[..4], "--cluster-accept-gap"]);
 
         Outcome refused = Tool(["shrink", .. addresses[..3]]);
         Assert.Equal(1, refused.Code);

@@ -98,17 +98,14 @@ public sealed class PackagingTests
     [Theory]
     [InlineData("postinst", "configure", "true", "restart hexad.service", "")]
     [InlineData("postinst", "configure", "false", "try-restart hexad-backup.service", "hexad still runs the former release")]
-    [InlineData("postinst", "configure", "false", "restart hexad.service", "", "prune-now, upgrade-always-restarts")]
     [InlineData("prerm", "remove", "false", "stop hexad-backup.service hexad.service", "hexad is stopped regardless")]
-    public void The_package_asks_whether_a_machine_may_go(
-        string name, string action, string mayGo, string firstCall, string warning, string compatibility = "")
+    public void The_package_asks_whether_a_machine_may_go(string name, string action, string mayGo, string firstCall, string warning)
     {
         string script = Read($"packaging/debian/{name}").Replace("/run/systemd/system", "/", StringComparison.Ordinal)
             .Replace("/var/lib/hexad/machine/machine.conf", "/", StringComparison.Ordinal);
         Outcome outcome = Shell.Run("/bin/sh", ["-c", $"""
             PATH=/nonexistent
             alias adduser=: mkdir=: chown=: chmod=: systemctl=: deb-systemd-helper=: deb-systemd-invoke=echo runuser={mayGo}
-            HEXAD_COMPAT='{compatibility}'
             {script}
             """, name, action, "0.6.0"]);
         Assert.Equal((0, firstCall, warning), (outcome.Code, outcome.Output.Split('\n')[0], outcome.Error.Split(':', '\n')[0]));

@@ -59,7 +59,8 @@ public sealed class ConfigLoader
     private const int MaxHz = 500;
 
     // As Redis: directives of older servers that have no effect any more are accepted with one argument.
-    private static readonly string[] Obsolete = ["list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands"];
+    private static readonly string[] Obsolete =
+        ["list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands", "standby-reports-primary"];
 
     private readonly ConfigSources _sources;
     private readonly List<string> _warnings = [];

@@ -16,14 +16,9 @@ public sealed partial class NodeOptions
             + "source's certificate must have the host name or IP address that the standby uses for it.")]
     public partial bool StandbyTls { get; set; }
 
-    [Option("standby-reports-primary", false, Live = true,
-        Help = "Hexad only. Whether a standby passes /health/primary, reports role:master on primary-port, and names a primary on "
-            + "sentinel-port. It still refuses writes, so clients cannot follow a switch of regions by these probes.")]
-    public partial bool StandbyReportsPrimary { get; set; }
-
     [Option("standby-names-source", true, Live = true,
         Help = "Hexad only. Whether the sentinel-port of a standby names the primary of its source, while that answers and accepts writes. "
-            + "Clients that ask only one sentinel need this to follow a switch of regions. standby-reports-primary takes precedence.")]
+            + "Clients that ask only one sentinel need this to follow a switch of regions.")]
     public partial bool StandbyNamesSource { get; set; }
 
     [Option("standby-window", 67108864L, Live = true, Min = 1, Unit = OptionUnit.Memory, Sample = "",

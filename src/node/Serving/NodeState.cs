@@ -119,10 +119,8 @@ public sealed class NodeState
     /// <summary>The same of the other shards, while that of this node has no slots.</summary>
     public bool OtherShardsRefuseWrites { get; set; }
 
+    /// <summary>Then probes for a primary find none: on <c>primary-port</c>, the sentinel port and <c>/health/primary</c>.</summary>
     public bool ClusterRefusesWrites => IsStandby || OtherShardsRefuseWrites;
-
-    /// <summary>Whether probes for a primary find none: on <c>primary-port</c>, the sentinel port and <c>/health/primary</c>.</summary>
-    public bool ReportsStandby => ClusterRefusesWrites && !Options.StandbyReportsPrimary;
 
     /// <summary>Whether <c>primary-port</c> and the sentinel port have TLS.</summary>
     public bool UsesTlsOnOtherPorts => Options.TlsPort != 0 && (Options.TlsReplication || Options.Port == 0);

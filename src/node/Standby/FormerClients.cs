@@ -83,9 +83,7 @@ internal sealed class FormerClients(NodeState node, ServingModule serving)
 
     private void FollowRole()
     {
-        // Clients would only come back to a side that calls itself the primary.
-        if (node.Options.StandbyReportsPrimary) End();
-        else if (node.ClusterRefusesWrites) _stage = Stage.Sealed;
+        if (node.ClusterRefusesWrites) _stage = Stage.Sealed;
         else if (_stage == Stage.Sealed || node.Now.Monotonic - _beganAt >= GraceMs) End();
     }
 

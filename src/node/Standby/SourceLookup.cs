@@ -44,7 +44,7 @@ internal sealed class SourceLookup(NodeState node, ServingModule serving)
     }
 
     private Source? SourceOf(Transition role) =>
-        node is { ReportsStandby: true, Options: { StandbyNamesSource: true, SentinelPort: > 0 } }
+        node is { ClusterRefusesWrites: true, Options: { StandbyNamesSource: true, SentinelPort: > 0 } }
         && role.Source is { } other && (role.Role.IsStandby() || role.Role.IsSealed())
             ? new Source(new Endpoint(other.Host, other.Port), role.Role.IsStandby() ? other.Identity : null) : null;
 

@@ -105,7 +105,7 @@ public sealed class WebPages(
     };
 
     private WebResponse Primary() =>
-        (WhyNotReady() ?? (!IsPrimary ? "not the primary" : node.ReportsStandby ? "standby" : null)) is { } why
+        (WhyNotReady() ?? (!IsPrimary ? "not the primary" : node.ClusterRefusesWrites ? "standby" : null)) is { } why
             ? new WebResponse("503 Service Unavailable", why + "\n")
             : new WebResponse("200 OK", "primary\n");
 

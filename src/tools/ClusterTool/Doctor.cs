@@ -46,8 +46,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         cluster = new ObservedCluster(nodes) { Absences = map.Absences };
         if (!cluster.IsSingleShard && !GroupState.Show(map, log)) return null;
         List<Finding> ofStandby = new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: true);
-        Severity overdueRenewal = Compatibility.CertificateLastHour.IsOn ? Severity.Note : Severity.Risk;
-        return (cluster, new Diagnosis(cluster, log.Commands) { OfStandby = ofStandby, OverdueRenewal = overdueRenewal }.Findings());
+        return (cluster, new Diagnosis(cluster, log.Commands) { OfStandby = ofStandby }.Findings());
     }
 
     /// <summary>Adds what only this command asks for; null after an error, which is printed.</summary>

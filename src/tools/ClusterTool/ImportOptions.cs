@@ -15,6 +15,9 @@ public sealed record ImportOptions
 
     public bool Cancels { get; init; }
 
+    /// <summary>Whether a one-time copy of a server also takes its functions, and databases other than 0.</summary>
+    public bool TakesAllDatabases { get; init; }
+
     /// <summary>The operator's consent to a new copy from a source that no longer has the history of the present one.</summary>
     public bool DropsCopy { get; init; }
 

@@ -107,7 +107,7 @@ public sealed class ClusterFolder(string root)
         {
             config += $"cluster-single-shard yes\nprimary-port {LocalPlan.PrimaryPort(node.Port)}\n"
                 + $"sentinel-port {LocalPlan.SentinelPort(node.Port)}\n";
-            if (!pinSource && OneServerPort.NewOutcome is { } outcome) config += $"{OneServerPort.OutcomeOption} {outcome}\n";
+            if (!pinSource) config += $"{OneServerPort.OutcomeOption} {OneServerPort.NewOutcome}\n";
         }
 
         if (!File.Exists(ConfigFile(node))) File.WriteAllText(ConfigFile(node), config);

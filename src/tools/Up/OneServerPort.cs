@@ -19,8 +19,8 @@ internal sealed class OneServerPort(IReadOnlyList<LocalNode> nodes, ClusterFolde
     private const string OwnHost = "127.1.0.1", LocalHost = "127.0.0.1";
     private const string PortOption = "primary-port", BindOption = "primary-port-bind", SharedOption = "primary-port-shared";
 
-    /// <summary>The value of <see cref="OutcomeOption"/> for a new port, so that workers survive a failover; null for none.</summary>
-    public static string? NewOutcome => Compatibility.UnknownOutcomeError.IsOn ? null : "close";
+    /// <summary>The value of <see cref="OutcomeOption"/> for a new port, so that workers survive a failover.</summary>
+    public const string NewOutcome = "close";
 
     /// <summary>The default in place of the cluster's first port, if it is free.</summary>
     public int? PreferredPort { get; init; }

@@ -13,24 +13,20 @@ public sealed class RoleChangeTests
     private const int MetricsOffset = 3000, SentinelOffset = 4000;
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(2, false)]
-    [InlineData(0, true)]
-    [InlineData(2, true)]
-    public void All_probes_but_the_ordinary_port_find_only_the_side_that_accepts_writes_or_by_option_both(int shards, bool findsBoth)
+    [InlineData(0)]
+    [InlineData(2)]
+    public void All_probes_but_the_ordinary_port_find_only_the_side_that_accepts_writes(int shards)
     {
         TwoRegions scene = new TwoRegions(shards, shards, change: options =>
             (options.MetricsPort, options.SentinelPort, options.StandbyNamesSource) =
             (options.Port + MetricsOffset, shards == 0 ? options.Port + SentinelOffset : 0, false)).Follow();
         scene.Switch();
-        foreach (NetHost host in scene.Standby.Hosts.Where(_ => findsBoth))
-            Assert.Equal(Ok, scene.Standby.Ask(host, "CONFIG SET standby-reports-primary yes"));
         Assert.StartsWith("-READONLY", scene.Standby.Run("SET a 1"));
         NetClient balancer = scene.Standby[0].ConnectToWeb();
         balancer.Send("GET /health/machine?writable HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"u8.ToArray());
         scene.Net.Run(20);
         Assert.Matches("(?s)^HTTP/1.1 503.*standby", balancer.ReadAll());
-        foreach ((Region side, bool isFound) in ((Region, bool)[])[(scene.Source, true), (scene.Standby, findsBoth)])
+        foreach ((Region side, bool isFound) in ((Region, bool)[])[(scene.Source, true), (scene.Standby, false)])
         {
             Assert.Contains(isFound ? "role:master" : "role:slave", side.Run("INFO replication"));
             Assert.Contains(isFound ? "master" : "slave", side.Run("ROLE"));
@@ -75,18 +71,6 @@ public sealed class RoleChangeTests
         Assert.Equal(Ok, old.Call(writer = old.Port(), "SET", "a", "1"));
         scene.Net.Run(2500);
         Assert.False(writer.IsClosed);
-    }
-
-    [Fact]
-    public void An_old_side_that_reports_itself_as_primary_keeps_its_clients()
-    {
-        TwoRegions scene = new TwoRegions(0, 0, change: static options => options.StandbyReportsPrimary = true).Follow();
-        Region old = scene.Source;
-        (NetClient writer, NetClient subscriber) = (old.Port(), old.Begin("SUBSCRIBE news"));
-        scene.Switch();
-        Assert.StartsWith("-READONLY", old.Call(writer, "SET", "a", "1"));
-        scene.Net.Run(2500);
-        Assert.Equal((false, false), (writer.IsClosed, subscriber.IsClosed));
     }
 
     [Theory]

@@ -15,7 +15,7 @@ public sealed class ChartedCallTests
     [InlineData(3)]
     public void Hexads_own_calls_do_not_count_and_a_relayed_call_counts_once(int shardCount) => Play(machines =>
     {
-        if (shardCount == 1) CompatibilityTests.FormRegions(machines);
+        if (shardCount == 1) TheftTests.FormRegions(machines);
         else machines.Form();
         machines.Type(1, "backup /history");
         long before = Charted();

@@ -135,10 +135,6 @@ public sealed class OwnCertificateTests
         Provide(machines, 1, authority, overdue);
         AwaitField(machines, "tls_sni_cert_serial", overdue.Serial);
         Assert.Contains("expires in", machines.Type(2, "status", exitCode: 1));
-        Ambient.SetVariable(Compatibility.Variable, "certificate-last-hour");
-        Assert.Contains("expires in", machines.Type(2, "status"));
-        Assert.Contains("expires in", machines.Type(2, "cli --cluster doctor 10.1.0.2:6380"));
-        Ambient.SetVariable(Compatibility.Variable, null);
         foreach (int number in (int[])[1, 2, 3]) machines.Type(number, "certificate remove");
         machines.Type(2, "status --wait");
     });

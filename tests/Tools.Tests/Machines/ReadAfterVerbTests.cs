@@ -35,7 +35,7 @@ public sealed class ReadAfterVerbTests
     [Fact]
     public void Each_machine_knows_the_names_and_roles_of_the_regions_at_once() => Play(static machines =>
     {
-        CompatibilityTests.FormRegions(machines);
+        FormRegions(machines);
         machines.Join(7);
         machines.Type(1, "status --wait 60");
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Life;
@@ -80,10 +81,10 @@ public sealed class RestorePlaceTests
     public void The_service_gets_the_settings_of_the_terminal() => Play(static machines =>
     {
         var scene = new RestoreScene(machines);
-        Ambient.SetVariable(Compatibility.Variable, "restore-stops-standby");
+        Ambient.SetVariable(RestoreMemory.LimitVariable, "1000000000");
         scene.SetAll("wrong");
         VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --replace");
         Assert.NotSame(verb, scene.Worker);
-        Assert.Equal("restore-stops-standby", scene.Worker.Variable(Compatibility.Variable));
+        Assert.Equal("1000000000", scene.Worker.Variable(RestoreMemory.LimitVariable));
     });
 }

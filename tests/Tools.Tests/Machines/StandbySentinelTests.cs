@@ -47,9 +47,7 @@ public sealed class StandbySentinelTests
         LogIn(4, 6379, "web", "c").Dispose();
         Assert.Matches("^10.1.0.[456] 6379$", NamedBy(machines, 4));
         Await(machines, 1, NamedBy(machines, 4));
-        machines.Type(1, "cli -e config set standby-reports-primary yes");
-        Assert.Matches("^10.1.0.[123] ", NamedBy(machines, 1));
-        machines.Type(1, "cli -e config set standby-reports-primary no standby-names-source no");
+        machines.Type(1, "cli -e config set standby-names-source no");
         Await(machines, 1, "");
         machines.Type(1, machines.Type(1, "connect lettuce --all-regions").Split("In each region, run: hexad ")[1]);
         Await(machines, 1, NamedBy(machines, 4));

@@ -227,6 +227,15 @@ public sealed class TheftTests
         Assert.Contains(stolen == "none" ? "token --for 10.1.0.3" : "run 'hexad join TOKEN'", refusal);
     });
 
+    /// <summary>The source is 1 to 3, and the standby 4 to 6.</summary>
+    internal static void FormRegions(SimulatedMachines machines)
+    {
+        FormSingleShard(machines);
+        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
+        machines.Type(4, "status --wait 60");
+    }
+
     internal static void FormSingleShard(SimulatedMachines machines)
     {
         machines.Type(1, "init --single-shard");

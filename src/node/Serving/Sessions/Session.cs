@@ -82,7 +82,7 @@ public sealed class Session : ILinkOwner
     public bool IsForwarded => Link?.Carrier is not null;
 
     /// <summary>Whether it is shown a replica, since the cluster refuses writes. The ordinary port shows the role in the shard.</summary>
-    public bool SeesStandby => _serving.State.ReportsStandby && Link?.Listener is { LeadsToPrimary: true };
+    public bool SeesStandby => _serving.State.ClusterRefusesWrites && Link?.Listener is { LeadsToPrimary: true };
 
     /// <summary>See <see cref="ILinkCarrier.CallerId"/>.</summary>
     public long? CallerId => Link?.Carrier?.CallerId;

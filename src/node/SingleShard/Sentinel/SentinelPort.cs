@@ -89,9 +89,9 @@ internal sealed class SentinelPort
         bool hasMoved = !_view.HaveSameAddress(old, primary);
         if (hasMoved) Switch(old, primary);
         // Clients that listen to the sentinels of both sides learn of a promotion in this way.
-        bool isNewToClients = !_node.ReportsStandby && _hasRefusedWrites && !hasMoved;
+        bool isNewToClients = !_node.ClusterRefusesWrites && _hasRefusedWrites && !hasMoved;
         if (isNewToClients) PublishSwitch(primary, primary);
-        (_primary, _hasRefusedWrites) = (primary, _node.ReportsStandby);
+        (_primary, _hasRefusedWrites) = (primary, _node.ClusterRefusesWrites);
         PublishSourcePrimary(primary);
         foreach (ClusterNode member in _view.Members) LookAt(member, primary);
         if (_known.Count == _view.Members.Count()) return;
@@ -110,7 +110,7 @@ internal sealed class SentinelPort
         Publish("+new-epoch", _ => $"{primary.ConfigEpoch}");
         Publish("+promoted-slave", primary, old);
         Publish("+failover-end", old, old);
-        if (!_node.ReportsStandby && !_view.IsIsolated) PublishSwitch(old, primary);
+        if (!_node.ClusterRefusesWrites && !_view.IsIsolated) PublishSwitch(old, primary);
         foreach (ClusterNode member in _view.Members.Where(member => member != primary)) Publish("+slave", member, primary);
         if (_view.IsDown(old)) Publish("+sdown", old, primary);
     }
@@ -121,7 +121,7 @@ internal sealed class SentinelPort
     // Jedis asks only once, and then relies on this event.
     private void PublishSourcePrimary(ClusterNode own)
     {
-        if (!_node.ReportsStandby) _sourcePrimary = null;
+        if (!_node.ClusterRefusesWrites) _sourcePrimary = null;
         if (_view.SourcePrimary is not { } next || next == _sourcePrimary) return;
         string? old = _sourcePrimary is { } last ? $"{last.Address} {last.Port}" : null;
         Publish("+switch-master", link => $"{_view.Name} {old ?? Place(own, link)} {next.Address} {next.Port}");

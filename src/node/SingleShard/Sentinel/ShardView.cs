@@ -35,7 +35,7 @@ internal class ShardView(NodeState node, ClusterModule cluster)
     public virtual ClusterNode? Primary => cluster.IsStarted ? cluster.Machine.Slots.Owner(0) : null;
 
     /// <summary>What a standby names in place of its own primary; null for nothing.</summary>
-    public Endpoint? SourcePrimary => node.ReportsStandby ? node.SourcePrimary : null;
+    public Endpoint? SourcePrimary => node.ClusterRefusesWrites ? node.SourcePrimary : null;
 
     /// <summary>All known nodes, but for lost ones whose address is unknown or another member's by now.</summary>
     public virtual IEnumerable<ClusterNode> Members => Known.Where(member => member.IsReachable && !(IsDown(member) && HasHeir(member)));
@@ -83,14 +83,14 @@ internal class ShardView(NodeState node, ClusterModule cluster)
     /// A node that has lost the primary and the majority cannot know the successor: without an answer, the client asks the next sentinel.
     /// </summary>
     public virtual bool MayBeOutdated(ClusterNode primary) =>
-        node.ReportsStandby || (IsDown(primary) && (primary.IsMyself || Usable < Quorum));
+        node.ClusterRefusesWrites || (IsDown(primary) && (primary.IsMyself || Usable < Quorum));
 
     /// <summary>Whether clients should not use a node. A primary that has lost its majority says so of itself.</summary>
     public virtual bool IsDown(ClusterNode member) =>
         member.IsMyself ? member == Primary && !cluster.IsServingPrimary : member.IsSuspected || member.IsFailed;
 
     /// <summary>The same for clients, who must not use the primary of a standby either. They then ask the next sentinel.</summary>
-    public bool IsShownDown(ClusterNode member) => IsDown(member) || (member == Primary && (node.ReportsStandby || IsIsolated));
+    public bool IsShownDown(ClusterNode member) => IsDown(member) || (member == Primary && (node.ClusterRefusesWrites || IsIsolated));
 
     /// <summary>Whether a replica gets its primary's stream.</summary>
     public bool IsLinked(ClusterNode replica) => replica.IsMyself ? cluster.IsInTouchWithPrimary : replica.IsInTouch;

@@ -17,10 +17,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
     /// <summary>What an observer has found by asking a standby and its source. Null: what INFO shows.</summary>
     public IEnumerable<Finding>? OfStandby { get; init; }
 
-    /// <summary>The severity of a certificate that should have been renewed, and is valid for more than an hour.</summary>
-    public Severity OverdueRenewal { get; init; } = Severity.Risk;
-
-    private ResourceFindings Resources => new(cluster, commands, OverdueRenewal);
+    private ResourceFindings Resources => new(cluster, commands);
 
     private IReadOnlyList<ObservedNode> Nodes => cluster.Nodes;
 

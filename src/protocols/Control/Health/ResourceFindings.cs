@@ -5,7 +5,7 @@ using System.Linq;
 namespace Hexad.Control;
 
 /// <summary>What single nodes run out of or wait for: memory, CPU time, certificates, their data, and transactions.</summary>
-internal sealed class ResourceFindings(ObservedCluster cluster, CommandText commands, Severity overdueRenewal)
+internal sealed class ResourceFindings(ObservedCluster cluster, CommandText commands)
 {
     internal const double NearlyFull = 0.9;
 
@@ -128,7 +128,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
             if (nodes.Min(SecondsLeft) is not { } seconds) continue;
             (Severity severity, string state) = seconds <= 0 ? (Severity.Fault, "has expired")
                 : seconds < CertificateRiskSeconds ? (Severity.Risk, $"expires in {seconds / TimeSpan.SecondsPerMinute} min")
-                : (nodes.Any(IsOverdue) ? overdueRenewal : Severity.Note, $"expires in {seconds / TimeSpan.SecondsPerHour} h");
+                : (nodes.Any(IsOverdue) ? Severity.Risk : Severity.Note, $"expires in {seconds / TimeSpan.SecondsPerHour} h");
             yield return new Finding(severity, FindingCode.CertificateExpires, option,
                 $"The certificate in {option} of {Diagnosis.Addresses(nodes)} {state}.", "After that, new TLS connections fail.",
                 "Renew it. Machines of 'hexad create' and nodes with tls-auto-reload-interval read it by themselves; send others SIGHUP.");

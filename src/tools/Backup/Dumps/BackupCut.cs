@@ -106,7 +106,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
         var stream = new ReplicationStream(master.Connection, log.Console)
         {
             Transferred = Written + (count => advance(count)),
-            IsPrivate = BackupModes.ArePrivate,
+            IsPrivate = true,
         };
         return stream.SaveDump(file) == 0;
     }
@@ -161,7 +161,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
             Stream = new ReplicationStream(source.Connection, _console)
             {
                 Transferred = written + (count => Interlocked.Add(ref _progress, count)),
-                IsPrivate = BackupModes.ArePrivate,
+                IsPrivate = true,
             };
         }
 

@@ -81,7 +81,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     /// <summary>Creates and locks a folder, until the result is disposed or this process ends. Null if another has the lock.</summary>
     public static Stream? TryLock(string folder)
     {
-        string path = Path.Combine(BackupModes.CreateFolder(folder), LockName);
+        string path = Path.Combine(PrivateFiles.CreateFolder(folder), LockName);
         try
         {
             return Files.Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.DeleteOnClose);
@@ -110,7 +110,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
             if (!readers.TryExclude(folder)) throw new IOException("A restore or a check is reading the earlier backup.");
         }
 
-        using (Stream file = BackupModes.Create(Manifest + Draft))
+        using (Stream file = PrivateFiles.Create(Manifest + Draft))
         {
             file.Write(Encoding.UTF8.GetBytes(manifest));
             Files.Sync(file);

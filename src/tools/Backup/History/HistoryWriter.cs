@@ -35,7 +35,7 @@ public sealed class HistoryWriter : IDisposable
     {
         _folder = folder;
         folder.RequireId(folder.RequiredId);
-        BackupModes.CreateFolder(folder.Root);
+        PrivateFiles.CreateFolder(folder.Root);
         _stored = new HistoryIndex([]);
         if (folder.IsUnused) Store(_stored);
         _stored = folder.ReadIndex();
@@ -229,7 +229,7 @@ public sealed class HistoryWriter : IDisposable
     private Stream CreateSegment(long number)
     {
         RequireOwnFolder();
-        return BackupModes.Create(_folder.SegmentOf(number));
+        return PrivateFiles.Create(_folder.SegmentOf(number));
     }
 
     // A disk that is mounted meanwhile may have another backup, whose files have the same names.
@@ -240,7 +240,7 @@ public sealed class HistoryWriter : IDisposable
         RequireOwnFolder();
         if (index.Id is null) index = index with { Id = Convert.ToHexStringLower(Ambient.RandomBytes(IdBytes)) };
         string draft = _folder.IndexFile + ".new";
-        using (Stream file = BackupModes.Create(draft))
+        using (Stream file = PrivateFiles.Create(draft))
         {
             file.Write(Encoding.UTF8.GetBytes($"{index}"));
             Files.Sync(file);

@@ -118,7 +118,7 @@ public sealed class PruneCommand(ClusterRequest request, ClusterLog log, History
 
     private void AskRunningBackup(string file)
     {
-        BackupModes.Create(file).Dispose();
+        PrivateFiles.Create(file).Dispose();
         log.Line("The backup has been asked for the deletion, which happens even if you interrupt this command.");
         if (AwaitDeletion(file)) return;
         Files.Delete(file);

@@ -33,7 +33,7 @@ internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, st
     {
         string folder = history.Draft;
         Deletion.Delete(Proof.OwnDraft, folder);
-        BackupModes.CreateFolder(folder);
+        PrivateFiles.CreateFolder(folder);
         using var messages = new MemoryStream();
         var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, messages), commands);
         var snapshot = new StampedSnapshot(request, log, folder, era, history.Spool is { } spool ? new SnapshotRoom(spool).Take : null);

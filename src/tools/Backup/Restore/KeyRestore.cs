@@ -45,7 +45,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         if (Conflicts?.Prepare() == false || new LaterKeys(request, source, attempt, _groups, log).Plan() is not { } deletion) return null;
         // Added keys are ordinary writes, which readers and standbys follow.
         PlanStep[] newEra = request.Replace && attempt.HadKeys ? new ChangesCommand(request, log).NewEra(_map) : [];
-        bool stopsStandby = newEra.Length > 0 && !Compatibility.RestoreStopsStandby.IsOn && _map.Masters.Any(HasStandby);
+        bool stopsStandby = newEra.Length > 0 && _map.Masters.Any(HasStandby);
         string consequences = (request.Exact ? "All later writes will be lost. " : "")
             + (stopsStandby ? "The standby will stop, and need a new copy. " : "");
         List<PlanStep> steps =

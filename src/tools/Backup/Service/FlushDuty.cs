@@ -19,7 +19,7 @@ internal sealed class FlushDuty(SharedWriter history, ServiceLog log) : BackupLo
         if (stored is null ? !flushes.IsEmpty : stored != $"{flushes}")
         {
             // A torn file fails its checksum, and is built again.
-            using Stream file = BackupModes.Create(folder.FlushFile);
+            using Stream file = PrivateFiles.Create(folder.FlushFile);
             file.Write(Encoding.UTF8.GetBytes($"{flushes}"));
         }
 

@@ -125,7 +125,8 @@ public static class ClusterCommands
             ("from-server-name <arg>", "The name that its certificate must have (default: the host of its URL)"),
             ("from-user <arg>", "Username for that server"),
             ("from-pass <arg>", "Password for that server"), ("from-askpass", "Asks for that password"),
-            ("copy", "Keeps the keys on that server instead of deleting them, and takes all databases and functions"), Replace,
+            ("copy", "Keeps the keys on that server instead of deleting them"), Replace,
+            ("all-databases", "With copy: takes all databases and the functions of that server, not only database 0"),
             ("with-settings", "Also copies the eviction policy, the notifications, the users and the key groups"),
             ("allow-eviction", "Goes on although the cluster evicts keys")),
         new("export", 2, "host:port url_or_file.rdb", "Copies all data to a Redis or Valkey server or cluster, or to one dump.",
@@ -204,7 +205,7 @@ public static class ClusterCommands
     public static int Run(ClusterRequest request, ToolConsole console, CommandLineForm form)
     {
         var log = new ClusterLog(request.Json ? console.OnStandardError() : console, ClusterLog.CommandsFor(form, request.Credentials));
-        int exitCode = Run(Compatibility.AcceptGap.IsOn ? request with { AcceptGap = true } : request, log);
+        int exitCode = Run(request, log);
         log.Console.Flush();
         if (request.Json) console.WriteLine(log.Report.Write(request.Command, request.DryRun, exitCode));
         console.Flush();

@@ -36,6 +36,7 @@ public static class ClusterOptions
         "cancel" => request with { Import = request.Import with { Cancels = true } },
         "drop-copy" => request with { Import = request.Import with { DropsCopy = true } },
         "copy" => request with { Copy = true },
+        "all-databases" => request with { Import = request.Import with { TakesAllDatabases = true } },
         "replace" => request with { Replace = true },
         "only-missing" => request with { OnlyMissing = true },
         "keep-conflicts" => request with { KeepConflicts = true },

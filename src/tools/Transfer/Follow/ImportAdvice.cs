@@ -26,7 +26,7 @@ internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRe
     public string DirectCopy => log.Commands.UsesVerbs
         ? "To add the keys that only the source has, stop its writers, and restore its dump: "
             + log.Commands.ForMachine("restore", "FILE.rdb", "--merge").Text
-        : $"To move without following, stop the writers and run: {WithSource("copy")}";
+        : $"To move without following, stop the writers and run: {WithSource("copy")} {log.Option("all-databases")}";
 
     private static string CaOption(ClusterLog log) =>
         log.Commands is { IsOnMachine: true, Form: not CommandLineForm.RedisCli } ? "--cacert" : log.Option("from-cacert");

@@ -1,6 +1,6 @@
 // import without following, as in redis-cli: ordinary writes into any cluster, also one that has keys and clients.
 //
-//   a copy    all shards and databases of the source, its functions and its indexes; but see Compatibility.ImportDatabase0
+//   a copy    database 0 of all shards of the source, and its indexes. With all-databases, also the other databases and the functions.
 //   a move    database 0 of one server, and its indexes. Other databases may belong to other applications, and must not be deleted.
 using System;
 using System.Collections.Generic;
@@ -19,7 +19,9 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     private ClusterNode First => source.Primaries[0].Node;
 
     /// <summary>Whether it also takes the functions, and databases other than 0.</summary>
-    private bool TakesAll => request.Copy && !Compatibility.ImportDatabase0.IsOn;
+    private bool TakesAll => request.Import.TakesAllDatabases;
+
+    private string HowToTakeAll => $"For a whole copy, add {(request.Copy ? "" : $"{log.Option("copy")} ")}{log.Option("all-databases")}.";
 
     private string From => string.Join(", ", source.Primaries.Select(static server => server.Node.Address));
 
@@ -31,6 +33,8 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     /// <summary>Returns the exit code.</summary>
     public static int Run(Endpoint endpoint, Endpoint from, ClusterRequest request, ClusterLog log)
     {
+        if (request is { Import.TakesAllDatabases: true, Copy: false })
+            return log.Fail($"Only database 0 can be moved. With {log.Option("all-databases")}, add {log.Option("copy")}.");
         log.Step($">>> Importing data from {from.Host}:{from.Port} to cluster {endpoint.Host}:{endpoint.Port}");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: false)) return 1;
@@ -82,14 +86,14 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         return Transfer(keyCount);
     }
 
-    // The same command line takes only database 0 in redis-cli, and up to release 0.6.0.
+    // Another application may use them.
     private void CheckOtherDatabases(ImportFindings findings)
     {
         List<int> others = Databases.FindAll(static database => database != 0);
         if (others.Count == 0 || others.Intersect(map.Masters.SelectMany(UsedOn)).ToArray() is not [_, ..] shared) return;
         findings.Add("overwrites-databases", ImportSeverity.Obstacle,
             $"The cluster has keys in DB {string.Join(", ", shared)}. This import overwrites those that the source has too. "
-            + $"To copy only DB 0, set {Compatibility.Variable}=import-database-0.");
+            + $"To copy only DB 0, leave {log.Option("all-databases")} out.");
 
         // A node that hides its databases may use any.
         List<int> UsedOn(ClusterNode master) =>
@@ -141,7 +145,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     private string? WhyLeftOut(int database)
     {
         if (database == 0) return null;
-        if (!TakesAll) return "Only DB 0 is imported.";
+        if (!TakesAll) return $"Only DB 0 is imported. {HowToTakeAll}";
         if (!CanSelect(First)) return "The source refuses SELECT.";
         return database < map.Nodes[0].Databases() && CanSelect(map.Masters.First()) ? null
             : "The cluster does not have that database, or refuses SELECT or CONFIG GET. Its cluster-databases sets their number.";
@@ -246,6 +250,6 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         foreach (int database in UsedDatabases.Except(Databases))
             log.Warn($"*** Not imported: {KeyCountOf(database)} keys in DB {database}. {WhyLeftOut(database)}");
         if (!TakesAll && InfoText.Number(source.Primaries[0].Info, "number_of_libraries") is > 0 and var libraries)
-            log.Warn($"*** Not imported: {libraries} function libraries. Load them on every master with FUNCTION LOAD.");
+            log.Warn($"*** Not imported: {libraries} function libraries. {HowToTakeAll}");
     }
 }

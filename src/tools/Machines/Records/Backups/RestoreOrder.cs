@@ -56,7 +56,7 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>The arguments that the work changes, and that the signature therefore leaves out.</summary>
     public static IEnumerable<string> ProgressNames => ArgumentsOf(new RestoreProgress()).Select(static argument => argument.Name);
 
-    private static string[] VariableNames => ["TMPDIR", RestoreMemory.LimitVariable, RestoreMemory.PartVariable, Compatibility.Variable];
+    private static string[] VariableNames => ["TMPDIR", RestoreMemory.LimitVariable, RestoreMemory.PartVariable];
 
     public static RestoreOrder In(Operation operation) =>
         new(operation["place"] ?? "", RestoreOptions.Read(name => operation[OptionPrefix + name]))

@@ -2,7 +2,7 @@
 //
 //   it names this machine              run the continuous backup, also while the shared document cannot be read
 //   its writer is gone or stuck        see TakeoverDuty
-//   the directory lacks its id         write nothing, and report that; but see Compatibility.BackupRestartsEmpty
+//   the directory lacks its id         write nothing, and report that
 //   a shorter age is due               apply it
 //   the new backup can be restored     stop the one before it, remove its reader, and leave its files to FormerSpools
 //
@@ -33,7 +33,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
     private volatile Writer? _writer;
     private volatile BackupAssignment? _followed;
 
-    public Duty Duty => new(DutyKind.Backup.Name, 3000, Run) { Resources = this };
+    public Duty Duty => new(DutyKind.Backup.Name, 3000, _ => Run()) { Resources = this };
 
     /// <summary>Null unless this machine writes. Any thread may ask.</summary>
     public ContinuousBackup? Running => _writer?.Backup;
@@ -47,7 +47,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         _node.Dispose();
     }
 
-    private void Run(DutyContext context)
+    private void Run()
     {
         ClusterGoal? goal = _node.KnownGoal();
         // Until the cluster has this machine's new address, the assignment may mean another machine by it.
@@ -56,8 +56,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         string? text = _node.Known(BackupAssignment.Entry);
         if (BackupAssignment.Parse(text) is { } assignment)
         {
-            if (Compatibility.BackupRestartsEmpty.IsOn && WasEmptied(assignment)) BeginAnew(assignment, text!, context);
-            else Follow(assignment, text!);
+            Follow(assignment, text!);
             return;
         }
 
@@ -65,17 +64,6 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         former.Assign([], null);
         if (goal is not null && BackupTarget.FirstOf(machine) is { } first)
             _node.Facts.TrySet(BackupAssignment.Entry, null, first.Encode());
-    }
-
-    private bool WasEmptied(BackupAssignment assignment) => assignment.Machine == machine.Settings.Address
-        && assignment.RequiredId(_node.Readers()) is not null && new HistoryFolder(assignment.Target).IsUnused;
-
-    // The directory stays empty until the next assignment is committed, so the next round can repeat an attempt that has failed.
-    private void BeginAnew(BackupAssignment emptied, string text, DutyContext context)
-    {
-        StopWriter();
-        if (_node.Facts.TrySet(BackupAssignment.Entry, text, emptied.Renewed().Encode()))
-            context.Log($"{emptied.Target} is empty or missing. A new backup begins there, as {Compatibility.Variable} asks.");
     }
 
     private void Follow(BackupAssignment known, string text)

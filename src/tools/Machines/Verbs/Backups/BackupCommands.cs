@@ -61,7 +61,7 @@ internal static class BackupCommands
         var change = new BackupChange(machine.Settings.Address, target, Ambient.UnixMs)
         {
             MaxAge = line.DurationMs(MaxAge.Name) is null ? null : line.Value(MaxAge.Name),
-            PrunesNow = line.Has(PruneNow.Name) || (line.Has(MaxAge.Name) && Compatibility.PruneNow.IsOn),
+            PrunesNow = line.Has(PruneNow.Name),
         };
         using var node = NodeSession.ForVerb(machine, machine.Nodes);
         node.RequireCluster();

@@ -58,7 +58,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
     private readonly NewMachine _new = new(line);
 
     // A container has the same command at each start. Programs take the token from the output of the first.
-    private readonly bool _hidesSecrets = line.Has("--foreground") && line.Directory.Exists && !Compatibility.InitPrintsSecrets.IsOn;
+    private readonly bool _hidesSecrets = line.Has("--foreground") && line.Directory.Exists;
 
     private readonly bool _wasSetUp = line.Directory.Exists;
 
