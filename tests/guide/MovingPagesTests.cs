@@ -54,7 +54,7 @@ public sealed class MovingPagesTests : MachinesScene
     ]);
 
     [Fact]
-    public void A_cluster_of_init_only_warns_of_a_certificate_for_another_host_unless_a_name_is_expected() => Run(
+    public void A_certificate_for_another_host_is_refused_unless_its_name_is_expected() => Run(
     [
         Refused, .. ThreeShardedMachines, """
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=old -keyout key -out crt \
@@ -62,12 +62,13 @@ public sealed class MovingPagesTests : MachinesScene
         redis-server --port 6400 --tls-port 6401 --tls-cert-file crt --tls-key-file key --tls-auth-clients no --daemonize yes
         hexad cli -h 127.0.0.1 -p 6400 --wait 60 ping
         refused "is not for 'other.example'" hexad export rediss://127.0.0.7:6401 --cacert crt --server-name other.example
+        refused "is not for '127.0.0.1'" hexad export rediss://127.0.0.1:6401 --cacert crt
         hexad cli -h 127.0.0.1 -p 6400 dbsize     # prints 0
         for right in rediss://127.0.0.7:6401 'rediss://127.0.0.1:6401 --server-name old.example'; do
           hexad export $right --cacert crt --dry-run > said
           test -z "$(grep certificate said)"
         done
-        hexad export rediss://127.0.0.1:6401 --cacert crt | grep "is not for '127.0.0.1', so this may be another server"
+        hexad export rediss://127.0.0.1:6401 --cacert crt --server-name old.example
         hexad cli -h 127.0.0.1 -p 6400 get bob     # prints 0
         """,
     ]);

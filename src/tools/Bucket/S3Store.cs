@@ -81,18 +81,17 @@ public sealed class S3Store : IObjectStore
         }
     });
 
-    public string? VersionOf(string name)
+    public string? VersionOf(string name) => Send($"read {Address}/{name}", 0, async token =>
     {
         try
         {
-            return VersionInHead(name);
+            return (await _client.GetObjectMetadataAsync(_bucket, _prefix + name, token)).ETag;
         }
-        catch (RequestRefusedException)
+        catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.NotFound)
         {
-            // Earlier releases have worked with a server that has no HEAD.
-            return Read(name)?.Version;
+            return null;
         }
-    }
+    });
 
     public string Write(string name, ArraySegment<byte> bytes, string? ifVersion = null)
     {
@@ -131,18 +130,6 @@ public sealed class S3Store : IObjectStore
     }
 
     public void Dispose() => _client.Dispose();
-
-    private string? VersionInHead(string name) => Send($"read {Address}/{name}", 0, async token =>
-    {
-        try
-        {
-            return (await _client.GetObjectMetadataAsync(_bucket, _prefix + name, token)).ETag;
-        }
-        catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.NotFound)
-        {
-            return null;
-        }
-    });
 
     private bool TryDeleteBatch(string[] names)
     {

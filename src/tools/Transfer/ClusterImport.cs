@@ -16,7 +16,7 @@ public sealed class ClusterImport(ClusterRequest request, ClusterLog log)
     {
         ClusterRequest resolved = request;
         if (ImportOptions.ResolveSource(ref resolved) is { } error) return log.Fail($"The URL of the source is invalid: {error}.");
-        resolved = HostNameGuard.AddTo(resolved, endpoint, log);
+        resolved = HostNameGuard.AddTo(resolved, log);
         bool[] modes = [request.Follow, request.Import.CutsOver, request.Import.Cancels];
         if (modes.Count(static isChosen => isChosen) > 1 || request.Import is { Compares: true, CutsOver: false })
         {

@@ -47,17 +47,6 @@ public sealed class S3StoreTests : IDisposable
         Assert.Equal(isRefusal, failure is RequestRefusedException);
     }
 
-    [Theory]
-    [InlineData(405)]
-    [InlineData(501)]
-    public void A_server_that_refuses_HEAD_tells_a_version_by_GET(int status)
-    {
-        using S3Store store = Serve(Response(status, ""), Response(200, "index"), Response(status, ""), Error(404, "NoSuchKey"));
-        Assert.Equal("\"v-1\"", store.VersionOf("index"));
-        Assert.Null(store.VersionOf("missing"));
-        Assert.Equal(["HEAD", "GET", "HEAD", "GET"], _methods);
-    }
-
     [Fact, Trait("stage", "soak")]
     public void A_throttled_write_is_repeated_after_the_library_has_given_up()
     {

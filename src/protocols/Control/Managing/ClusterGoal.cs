@@ -70,9 +70,6 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     /// <summary>The field of INFO with the copies that each shard is to have.</summary>
     public const string CopiesField = "facts_manager_copies";
 
-    /// <summary>Only a cluster of <c>hexad create</c> has this entry. Guards that would break a released set-up refuse there.</summary>
-    public const string CreatedEntry = Prefix + "created";
-
     /// <summary>For each shard. While the cluster <see cref="AwaitsMachines"/>, each of its first three machines has a copy.</summary>
     public int Replicas
     {

@@ -48,7 +48,7 @@ internal sealed record ExportTarget(string? File, TargetServer? Server, TargetSo
         string? error = ImportOptions.ResolveSource(ref other);
         if (error is not null || !Endpoint.TryParse(other.From!, out Endpoint address))
             throw new ImportException($"The URL of the target is invalid: {error ?? "It has no usable address"}.");
-        var server = new TargetServer(address, HostNameGuard.AddTo(other, cluster, log).FromCredentials);
+        var server = new TargetServer(address, HostNameGuard.AddTo(other, log).FromCredentials);
         return new(file, server, server.Software);
     }
 }

@@ -54,7 +54,6 @@ internal sealed record Preset(string Verb, bool IsSingleShard, int ReplicaCount,
     /// <summary>Gives a new cluster its options. A value that the operator has set, or put into this machine's files, wins.</summary>
     public static void Apply(MachineDirectory machine, LocalNodes nodes)
     {
-        if (Of(machine) == Create) nodes.Facts.Update(ClusterGoal.CreatedEntry, static _ => "yes");
         PresetOption[] unset = [.. PendingOptionsOf(machine).Where(option => HasDefault(option.Name))];
         if (unset.Length == 0) return;
         IReadOnlyDictionary<string, string> edits = new NodeConfiguration(machine, 0, new ConfigLayout(machine, onlyNode: 0)).Values;

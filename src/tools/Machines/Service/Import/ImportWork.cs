@@ -82,7 +82,7 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
     // Returns Watching if the import is not over yet.
     private ImportWorkResult Watch(ClusterLog log)
     {
-        ClusterError? error = Observe().HasOpenCutOver ? CutOverWatch.Recover(node, HostNameGuard.AddTo(Request, node, log), log) : null;
+        ClusterError? error = Observe().HasOpenCutOver ? CutOverWatch.Recover(node, HostNameGuard.AddTo(Request, log), log) : null;
         error?.PrintTo(log);
         return new(StageIfOver(log) ?? (error is null ? ImportStage.Watching : null), error);
     }
