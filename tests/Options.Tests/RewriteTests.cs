@@ -16,15 +16,6 @@ public sealed class RewriteTests
     }
 
     [Fact]
-    public void An_option_that_the_last_release_lacks_is_written_only_while_the_file_needs_it()
-    {
-        const string Line = "cluster-durable-commit majority\n";
-        Assert.EndsWith(Line, ConfigRewriter.Rewrite("", Loaded(Line), null));
-        Assert.Equal("", ConfigRewriter.Rewrite(Line, Loaded(Line), null, sharesSettings: true));
-        Assert.Equal("", ConfigRewriter.Rewrite(Line, Loaded(""), null));
-    }
-
-    [Fact]
     public void Comments_and_order_stay_and_lines_change_in_place()
     {
         const string before = "# my node\n\nmaxmemory 1000000\n# the port\nport 7000\n\nslave-read-only yes\n";

@@ -5,20 +5,13 @@ using Xunit.Runner.InProc.SystemConsole;
 namespace Hexad.Releases.Tests;
 
 /// <summary>
-/// Runs the tests. With <c>record NAME PROGRAM SOURCES</c>, it records a release instead (scripts/record-release), and with
-/// <c>record-downgrade NAME PROGRAM</c> only what that makes of today's nodes.conf. <c>record-next PROGRAM</c> records
-/// <see cref="Release.Next"/>, and <c>record-calls NAME PROGRAM SCRIPT</c> one <see cref="CallScript"/>.
+/// Runs the tests. With <c>record NAME PROGRAM SOURCES</c>, it records a release instead (scripts/record-release).
+/// <c>record-next PROGRAM</c> records <see cref="Release.Next"/>, and <c>record-calls NAME PROGRAM SCRIPT</c> one <see cref="CallScript"/>.
 /// </summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] arguments)
     {
-        if (arguments is ["record-downgrade", string older, string olderProgram])
-        {
-            Downgrade.Record(new Release(older), olderProgram);
-            return 0;
-        }
-
         if (arguments is ["record-next", string nextProgram])
         {
             if (Directory.Exists(Release.Next.Folder)) Directory.Delete(Release.Next.Folder, recursive: true);

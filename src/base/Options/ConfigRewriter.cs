@@ -23,9 +23,7 @@ public static class ConfigRewriter
     /// <param name="options">The values to write.</param>
     /// <param name="userLines">The lines of ACL users ("user NAME …"); null keeps those of the file.</param>
     /// <param name="everything">Also write options that have their default values.</param>
-    /// <param name="sharesSettings">Whether the cluster stores the shared options.</param>
-    public static string Rewrite(
-        string text, NodeOptions options, IReadOnlyList<string>? userLines, bool everything = false, bool sharesSettings = false)
+    public static string Rewrite(string text, NodeOptions options, IReadOnlyList<string>? userLines, bool everything = false)
     {
         Page page = new(text);
         foreach (OptionRow row in NodeOptions.Rows)
@@ -34,13 +32,6 @@ public static class ConfigRewriter
             if (options.Included.Values.TryGetValue(row.Id, out string? included))
             {
                 page.Override(row.Name, OverridingLines(options, row), everything || options.GetText(row) != included);
-                continue;
-            }
-
-            // A line that is not needed must not keep the last release from starting after a downgrade.
-            if (RecentOptions.Has(row) && !everything && (sharesSettings || options.IsDefault(row)))
-            {
-                page.Replace(row.Name, row.Alias, [], writeAnyway: false);
                 continue;
             }
 

@@ -136,7 +136,7 @@ internal sealed class StreamSession(
             encoded = _copy.Bytes;
         }
 
-        if (node.Names.AnyRenamed) encoded = node.Names.WithNameInFile(encoded, node.Names.FindLogged(call)!, _renamed);
+        if (node.Names.AnyRenamed) encoded = node.Names.WithLoggedName(encoded, node.Names.FindLogged(call)!, _renamed);
         writer.Append(Database, encoded, PropagationTarget.AppendOnlyFile);
         _copy.Clear();
         _renamed.Clear();

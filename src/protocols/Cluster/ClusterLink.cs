@@ -53,7 +53,7 @@ public sealed class ClusterLink
     /// <summary>The description in the last full packet that has come on it; null if the other end has no short packets.</summary>
     internal SelfDescription? HeardDescription { get; set; }
 
-    /// <summary>Whether the other end reads short packets. Each connection has to say so: the node may have been downgraded.</summary>
+    /// <summary>Whether the other end reads short packets. Each connection has to say so: the node may have been replaced.</summary>
     internal bool ReadsShortPackets => HeardDescription is not null;
 
     /// <summary>Whether the other end has said on this connection that it reads signs of life.</summary>

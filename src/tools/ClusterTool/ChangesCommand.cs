@@ -129,7 +129,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
 
     private int SwitchOff(ClusterNode[] logging) => Apply(
         Steps(logging, "Switch the log of changes off", "OFF") with { Question = logging.Length == 0 ? null : "Delete the whole history?" },
-        "The log of changes is off. Before a downgrade, wait until each node has rewritten its append-only file.");
+        "The log of changes is off.");
 
     private int Purge(Dictionary<ClusterNode, string> states, ClusterNode[] logging, long before)
     {

@@ -45,22 +45,6 @@ public sealed class RenamedWriteTests
     }
 
     [Theory]
-    [InlineData(Swapped, "LPUSH l a")]
-    [InlineData("SET= APPEND=SET", "SET a 1")]
-    [InlineData("INCR=UP DECR=INCR", "UP a")]
-    public void A_file_has_the_configured_names_where_an_older_release_would_misread_others(string renames, string call)
-    {
-        NetHost[] nodes = [Logging(6379, renames), Logging(6380, renames)];
-        _family.Follow(nodes[1], nodes[0]);
-        _family.Net.Run(2000);
-        _family.Run(nodes[0], call);
-        _family.Net.Run(2000);
-        Assert.All(nodes, node => Assert.Contains(Encoding.Latin1.GetString(PortScene.Encode(call)),
-            string.Concat(node.Disk.Where(static file => file.Key.EndsWith(".incr.aof", StringComparison.Ordinal))
-                .Select(static file => Encoding.Latin1.GetString(file.Value))), StringComparison.OrdinalIgnoreCase));
-    }
-
-    [Theory]
     [InlineData("", Swapped, "yes")]
     [InlineData("", Swapped, "no")]
     [InlineData(Swapped, "", "yes")]
@@ -83,6 +67,28 @@ public sealed class RenamedWriteTests
             _family.Net.Run(100);
             Assert.Equal(data, Data(node));
         }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(Swapped)]
+    public void A_file_with_a_note_of_configured_names_opens_and_is_continued_with_any_renames(string renames)
+    {
+        NetHost node = Logging(6379, renames), other = Logging(6380, "");
+        _family.Run(other, "RPUSH l a b");
+        node.Kill();
+        byte[] note = Encoding.ASCII.GetBytes($"#NAMES:rpush={Convert.ToHexString("LPUSh"u8)} lpush={Convert.ToHexString("RPUSh"u8)}\r\n");
+        node.Disk[AofTests.Manifest] = "file appendonly.aof.1.incr.aof seq 1 type i\n"u8.ToArray();
+        node.Disk[AofTests.Increment] = [.. note, .. PortScene.Encode("LPUSh l a b")];
+        node.Boot();
+        _family.Net.Run(100);
+        Assert.Equal(Data(other), Data(node));
+
+        Assert.Equal(":4", NetScene.Await(_family.Net, node.Connect(), "LPUSH l c d"));
+        _family.Net.Run(2000);
+        string data = Data(node);
+        node.Kill();
+        Assert.Equal(data, DataAfterStart(node));
     }
 
     [Theory]

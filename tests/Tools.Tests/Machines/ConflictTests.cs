@@ -20,7 +20,7 @@ public sealed class ConflictTests
     private static readonly OperationKind[] Kinds = Enum.GetValues<OperationKind>();
 
     [Fact]
-    public void Each_kind_has_a_row_and_only_released_commands_and_the_check_for_a_downgrade_refuse()
+    public void Each_kind_has_a_row_and_only_these_refuse()
     {
         const string Sizes = "MemoryGrowth ReplicaChange Reshard Shrink";
         string[] expected =
@@ -28,7 +28,7 @@ public sealed class ConflictTests
             "Succession: Join Drain Division", "MemoryGrowth: Division", "ReplicaChange: Join Drain Division",
             "Reshard: Join Drain Division StandbyCopy Import", "Shrink: Join Drain Division Rebalance SlotHold StandbyCopy Import",
             $"Division: Drain {Sizes} Division Import", $"Rebalance: Join Drain {Sizes} Division Rebalance SlotHold ManualChange",
-            "Import: Reshard Division", "Downgrade: Unknown Restore Switch Rotation Recovery Promotion",
+            "Import: Reshard Division",
         ];
         Assert.Equal(expected,
             from wanted in Kinds

@@ -75,7 +75,7 @@ public sealed class CreateTests
     });
 
     [Fact]
-    public void Status_shows_the_guarantee_and_the_check_refuses_a_downgrade() => Play(static machines =>
+    public void Status_shows_the_guarantee_and_a_repeated_create_changes_no_option() => Play(static machines =>
     {
         Form(machines);
         Assert.Equal(Recommended, OptionsOn(machines, 3));
@@ -88,9 +88,6 @@ public sealed class CreateTests
 
         machines.Type(2, "cli -e config set cluster-durable-commit all aof-preallocate no");
         Assert.Contains("on 3 of 3 copies", machines.Type(2, "status --wait"));
-        Assert.Contains("a shard with a floor", machines.Type(2, "service check --downgrade", exitCode: 1));
-        AddOption(machines, 2, "aof-preallocate no");
-        Assert.Contains("common.conf, line", machines.Type(2, "service check --downgrade", exitCode: 1));
         machines.Type(1, "service restart");
         machines.Type(1, "create");
         Assert.Equal("all no 9%", OptionsOn(machines, 1));

@@ -51,7 +51,6 @@ public sealed class SingleMachineTests
         machines.Type(1, "service start");
         machines.Type(1, "status --wait");
         Assert.Equal("1", machines.Type(1, "cli get key"));
-        Assert.Contains("needs three machines", machines.Type(1, "service check --downgrade", exitCode: 1));
         Assert.Contains("three machines", machines.Type(1, "scale --replicas 2", exitCode: 1));
     });
 

@@ -28,8 +28,7 @@ internal sealed class ConfigRewrite(NodeState node, StoredUsers storedUsers, Ses
             return;
         }
 
-        string text = ConfigRewriter.Rewrite(
-            TextFile.Read(read.Result), node.Options, storedUsers.ConfigLines(), everything, node.SharesSettings);
+        string text = ConfigRewriter.Rewrite(TextFile.Read(read.Result), node.Options, storedUsers.ConfigLines(), everything);
         node.Host.Submit(new FileWork
         {
             Worker = Worker.State,

@@ -9,9 +9,9 @@
 //
 // A reader without these renames ignores the case, and one that begins in the middle of a file needs no earlier note.
 //
-// After a downgrade, an older release would take such a name for the configured one. So commands that give or take an ambiguous name have
-// their configured names in the append-only file, an ambiguous one with only its last letter in lower case (DEl). The file notes what these
-// names mean. A reader that lacks the note warns whenever the meaning of a name depends on whether the writer had the same renames.
+// Append-only files up to release 0.8.0 have configured names for commands that give or take an ambiguous name, an ambiguous one with only
+// its last letter in lower case (DEl). The file notes what these names mean. A reader that lacks the note warns whenever the meaning of a
+// name depends on whether the writer had the same renames.
 //
 // Without renamed commands this costs one comparison. The lines of the configuration are applied in order: a name that has been removed is
 // free for another command. Subcommands keep their names.
@@ -35,7 +35,6 @@ public sealed class CommandNames
 
     // For each command whose original name is ambiguous: how this node spells it in logs.
     private readonly Dictionary<CommandRow, byte[]> _markedNames = [];
-    private readonly Dictionary<CommandRow, byte[]> _namesInFile = [];
     private readonly HashSet<CommandRow> _respelled = [], _warned = [];
     private readonly IHost _host;
     private Dictionary<string, CommandRow?>? _renamed;
@@ -62,14 +61,6 @@ public sealed class CommandNames
                 _markedNames[original] = [(byte)original.Name[0], .. original.OriginalName[1..]];
         }
 
-        foreach ((CommandRow row, byte[] name) in _newNames)
-        {
-            CommandRow? other = commands.Find(name);
-            if (IsControl(row) || IsControl(other)) continue;
-            if (other is not null) _namesInFile[row] = [.. name[..^1], (byte)other.Name[^1]];
-            else if (_markedNames.ContainsKey(row)) _namesInFile[row] = name;
-        }
-
         if (!AnyRenamed) return;
         foreach (CommandRow row in commands.All)
             if (commands[row.OriginalName] is var top && (_newNames.ContainsKey(top) || _markedNames.ContainsKey(top))) _respelled.Add(row);
@@ -77,10 +68,7 @@ public sealed class CommandNames
 
     public bool AnyRenamed => _renamed is not null;
 
-    /// <summary>The commands that this node writes to its append-only file with their configured names.</summary>
-    public IReadOnlyDictionary<CommandRow, byte[]> NamesInFile => _namesInFile;
-
-    /// <summary>While commands of a file are applied: what its writer had as <see cref="NamesInFile"/>, if that is known.</summary>
+    /// <summary>While commands of a file are applied: the configured names that its writer has used, if known.</summary>
     public (CommandRow Row, byte[] Name)[]? Noted { get; set; }
 
     /// <summary>Gives a name to a command, or to none. Tests add commands that are not in the table.</summary>
@@ -135,18 +123,9 @@ public sealed class CommandNames
         return WithName(command, _markedNames.GetValueOrDefault(top) ?? (_commands.Find(name) == top ? name : top.OriginalName), buffer);
     }
 
-    /// <summary>The same for the append-only file.</summary>
-    public ReadOnlySpan<byte> WithNameInFile(ReadOnlySpan<byte> command, CommandRow row, CommandEncoder buffer) =>
-        _namesInFile.TryGetValue(_commands[row.OriginalName], out byte[]? name)
-            ? WithName(command, name, buffer) : WithLoggedName(command, row, buffer);
-
-    /// <summary>Either of these, for a command that has its original name.</summary>
-    internal ReadOnlySpan<byte> Respell(ReadOnlySpan<byte> command, bool isForFile, CommandEncoder buffer)
-    {
-        if (_markedNames.Count == 0) return command;
-        CommandRow row = _commands.Find(NameIn(command, out _))!;
-        return isForFile ? WithNameInFile(command, row, buffer) : WithLoggedName(command, row, buffer);
-    }
+    /// <summary>The same for a command that has its original name.</summary>
+    internal ReadOnlySpan<byte> Respell(ReadOnlySpan<byte> command, CommandEncoder buffer) =>
+        _markedNames.Count == 0 ? command : WithLoggedName(command, _commands.Find(NameIn(command, out _))!, buffer);
 
     /// <summary>A command that this node logs, for a replica that knows only configured names.</summary>
     public ReadOnlySpan<byte> WithConfiguredName(ReadOnlySpan<byte> command, CommandEncoder buffer)

@@ -143,11 +143,10 @@ internal sealed class PropagationWriter(ServingModule serving)
 
     private void Items(IPropagationSink sink, Propagation said, bool isTransaction)
     {
-        bool isFile = ReferenceEquals(sink, serving.Commit.Log);
         if (isTransaction) sink.BeginTransaction();
         foreach (PropagatedCommand item in said.Items)
         {
-            sink.Append(item.Database, Names.Respell(said.Bytes.Slice(item.Start, item.Length), isFile, _respelled), item.Target);
+            sink.Append(item.Database, Names.Respell(said.Bytes.Slice(item.Start, item.Length), _respelled), item.Target);
             if (_respelled.Length > 0) _respelled.Clear();
         }
 

@@ -157,7 +157,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public bool IsMuted { get; set; }
 
     /// <summary>Whether its commands need the annotation of <see cref="LogNames"/>.</summary>
-    internal bool NotesNames { get; set; } = node.Names.NamesInFile.Count > 0;
+    internal bool NotesNames { get; set; }
 
     /// <summary>For tests that need a slow disk: how long each append is delayed.</summary>
     public long FlushDelayMs { get; set; }
@@ -427,7 +427,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (!ReferenceEquals(_notedGroups, node.KeySlots.Groups) && !IsInTransaction) NoteGroups();
         if (NotesNames && !_hasNotedNames && !IsInTransaction)
         {
-            Note(LogNames.NoteOf(node.Names));
+            Note(LogNames.EmptyNote);
             _hasNotedNames = true;
         }
 

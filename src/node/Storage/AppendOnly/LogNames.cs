@@ -1,13 +1,12 @@
-// If rename-command gives a command the name of another, both have their configured names in the append-only file (CommandNames). An
+// If rename-command gave a command the name of another, releases up to 0.8.0 wrote both with their configured names (CommandNames). An
 // annotation says what these mean until the next one, so the file loads with any configuration. Configured names are hexadecimal:
 //
 //     #NAMES:unlink=44456C …
 //
-// A base of this release implies an empty annotation. In the files of other servers, the present configuration decides.
+// This release writes only the empty annotation, which its bases imply. In the files of other servers, the present configuration decides.
 using System;
 using System.Buffers;
 using System.Collections.Generic;
-using System.Linq;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Persistence.Aof;
@@ -24,12 +23,6 @@ internal sealed class LogNames(NodeState node)
     public (CommandRow Row, byte[] Name)[]? Present { get; set; }
 
     private static ReadOnlySpan<byte> Prefix => EmptyNote[..^2];
-
-    public static byte[] NoteOf(CommandNames names)
-    {
-        IEnumerable<string> pairs = names.NamesInFile.Select(static pair => $"{pair.Key.Name}={Convert.ToHexString(pair.Value)}");
-        return [.. Prefix, .. Encoding.ASCII.GetBytes(string.Join(' ', pairs) + "\r\n")];
-    }
 
     /// <summary>Commands of a file are about to be applied. Every server writes a base with original names.</summary>
     public void Enter(AofFile file) => node.Names.Noted = file.Name.EndsWith(".base.aof", StringComparison.Ordinal) ? [] : Present;

@@ -18,7 +18,7 @@ public enum Conflict
     Refuse,
 }
 
-/// <summary>The one table of which operations exclude each other. A command that a release has accepted never gets a new refusal.</summary>
+/// <summary>The one table of which operations exclude each other.</summary>
 public static class Conflicts
 {
     private static readonly OperationKind[] OfMachines = [Join, Drain];
@@ -73,9 +73,6 @@ public static class Conflicts
         [Rotation] = new() { Wait = [Switch, Rotation, .. CatchUps], Warn = [OperationKind.Division, Unknown] },
 
         [Stop] = new() { Warn = [Restore, Switch, Rotation, CutOver, .. CatchUps, Unknown] },
-
-        // The last release would neither continue nor report these.
-        [Downgrade] = new() { Refuse = [Restore, Switch, Rotation, .. CatchUps, Unknown] },
     };
 
     public static Conflict Between(OperationKind running, OperationKind wanted) => ByWanted[wanted] switch

@@ -47,9 +47,6 @@ public enum OperationKind
 
     /// <summary>The stop of a machine, about which <c>hexad service check</c> asks.</summary>
     Stop,
-
-    /// <summary>A stop after which the machine runs an older release.</summary>
-    Downgrade,
 }
 
 public enum OperationState

@@ -62,7 +62,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
           check     Reports whether it is safe to stop now, and whether it would start again. stop and restart check that too.
           run       Runs it in the foreground.
           wait      Waits until its nodes have caught up.
-        """, [StopCommands.Yes, DowngradeCheck.Flag, VerbRun.Json], ControlService)
+        """, [StopCommands.Yes, VerbRun.Json], ControlService)
     { Example = "restart" };
 
     /// <summary>Tells the checks of configuration files what only the server knows. The program calls it before any command.</summary>
@@ -158,8 +158,6 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             throw MachineException.Usage("Name what to do: start, stop, restart, check, run or wait.");
         if (line.Has(VerbRun.Json.Name) && line.Argument is "run" or "duties" or ImportWorker.Verb)
             throw MachineException.Usage($"The output of '{line.Argument}' is the service's log, so it takes no {VerbRun.Json.Name}.");
-        if (line.Has(DowngradeCheck.Flag.Name) && line.Argument != "check")
-            throw MachineException.Usage($"Only 'check' takes {DowngradeCheck.Flag.Name}.");
         var control = new ServiceControl(line.Machine);
         var checks = new StopCommands(line);
         switch (line.Argument)

@@ -29,7 +29,7 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
     {
         try
         {
-            using var target = ExportTarget.Open(destination, cluster, request, log);
+            using var target = ExportTarget.Open(destination, request, log);
             if (target.Receiver is { Software.IsHexad: true } server) RequireOther(cluster, server);
             using var snapshot = new ClusterSnapshot(cluster, request, log);
             log.Step(">>> Taking a snapshot of all shards");

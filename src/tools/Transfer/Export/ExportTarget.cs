@@ -15,11 +15,11 @@ internal sealed record ExportTarget(string? File, TargetServer? Server, TargetSo
     public TargetServer? Receiver => File is null ? Server : null;
 
     /// <summary>Connects to a URL or to HOST:PORT, or checks a path.</summary>
-    public static ExportTarget Open(string name, Endpoint cluster, ClusterRequest request, ClusterLog log)
+    public static ExportTarget Open(string name, ClusterRequest request, ClusterLog log)
     {
         if (IsServer(name))
         {
-            return request.ExportFor is null ? Connect(file: null, name, cluster, request, log)
+            return request.ExportFor is null ? Connect(file: null, name, request, log)
                 : throw new ImportException($"{log.Option("for")} is an option for files. A server is asked what it can hold.");
         }
 
@@ -30,7 +30,7 @@ internal sealed record ExportTarget(string? File, TargetServer? Server, TargetSo
         if (!Files.FolderExists(DumpWriter.FolderOf(name))) throw new ImportException($"The directory of {name} does not exist.");
         if (Files.Exists(name) && !request.Replace) throw new ImportException($"{name} exists. {log.Option("replace")} overwrites it.");
         if (request.ExportFor is not { } loader) return new(name, null, TargetSoftware.Newest);
-        return IsServer(loader) ? Connect(name, loader, cluster, request, log) : new(name, null, TargetSoftware.Named(loader));
+        return IsServer(loader) ? Connect(name, loader, request, log) : new(name, null, TargetSoftware.Named(loader));
     }
 
     public void Dispose() => Server?.Dispose();
@@ -42,7 +42,7 @@ internal sealed record ExportTarget(string? File, TargetServer? Server, TargetSo
         text.Contains("://", StringComparison.Ordinal) || (!text.AsSpan().ContainsAny('@', '/') && Endpoint.TryParse(text, out _));
 
     // The URL and the files for TLS mean what they do for the other server of an import.
-    private static ExportTarget Connect(string? file, string url, Endpoint cluster, ClusterRequest request, ClusterLog log)
+    private static ExportTarget Connect(string? file, string url, ClusterRequest request, ClusterLog log)
     {
         ClusterRequest other = request with { From = url };
         string? error = ImportOptions.ResolveSource(ref other);

@@ -1,5 +1,5 @@
 // The cluster stores what the operator has chosen with "hexad clients", one switch on each line. Each machine keeps a copy in a file, so
-// that its nodes start with it. The nodes get it as arguments, because 0.6.0 reads their files after a downgrade and lacks these options.
+// that its nodes start with it. The nodes get it as arguments.
 using System;
 using System.Collections.Generic;
 using System.Linq;

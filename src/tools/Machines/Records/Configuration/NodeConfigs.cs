@@ -70,15 +70,7 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     /// <summary>A node's directory may be a link to a disk that is not mounted.</summary>
     public static bool IsBrokenLink(string folder) => !Files.FolderExists(folder) && Files.Exists(folder);
 
-    /// <summary>Whether release 0.6.0 has run here last. It writes <see cref="SecretsFile"/> at each start, without the comment.</summary>
-    public bool AreOfOlderRelease() =>
-        Files.Exists(SecretsFile) && Files.ReadAllText(SecretsFile).StartsWith("user default on ", StringComparison.Ordinal);
-
-    public void WriteSecrets()
-    {
-        DamagedSecrets.DropOutdatedChecksums(machine);
-        MachineDirectory.Write(SecretsFile, SecretsText());
-    }
+    public void WriteSecrets() => MachineDirectory.Write(SecretsFile, SecretsText());
 
     public string SecretsText() => $"""
         # Generated from the secrets in this directory.

@@ -8,10 +8,7 @@ using Hexad.Up;
 
 namespace Hexad.Machines;
 
-/// <summary>
-/// The options that this release gives the nodes of a machine. After a downgrade, 0.6.0 reads these lines too, so options that it lacks
-/// belong in <see cref="NodeConfigs.ServerArguments"/>.
-/// </summary>
+/// <summary>The options that this release gives the nodes of a machine.</summary>
 internal static class ReleaseOptions
 {
     public const string FileName = "release.conf";

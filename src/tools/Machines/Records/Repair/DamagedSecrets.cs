@@ -9,16 +9,7 @@ namespace Hexad.Machines;
 /// <summary>Finds secrets that are damaged, and that the machine cannot make anew.</summary>
 internal static class DamagedSecrets
 {
-    public static string[] NamesOn(MachineDirectory machine) =>
-        FileChecksum.DamagedIn(machine.SecretsFolder) is [_, ..] names && !new NodeConfigs(machine).AreOfOlderRelease() ? names : [];
-
-    /// <summary>After a downgrade, release 0.6.0 changes secrets and leaves their checksums.</summary>
-    public static void DropOutdatedChecksums(MachineDirectory machine)
-    {
-        if (!new NodeConfigs(machine).AreOfOlderRelease()) return;
-        foreach (string name in FileChecksum.DamagedIn(machine.SecretsFolder))
-            MachineDirectory.Delete(FileChecksum.ChecksumFileOf(machine.SecretFile(name)));
-    }
+    public static string[] NamesOn(MachineDirectory machine) => FileChecksum.DamagedIn(machine.SecretsFolder);
 
     /// <summary>Keeps a damaged secret from spreading to other machines.</summary>
     public static void RequireNone(MachineDirectory machine)
@@ -30,7 +21,6 @@ internal static class DamagedSecrets
     /// <summary>Adds the checksums that an earlier release, or a power failure, has left out.</summary>
     public static void AddChecksums(MachineDirectory machine)
     {
-        DropOutdatedChecksums(machine);
         IEnumerable<string> secrets = machine.ReadSecrets().Keys.Where(MachineSecrets.HasChecksum).Select(machine.SecretFile);
         foreach (string file in secrets.Append(machine.Certificates.Files.CertificateFile).Where(Files.Exists)) FileChecksum.Adopt(file);
     }

@@ -4,7 +4,6 @@ using System.Linq;
 
 using Hexad.Client;
 using Hexad.Control;
-using Hexad.Options;
 
 namespace Hexad.Machines;
 
@@ -21,15 +20,12 @@ internal sealed class StopCommands(CommandLine line)
     public int Check()
     {
         var check = StopCheck.Of(Machine, line.Commands);
-        bool isDowngrade = line.Has(DowngradeCheck.Flag.Name);
-        if (isDowngrade) check = check with { Obstacles = [.. check.Obstacles, .. ObstaclesToDowngrade()] };
-        string release = isDowngrade ? $", also with release {RecentOptions.LastRelease}" : "";
         line.Report.Findings = [.. FindingsOf(check)];
         string[] objections = [.. Objections(check)];
         foreach (string text in check.Disturbed.Select(DisturbanceOf)) line.Print($"Note: {text}");
         string outlook = StopCheck.IsOnlyMachine(Machine) ? "clients wait while the only machine is down"
             : "the cluster can do without this machine";
-        foreach (string text in objections.DefaultIfEmpty($"OK: {outlook}, and it can start again{release}.")) line.Print(text);
+        foreach (string text in objections.DefaultIfEmpty($"OK: {outlook}, and it can start again.")) line.Print(text);
         return objections.Length == 0 ? 0 : 1;
     }
 
@@ -109,9 +105,6 @@ internal sealed class StopCommands(CommandLine line)
         if (new ConfigCheck(Machine).Faults.Count == 0) return;
         line.Warn("The service runs, but no node can start with a file that has an error. Correct it, and run this command again.");
     }
-
-    private IEnumerable<string> ObstaclesToDowngrade() => new DowngradeCheck(Machine, line.Commands).Obstacles()
-        .Select(static obstacle => $"That applies only to release {RecentOptions.LastRelease}. {obstacle}");
 
     private static IEnumerable<string> Objections(StopCheck check) =>
         check.Obstacles.Select(static obstacle => $"{NoStart} {obstacle}").Prepend(check.WhyNeeded).OfType<string>();
