@@ -78,7 +78,7 @@ def main() -> None:
                 assert (reply := ask(source, "EVAL", FILL, 0, first, min(keys, first + BATCH_KEYS), options.value_bytes)) == "filled", reply
             megabytes = int(ask(source, "INFO", "memory").split("used_memory:")[1].split()[0]) // MEGABYTE
             of_replica = replica_seconds(options.redis, source)
-            shape = ["--single-shard"] if options.single_shard else ["--nodes", 3]
+            shape = ["--single-shard"] if options.single_shard else ["--sharded", "--replicas", 1]
             memory = 256 + (2 * megabytes if options.single_shard else megabytes // 2)
             machines = Machines(stack, options.program, options.port, *shape, "--node-memory", f"{memory}mb")
             of_import = import_seconds(machines, source, keys)

@@ -1,4 +1,4 @@
-"""Starts three machines of hexad init and join, each on a loopback address of its own."""
+"""Starts three machines of hexad create and join, each on a loopback address of its own."""
 import contextlib
 import json
 import os
@@ -47,11 +47,11 @@ class Address(NamedTuple):
 class Machines:
     """Clients can connect without TLS at the port, and with it at the one below. The services stop with the stack."""
 
-    def __init__(self, stack: contextlib.ExitStack, program: str, port: int, *init_flags: object, network: str = "127.0.0",
-                 verb: str = "init") -> None:
+    def __init__(self, stack: contextlib.ExitStack, program: str, port: int, *flags: object, network: str = "127.0.0",
+                 verb: str = "create") -> None:
         self.stack, self.program, self.port, self.network = stack, program, port, network
         self.root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        self.set_up(1, verb, "--port", port, "--no-client-tls", *init_flags)
+        self.set_up(1, verb, "--port", port, "--no-client-tls", *flags)
         for number in NUMBERS[1:]:
             self.join(number)
         self.run(1, "status", "--wait", 90)

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""The rates of three machines of hexad init, as shares of one Redis with a replica and appendfsync always. The columns are:
+"""The rates of three machines of hexad create, as shares of one Redis with a replica and appendfsync always. The columns are:
 
-  single    init --single-shard; clients are at the primary's machine
+  single    the single shard of create; clients are at the primary's machine
   plain     the same without TLS, which the clients of both sides use in all other columns
   relay     the single shard, through a replica's machine
-  shards    plain init; clients are at the machine of slot 0
+  shards    create --sharded --replicas 1; clients are at the machine of slot 0
 
 Every sync of both sides takes 1 ms longer, unless you add --undelayed. The sides of a case run in turn, and a figure is the median over
 the rounds. Needs Linux, redis-benchmark, a C compiler, and a Python with Celery.
@@ -116,7 +116,7 @@ def start_servers(stack: contextlib.ExitStack) -> dict[str, tuple[Address, Addre
     columns = {"single": (single.address(primary, tls=True), secure), "plain": (single.address(primary), peer),
                "relay": (single.address(primary % 3 + 1, tls=True), secure)}
     if "shards" in options.columns:
-        shards = Machines(stack, options.hexad, options.port + 100)
+        shards = Machines(stack, options.hexad, options.port + 100, "--sharded", "--replicas", 1)
         columns["shards"] = shards.address(shards.first_primary(), tls=True), secure
         sharded[columns["shards"][0]] = shards
     return {name: columns[name] for name in options.columns}

@@ -2,7 +2,7 @@
 """What primary-port costs. It prints a table for each part, and the first three take about a minute each:
 
   synced   three durable shards with appendfsync always and the change log, against one Redis with a replica and the same fsync
-  queue    BullMQ on three machines from hexad init and join, against that Redis; needs Node.js, and npm ci in tests/tools/Applications
+  queue    BullMQ on three machines from hexad create and join, against that Redis; needs Node.js, and npm ci in tests/tools/Applications
   shards   pipelines on 3 and on 12 durable shards without a disk, against one twemproxy for each shard, before Redis with replicas
   release  three durable shards without a disk, against those of the program that --release names
   durable  six durable nodes without a disk, against Redis, and against Redis with a replica and WAIT after each batch

@@ -105,10 +105,11 @@ def hexad(stack: contextlib.ExitStack, program: str, first: int, durable: bool, 
 
 
 def machines(stack: contextlib.ExitStack, program: str, port: int) -> pathlib.Path:
-    """Three machines as init and join set them up, each on a loopback address. Returns the directory of the first."""
+    """Three machines as create and join set them up, each on a loopback address. Returns the directory of the first."""
     root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
     for number in "123":
-        verb = ["init", "--port", port] if number == "1" else ["join", output_of(program, "token", "--dir", root / "1").strip()]
+        verb = (["create", "--sharded", "--replicas", "1", "--port", port] if number == "1"
+                else ["join", output_of(program, "token", "--dir", root / "1").strip()])
         stack.callback(subprocess.run, [program, "service", "stop", "--dir", root / number], stdout=subprocess.DEVNULL, timeout=90)
         output_of(program, *verb, "--dir", root / number, "--address", f"127.0.0.{number}")
     return root / "1"

@@ -151,6 +151,7 @@ internal static class Program
         {
             "start" or "stop" or "restart" => $"service {name}",
             "doctor" or "check" => "status",
+            "init" => "create",
             _ when ClusterCommands.Has(name) => $"trib {name}",
             _ => Misspelling.Nearest(name, Programs.SelectMany(static program => program.OtherNames.Prepend(program.Name))),
         };

@@ -27,7 +27,7 @@ public sealed class ServiceNodeTests : IDisposable
         systemd.Bind(new UnixDomainSocketEndPoint(name));
         // The metrics ports are not reserved, so the machine has an address that no other test uses.
         using var service = new ServerUnderTest(null, ("NOTIFY_SOCKET", name),
-            "init", "--foreground", "--dir", Machine, "--address", "127.84.0.1", "--port", $"{FreePorts.Take(4)}");
+            "create", "--sharded", "--foreground", "--dir", Machine, "--address", "127.84.0.1", "--port", $"{FreePorts.Take(4)}");
         Assert.Equal("STATUS=Loading the data", Next(systemd));
         Assert.EndsWith("READY=1", Next(systemd), StringComparison.Ordinal);
         string[] files = OpenFilesOfFirstNode();

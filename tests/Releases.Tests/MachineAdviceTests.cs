@@ -13,7 +13,7 @@ public sealed class MachineAdviceTests
         Terminal.SkipUnlessAvailable();
         using var terminal = new Terminal(SourceTree.Hexad);
         terminal.Require("""
-            export HEXAD_DIR=m1 && hexad init --address 127.0.0.1 --node-memory 64mb &&
+            export HEXAD_DIR=m1 && hexad create --sharded --replicas 1 --address 127.0.0.1 --node-memory 64mb &&
             hexad join $(hexad token) --dir m2 --address 127.0.0.2 && hexad join $(hexad token) --dir m3 --address 127.0.0.3 &&
             hexad status --wait && (ulimit -n 900 && hexad service restart --dir m3)
             """);
@@ -37,7 +37,7 @@ public sealed class MachineAdviceTests
             issue -subj /CN=authority -keyout ca.key -out ca.crt && for n in 1 2 3 4; do
                 issue -subj /CN=m$n -keyout $n.key -out $n.crt -CA ca.crt -CAkey ca.key \
                     -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.$n
-            done && hexad init $(own 1) --cacert ca.crt --node-memory 64mb &&
+            done && hexad create --sharded --replicas 1 $(own 1) --cacert ca.crt --node-memory 64mb &&
             hexad join $(hexad token --dir m1) $(own 2) && hexad join $(hexad token --dir m1) $(own 3) &&
             hexad status --wait --dir m1 && HEXAD_DIR=m1 hexad cli -e mset a 1 b 2 c 3
             """);

@@ -9,7 +9,7 @@ using static Hexad.Simulation.Tests.DurableScene;
 
 namespace Hexad.Simulation.Tests;
 
-/// <summary>Commands that take longer than all timeouts of the cluster, which are those of <c>hexad init</c>.</summary>
+/// <summary>Commands that take longer than all timeouts of the cluster, which are those of <c>hexad create</c>.</summary>
 public sealed class BusyNodeTests
 {
     private const int NodeTimeoutMs = 5000, DurableTimeoutMs = 2000;

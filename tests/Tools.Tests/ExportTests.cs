@@ -258,8 +258,8 @@ public sealed class ExportTests
     });
 
     [Theory, Trait("length", "long")]
-    [InlineData("init")]
-    [InlineData("init --single-shard")]
+    [InlineData("create --sharded --replicas 1")]
+    [InlineData("create")]
     public void The_verb_exports_with_the_login_of_its_machine(string init) => SimulatedMachines.Play(machines =>
     {
         Machine target = machines.World.AddMachine("10.0.1.1", balancer: "");

@@ -10,9 +10,9 @@ public sealed class BucketTakeoverTests : MachinesScene
         Refused, Await, ObjectStoragePageTests.StartBucket(), """
         join() { for n in 2 3; do hexad join "$(hexad token --dir $1)" --dir $1$n --address 127.0.0.$n; done; }
         crash() { kill -9 "$@"; for pid; do await test ! -e /proc/$pid; done; }
-        refused Signature env AWS_SECRET_ACCESS_KEY=wrong hexad init --dir a --address 127.0.0.1 --backup s3://backups/shop
+        refused Signature env AWS_SECRET_ACCESS_KEY=wrong hexad create --dir a --address 127.0.0.1 --backup s3://backups/shop
         test ! -e a
-        hexad init --dir a --address 127.0.0.1 --lost-after 2s --backup s3://backups/shop | grep backup.key
+        hexad create --sharded --replicas 1 --dir a --address 127.0.0.1 --lost-after 2s --backup s3://backups/shop | grep backup.key
         refused 'waits for' hexad status --dir a
         (unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_ENDPOINT_URL; join a)
         export HEXAD_DIR=a2
@@ -33,7 +33,7 @@ public sealed class BucketTakeoverTests : MachinesScene
         cp a2/secrets/backup.key .
         crash $(cat a2/pid) $(cat a3/pid)
         refused 'service start' hexad status
-        hexad init --dir b --address 127.0.0.1 --node-memory 100mb
+        hexad create --sharded --replicas 1 --dir b --address 127.0.0.1 --node-memory 100mb
         join b
         export HEXAD_DIR=b
         refused key-file hexad restore s3://backups/shop

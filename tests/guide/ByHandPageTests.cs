@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>The pages for those who create and operate a cluster without <c>hexad init</c>.</summary>
+/// <summary>The pages for those who create and operate a cluster without <c>hexad create</c>.</summary>
 public sealed class ByHandPageTests : PageScene
 {
     // Writes until there is a file "stop". A write counts when a replica has it, too.

@@ -18,7 +18,7 @@ public sealed class ConnectTests(ITestOutputHelper output)
         RunFaults("--faults", "stopped", "killed", "powerless", "--without", "bullmq-5", "node-redis-5");
 
     [Fact, Trait("stage", "soak")]
-    public void They_go_on_in_all_faults_with_the_defaults_of_init() => RunFaults("--setups", "init --single-shard");
+    public void They_go_on_in_all_faults_with_two_copies() => RunFaults("--setups", "create --sharded --replicas 1");
 
     [Fact, Trait("stage", "soak")]
     public void Ten_rolling_restarts_of_each_shape_lose_and_repeat_no_job_and_leave_a_mutex_one_token() => Run("restarts.py", []);

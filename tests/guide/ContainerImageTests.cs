@@ -74,7 +74,7 @@ public sealed class ContainerImageTests : IDisposable
     [InlineData("--version", "Hexad ")]
     [InlineData("-h", "Usage: hexad COMMAND")]
     [InlineData("redis-trib.rb help", "create")]
-    [InlineData("init --help", "hexad init")]
+    [InlineData("create --help", "hexad create")]
     public void Arguments_of_the_released_image_keep_their_meaning(string command, string text) => Assert.Contains(text,
         $"{Shell.Run("unshare", _image.Start(SourceTree.Hexad, "", User, [ImageRoot.Entrypoint, .. command.Split(' ')]))}");
 

@@ -27,7 +27,7 @@ public sealed class HelpTests : IDisposable
     private static readonly (string Typed, string Completed)[] Lines =
     [
         ("creat", "create"), ("create --shar", "create --sharded"),
-        ("rota", "rotate"), ("help rota", "help rotate"), ("init --sing", "init --single-shard"), ("up --dur", "up --durable"),
+        ("rota", "rotate"), ("help rota", "help rotate"), ("create --sing", "create --single-shard"), ("up --dur", "up --durable"),
         ("service --dir a rest", "service --dir a restart"), ("clients --plain of", "clients --plain off"),
         ("clients --plain=of", "clients --plain=off"), ("status --wait --str", "status --wait --strict"),
         ("import du", "import dump.rdb"), ("join --token-file du", "join --token-file dump.rdb"), ("backup of", "backup off"),
@@ -38,7 +38,7 @@ public sealed class HelpTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData("init")]
+    [InlineData("create")]
     [InlineData("up")]
     [InlineData("kubernetes-zone")]
     [InlineData("completion")]
@@ -62,6 +62,8 @@ public sealed class HelpTests : IDisposable
     [Theory]
     [InlineData("stauts", "hexad status'?")]
     [InlineData("restart", "hexad service restart'?")]
+    [InlineData("init", "hexad create'?")]
+    [InlineData("init --single-shard", "hexad create'?")]
     [InlineData("down --dri a", "Did you mean '--dir'?")]
     [InlineData("redis://:password@host", "unknown program. See")]
     [InlineData("completion csh", "bash, zsh or fish")]

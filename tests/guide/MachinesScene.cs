@@ -29,7 +29,7 @@ public abstract class MachinesScene : PageScene
     /// <summary>Makes the machines a, b and c at 127.0.0.1 to 127.0.0.3, with the keys alice and bob. HEXAD_DIR is a.</summary>
     private protected static string[] ThreeMachines => Commands(Section(SetupPage, "Try it on one computer"));
 
-    /// <summary>The same with the three shards of <c>hexad init</c>, whose writes wait for all copies.</summary>
-    private protected static string[] ThreeShardedMachines =>
-        Array.ConvertAll(ThreeMachines, static block => block.Replace("hexad create", "hexad init", StringComparison.Ordinal));
+    /// <summary>The same with three shards of two copies.</summary>
+    private protected static string[] ThreeShardedMachines => Array.ConvertAll(ThreeMachines,
+        static block => block.Replace("hexad create", "hexad create --sharded --replicas 1", StringComparison.Ordinal));
 }

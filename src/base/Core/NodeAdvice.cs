@@ -1,11 +1,11 @@
 namespace Hexad.Core;
 
 /// <summary>
-/// The commands that the errors and the log of a node name. The operator of <c>hexad init</c> has verbs, and others have the cluster tool.
+/// The commands that the errors and the log of a node name. The operator of <c>hexad create</c> has verbs, others the cluster tool.
 /// </summary>
 public sealed class NodeAdvice
 {
-    /// <summary>Ends a move of a slot key by key. The shards of <c>hexad init</c> are durable, and have no such moves.</summary>
+    /// <summary>Ends a move of a slot key by key. The shards of <c>hexad create</c> are durable, and have no such moves.</summary>
     public const string EndOpenMove = $"{Tool} fix";
 
     /// <summary>Shows such moves.</summary>

@@ -10,7 +10,7 @@ public static class LineHints
     public const string Comment = "Comments need a line of their own: '#' starts a comment only at the beginning of a line";
 
     private const string Durability = "Durability is the state of a shard, and no option of a node. Remove this. "
-        + "The shards of 'hexad create' and 'hexad init' are durable already. For others, run "
+        + "The shards of 'hexad create' are durable already. For others, run "
         + "'hexad cli --cluster durability HOST:PORT on', or add --cluster-durable to 'hexad cli --cluster create'";
 
     // '#' and the SHA-256 digest of a password, in an ACL rule.

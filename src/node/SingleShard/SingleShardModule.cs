@@ -131,7 +131,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     internal string? WhyNoEnd()
     {
         if (!IsServing) return NotPrimary;
-        if (_node.Options.PrimaryPortShared) return "A single shard with primary-port-shared, as of hexad init, needs CONVERT";
+        if (_node.Options.PrimaryPortShared) return "A single shard with primary-port-shared, as of hexad create, needs CONVERT";
         return OtherDatabaseWithKeys() is { } index ? $"Database {index} has keys. END keeps only database 0, and CONVERT all" : null;
     }
 

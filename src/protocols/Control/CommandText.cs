@@ -12,7 +12,7 @@ public enum CommandLineForm
     /// <summary><c>redis-trib …</c></summary>
     RedisTrib,
 
-    /// <summary><c>hexad VERB</c>, on a cluster of <c>hexad init</c>.</summary>
+    /// <summary><c>hexad VERB</c>, on a cluster of <c>hexad create</c>.</summary>
     Verbs,
 }
 
@@ -23,7 +23,7 @@ public sealed record CommandText(CommandLineForm Form)
     /// <summary>For a cluster without passwords and TLS.</summary>
     public static readonly CommandText Plain = new(CommandLineForm.RedisCli);
 
-    /// <summary>For any machine of a cluster of <c>hexad init</c>.</summary>
+    /// <summary>For any machine of a cluster of <c>hexad create</c>.</summary>
     public static readonly CommandText Verbs = new(CommandLineForm.Verbs);
 
     /// <summary>Returns the command that starts a program, such as <c>cli</c>.</summary>
@@ -45,7 +45,7 @@ public sealed record CommandText(CommandLineForm Form)
 
     public bool HasPassword { get; init; }
 
-    /// <summary>Whether the user is on a machine of this cluster that <c>hexad init</c> or <c>hexad join</c> has set up.</summary>
+    /// <summary>Whether the user is on a machine of this cluster that <c>hexad create</c> or <c>hexad join</c> has set up.</summary>
     public bool IsOnMachine { get => field || UsesVerbs; init; }
 
     /// <summary>Whether each command of the cluster tool is written as one of the <see cref="MachineVerbs"/>.</summary>

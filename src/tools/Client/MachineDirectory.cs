@@ -1,4 +1,4 @@
-// The directory that "hexad init" or "hexad join" has made. Only its owner can read it.
+// The directory that "hexad create" or "hexad join" has made. Only its owner can read it.
 //
 //   machine.conf                  the settings; written last, so a directory without it is no machine
 //   machine.accepted              the settings that are in effect, with a checksum

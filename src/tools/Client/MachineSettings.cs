@@ -6,7 +6,7 @@ using System.Linq;
 
 namespace Hexad.Client;
 
-/// <summary>What <c>hexad init</c> and <c>hexad join</c> were asked for. A machine that joins inherits all but its own names.</summary>
+/// <summary>What <c>hexad create</c> and <c>hexad join</c> were asked for. A machine that joins inherits all but its own names.</summary>
 public sealed record MachineSettings
 {
     public const int DefaultPort = 6379;

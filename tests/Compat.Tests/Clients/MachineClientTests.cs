@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Hexad.Compat.Tests.Clients;
 
-/// <summary>Client libraries connect with what <c>hexad init</c> prints, and verify the certificate with its name.</summary>
+/// <summary>Client libraries connect with what <c>hexad create</c> prints, and verify the certificate with its name.</summary>
 public sealed class MachineClientTests : IDisposable
 {
     private const string Ioredis = """
@@ -52,7 +52,8 @@ public sealed class MachineClientTests : IDisposable
     {
         Assert.SkipUnless(File.Exists(Python) && Directory.Exists(Path.Combine(IoredisClient.Folder, "node_modules", "ioredis")),
             "redis-py or ioredis is not installed (run scripts/prepare test, with micromamba)");
-        string url = Regex.Match(SetUp(1, "init", "--port", $"{FreePorts.Take(4)}"), @"rediss://\S+").Value;
+        string report = SetUp(1, "create", "--sharded", "--replicas", "1", "--port", $"{FreePorts.Take(4)}");
+        string url = Regex.Match(report, @"rediss://\S+").Value;
         string token = Hexad(1, "token").Trim(), first = $"{_root}/first.crt", both = $"{_root}/both.crt";
         SetUp(2, "join", token);
         SetUp(3, "join", token);

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Hexad.Engine.Tests.SingleShard;
 
-/// <summary>A single shard with what <c>hexad init</c> gives it, while only some of its nodes are converted.</summary>
+/// <summary>A single shard with what <c>hexad create</c> gives it, while only some of its nodes are converted.</summary>
 [Trait("length", "long")]
 public sealed class MixedShapeTests
 {

@@ -15,7 +15,7 @@ public sealed class BackupMessageTests
     public void A_mistyped_flag_or_address_is_a_directory_and_the_warning_names_what_was_meant() => Play(static machines =>
     {
         // The package's directory would refuse a working directory that is temporary.
-        machines.Type(1, "init --single-shard --dir /own");
+        machines.Type(1, "create --dir /own");
         foreach (int number in (int[])[2, 3]) machines.Type(number, $"join {machines.Type(1, "token --dir /own")}");
         foreach ((string typed, string meant) in new[] { ("list", "--list"), ("check", "--check"), ("now", "--now"), ("s3:/x", "s3://x") })
             Assert.Matches($"(?s)Did you mean '[^']*backup {meant} .*is backed up to /", machines.Type(1, $"backup {typed} --dir /own"));

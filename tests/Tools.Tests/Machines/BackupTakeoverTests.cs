@@ -16,7 +16,7 @@ public sealed class BackupTakeoverTests
     [Fact, Trait("stage", "soak")]
     public void Only_a_machine_that_can_upload_takes_a_stuck_backup_over_and_it_leaves_no_gap_and_no_reader() => Play(static machines =>
     {
-        VirtualBucket bucket = FormRegion(machines, 1, "init --single-shard", "east");
+        VirtualBucket bucket = FormRegion(machines, 1, "create", "east");
         machines.Type(1, "cli incr count");
         Ambient.Sleep(6000);
         bucket.CutOff.UnionWith([machines[1].Address, machines[2].Address]);
@@ -37,7 +37,7 @@ public sealed class BackupTakeoverTests
     [Fact, Trait("stage", "soak")]
     public void A_successor_that_cannot_read_the_bucket_continues_from_what_the_nodes_were_told() => Play(static machines =>
     {
-        VirtualBucket bucket = FormRegion(machines, 1, "init --single-shard", "east");
+        VirtualBucket bucket = FormRegion(machines, 1, "create", "east");
         // The other nodes hear of the first upload.
         Ambient.Sleep(3000);
         machines[1].PowerFailure();
@@ -76,7 +76,7 @@ public sealed class BackupTakeoverTests
     [Fact]
     public void A_successor_reports_a_gap_if_the_nodes_no_longer_have_the_changes() => Play(static machines =>
     {
-        FormRegion(machines, 1, "init --single-shard", "east");
+        FormRegion(machines, 1, "create", "east");
         machines.Type(1, "backup off");
         Ambient.Sleep(6000);
         machines.Type(1, "cli incr count");
@@ -89,7 +89,7 @@ public sealed class BackupTakeoverTests
     [Fact]
     public void A_successor_leaves_the_nodes_their_room_and_reports_the_gap() => Play(static machines =>
     {
-        FormRegion(machines, 1, "init --single-shard", "east");
+        FormRegion(machines, 1, "create", "east");
         machines.Type(1, "backup off");
         Ambient.Sleep(6000);
         machines.Type(1, $"cli set large {new string('x', 1_500_000)}");
@@ -102,7 +102,7 @@ public sealed class BackupTakeoverTests
     [Fact]
     public void A_successor_without_the_reserve_leaves_no_gap_for_a_small_part_of_its_free_space() => Play(static machines =>
     {
-        FormRegion(machines, 1, "init --single-shard", "east");
+        FormRegion(machines, 1, "create", "east");
         for (int i = 0; i < 5; i++) machines.Type(1, $"cli set large {new string('x', 1_100_000)}");
         machines.Type(1, "backup off");
         Ambient.Sleep(6000);
@@ -116,7 +116,7 @@ public sealed class BackupTakeoverTests
     [Fact]
     public void A_backup_that_goes_on_under_another_name_leaves_no_reader_behind() => Play(static machines =>
     {
-        FormRegion(machines, 1, "init --single-shard", "east");
+        FormRegion(machines, 1, "create", "east");
         string info = machines.Type(1, "cli info changes");
         string read = $"xread streams {InfoText.Field(info, "changes_stream")} {InfoText.Field(info, "changes_newest_position")}";
         machines.Type(1, $"cli -p 6380 --name hexad-backup:former-pod {read}");
@@ -128,8 +128,8 @@ public sealed class BackupTakeoverTests
     [Fact, Trait("stage", "soak")]
     public void After_a_switch_the_old_side_is_quiet_checks_its_login_and_leads_a_restore_to_the_new_side() => Play(static machines =>
     {
-        VirtualBucket east = FormRegion(machines, 1, "init --single-shard", "east");
-        FormRegion(machines, 4, $"init --standby-of {machines.Type(1, "token")}", "west");
+        VirtualBucket east = FormRegion(machines, 1, "create", "east");
+        FormRegion(machines, 4, $"create --standby-of {machines.Type(1, "token")}", "west");
         Ambient.Sleep(15_000);
         Assert.Matches("(?s)If that was promoted.*s3://west/shop", machines.Type(1, "restore s3://east/shop --pattern x --dry-run"));
         Assert.DoesNotContain("promoted", machines.Type(1, "restore --pattern x --dry-run"));
@@ -152,8 +152,8 @@ public sealed class BackupTakeoverTests
     [Fact, Trait("stage", "soak")]
     public void A_backup_that_was_lost_just_now_stops_a_switch_before_the_seal() => Play(static machines =>
     {
-        FormRegion(machines, 1, "init --single-shard", "east");
-        FormRegion(machines, 4, $"init --standby-of {machines.Type(1, "token")}", "west");
+        FormRegion(machines, 1, "create", "east");
+        FormRegion(machines, 4, $"create --standby-of {machines.Type(1, "token")}", "west");
         string info = machines.Type(1, "cli info changes");
         string place = $"{InfoText.Field(info, "changes_stream")} {InfoText.Field(info, "changes_newest_position")}";
         machines.Type(1, $"cli -p 6380 -e xchanges stored lost {place} 0 0");

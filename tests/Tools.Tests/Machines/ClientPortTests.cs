@@ -123,7 +123,7 @@ public sealed class ClientPortTests
         FormSingleShard(machines, "");
         Assert.Contains("no other region", machines.Type(1, "connect haproxy --all-regions", exitCode: 1));
         Assert.Contains("for the load balancer", machines.Type(1, "connect redis-cli --all-regions", exitCode: 1));
-        machines.Type(4, $"init --port 7379 --standby-of {machines.Type(1, "token")}");
+        machines.Type(4, $"create --port 7379 --standby-of {machines.Type(1, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait");
         Assert.Contains("add 10.1.0.4, 10.1.0.5, 10.1.0.6", machines.Type(1, "connect haproxy"));
@@ -142,7 +142,7 @@ public sealed class ClientPortTests
 
     private static void FormSingleShard(SimulatedMachines machines, string flags)
     {
-        Assert.Contains("hexad connect", machines.Type(1, $"init --single-shard{flags}"));
+        Assert.Contains("hexad connect", machines.Type(1, $"create{flags}"));
         machines.Join(2);
         machines.Join(3);
     }

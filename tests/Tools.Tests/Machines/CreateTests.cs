@@ -56,11 +56,11 @@ public sealed class CreateTests
     {
         string[] page = File.ReadAllLines(SourceTree.PathTo("docs/operations/shared-settings.md"));
         string ofCreate = string.Concat(page.Where(static line => line.Contains("# as create", StringComparison.Ordinal)));
-        Assert.All(Preset.Create.Options, option => Assert.Contains($"{option.Name} {option.Quoted}", ofCreate));
+        Assert.All(Preset.Options, option => Assert.Contains($"{option.Name} {option.Quoted}", ofCreate));
     }
 
     [Fact]
-    public void The_shape_is_chosen_once_and_neither_verb_passes_for_the_other() => Play(static machines =>
+    public void The_shape_is_chosen_once() => Play(static machines =>
     {
         Assert.Contains("or add --sharded", machines.Type(1, "create --nodes 2", exitCode: 1));
         Assert.Contains("either", machines.Type(1, "create --sharded --single-shard", exitCode: 1));
@@ -68,10 +68,7 @@ public sealed class CreateTests
         Assert.Contains("hexad join", machines.Type(1, "create"));
         Assert.Contains("Leave --sharded out", machines.Type(4, $"create --standby-of {machines.Type(1, "token")} --sharded", exitCode: 1));
         Assert.Contains("for a single shard", machines.Type(1, "create --sharded", exitCode: 1));
-        Assert.Contains("config set cluster-durable-commit all", machines.Type(1, "init --single-shard", exitCode: 1));
         Assert.Matches("(?s)runs 2 nodes .*without --sharded", machines.Type(2, "create --sharded --nodes 2"));
-        Assert.DoesNotContain("majority", machines.Type(3, "init --single-shard"));
-        Assert.Contains("config set cluster-durable-commit majority", machines.Type(3, "create", exitCode: 1));
     });
 
     [Fact]

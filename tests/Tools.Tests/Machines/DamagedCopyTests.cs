@@ -19,9 +19,9 @@ public sealed class DamagedCopyTests
     private const int CounterSlot = 6680;
 
     [Theory]
-    [InlineData("init", Data, true)]
-    [InlineData("init --cache", Data, true, Traits = ["stage", "soak"])]
-    [InlineData("init", Records, false, Traits = ["stage", "soak"])]
+    [InlineData("create --sharded --replicas 1", Data, true)]
+    [InlineData("create --sharded --replicas 1 --cache", Data, true, Traits = ["stage", "soak"])]
+    [InlineData("create --sharded --replicas 1", Records, false, Traits = ["stage", "soak"])]
     public void A_damaged_primary_is_replaced_without_a_command(string init, string file, bool keepsId) => Play(machines =>
     {
         var scene = new TroubleScene(machines, init);
@@ -40,7 +40,7 @@ public sealed class DamagedCopyTests
     public void A_spare_and_a_primary_of_a_standby_are_replaced_too() => Play(static machines =>
     {
         var scene = new TroubleScene(machines);
-        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait");
         NodeView primary = scene.Views(4).Single(static view => view.Slots.Has(0));

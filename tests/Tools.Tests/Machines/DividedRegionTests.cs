@@ -70,7 +70,7 @@ public sealed class DividedRegionTests
         Assert.Equal("1\n2", machines.Type(2, "cli -e mget a b"));
     });
 
-    private static string StandbyInit(SimulatedMachines machines) => $"init --standby-of {machines.Type(1, "token")}";
+    private static string StandbyInit(SimulatedMachines machines) => $"create --standby-of {machines.Type(1, "token")}";
 
     private static VirtualTool BeginWithStandby(SimulatedMachines machines)
     {

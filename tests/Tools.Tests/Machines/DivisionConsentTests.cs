@@ -14,7 +14,7 @@ public sealed class DivisionConsentTests
     [Fact]
     public void A_consent_counts_only_while_its_plan_is_current() => Play(static machines =>
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         for (int number = 2; number <= 5; number++) machines.Join(number);
         machines.Type(1, "status --wait");
         VerbDocument.Of(machines, 1, "scale --shards 2 --replicas 1", "not-confirmed", answer: "no\n");

@@ -16,7 +16,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class DivisionTests
 {
-    private const string Init = "init --single-shard --lost-after 10s", Divide = "scale --shards 2 --replicas 1 --force";
+    private const string Init = "create --lost-after 10s", Divide = "scale --shards 2 --replicas 1 --force";
     private const string Undeclared = "cli -e eval return(redis.call('incr','ticket:'..redis.call('incr',KEYS[1]))) 1 ticket:next";
     private const string Folder = "/var/lib/hexad/history", Url = "s3://backups/shop";
 
@@ -28,7 +28,7 @@ public sealed class DivisionTests
         Ambient.SetVariable("AWS_ACCESS_KEY_ID", "operator");
         Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", "secret");
         machines.Type(1, $"backup {Url}");
-        FormThree(machines, 6, $"init --standby-of {machines.Type(1, "token")}");
+        FormThree(machines, 6, $"create --standby-of {machines.Type(1, "token")}");
         machines.Type(1, "cli -e mset price 10 stock 3");
         Ambient.Sleep(1000);
         long earlierMs = Ambient.UnixMs - 500;
@@ -61,14 +61,14 @@ public sealed class DivisionTests
         byte[] key = Encoding.UTF8.GetBytes(machines.FileOn(1, "secrets/backup.key")!);
         PlaceKey(10);
         foreach (int number in Enumerable.Range(1, 9)) machines[number].PowerFailure();
-        FormThree(machines, 10, $"init --from-backup {Url} --key-file /keys/backup.key");
+        FormThree(machines, 10, $"create --from-backup {Url} --key-file /keys/backup.key");
         Assert.Equal(jobs, machines.Type(11, "cli -e -n 15 lrange jobs 0 -1"));
         Assert.False(IsSingleShard(machines, 11));
         Assert.Contains("26379", machines.Type(11, "cli -p 6380 config get sentinel-port"));
 
         // The data of that time lacks the key groups.
         PlaceKey(13);
-        FormThree(machines, 13, $"init --from-backup {Url} --key-file /keys/backup.key --until {earlierMs}");
+        FormThree(machines, 13, $"create --from-backup {Url} --key-file /keys/backup.key --until {earlierMs}");
         Assert.Equal(undividedMemory, machines.Type(13, "cli -e config get maxmemory"));
         Assert.True(IsSingleShard(machines, 13));
 
@@ -141,7 +141,7 @@ public sealed class DivisionTests
     public void It_is_refused_on_a_standby_and_while_that_is_unreachable() => Play(static machines =>
     {
         FormThree(machines, 1, Init);
-        FormThree(machines, 4, $"init --standby-of {machines.Type(1, "token")}");
+        FormThree(machines, 4, $"create --standby-of {machines.Type(1, "token")}");
         Assert.Contains("converted with its source", machines.Type(4, Divide, exitCode: 1));
         foreach (int number in Enumerable.Range(4, 3)) machines.Reboot(number);
         Assert.Contains("region-absent", machines.Type(1, $"{Divide} --json", exitCode: 1));

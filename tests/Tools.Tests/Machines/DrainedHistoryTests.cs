@@ -10,7 +10,7 @@ public sealed partial class DrainedHistoryTests
     [Fact, Trait("length", "long")]
     public void A_reader_that_is_3_s_behind_goes_on_when_a_drain_ends_a_shard() => SimulatedMachines.Play(static machines =>
     {
-        machines.Type(1, "init --nodes 1");
+        machines.Type(1, "create --sharded --replicas 1 --nodes 1");
         foreach (int number in Enumerable.Range(2, 4)) machines.Join(number);
         MatchCollection primaries = Primaries().Matches(machines.Type(1, "status --wait"));
         Assert.Equal(2, primaries.Count);

@@ -56,7 +56,7 @@ public sealed class DutyCrashTests
     {
         var violation = Assert.Throws<ViolationException>(static () => SimulatedMachines.Play(static machines =>
         {
-            machines.Type(1, "init");
+            machines.Type(1, "create --sharded --replicas 1");
             CrashManager(machines).WaitForExit(10_000);
         }));
         Assert.Contains(Bug, violation.Message);

@@ -32,7 +32,7 @@ public sealed class EditedMachineTests
     [Fact]
     public void An_absent_address_that_has_changed_in_the_file_is_named_with_the_former_one() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         machines.Reboot(1);
         Write(machines, 1, "machine.conf", machines.FileOn(1, "machine.conf")!.Replace("10.1.0.1", "10.1.0.9"));
         Assert.Contains($"{Root}/machine.conf had 10.1.0.1", machines.Type(1, "service start", exitCode: 1));
@@ -41,7 +41,7 @@ public sealed class EditedMachineTests
     [Fact]
     public void A_new_address_stops_nothing_if_the_start_would_fail() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         string settings = machines.FileOn(1, "machine.conf")!;
         string? pid = machines.FileOn(1, "pid");
         Write(machines, 1, "machine.conf", settings.Replace("cache no", "cache maybe"));
@@ -69,7 +69,7 @@ public sealed class EditedMachineTests
     [Fact]
     public void A_start_of_a_running_service_warns_while_its_nodes_could_not_start() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         string options = machines.FileOn(1, "common.conf")!;
         Write(machines, 1, "common.conf", $"{options}io-treads 2\n");
         Assert.Contains("Warning: The service runs, but", machines.Type(1, "service start"));

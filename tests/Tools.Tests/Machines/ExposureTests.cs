@@ -17,12 +17,12 @@ public sealed class ExposureTests
     [Fact]
     public void A_restarted_container_prints_no_secret_and_starts_whatever_has_become_of_its_arguments() => Play(static machines =>
     {
-        VirtualTool first = Run(machines, 1, "init --single-shard --foreground", until: "After the joins");
+        VirtualTool first = Run(machines, 1, "create --foreground", until: "After the joins");
         Run(machines, 2, $"join {machines.Type(1, "token")} --foreground", until: "has joined");
         machines.Reboot(1);
         machines.Reboot(2);
 
-        VirtualTool again = Run(machines, 1, "init --single-shard --foreground --zone other", until: "After the joins");
+        VirtualTool again = Run(machines, 1, "create --foreground --zone other", until: "After the joins");
         VirtualTool joined = Run(machines, 2, "join --token-file /gone --foreground", until: "has joined");
         machines.Join(3);
         machines.Type(1, "status --wait");
@@ -34,7 +34,7 @@ public sealed class ExposureTests
     [Fact]
     public void The_restarted_container_of_a_drained_machine_warns_of_its_new_cluster() => Play(static machines =>
     {
-        VirtualTool first = Run(machines, 1, "init --single-shard --foreground", until: "After the joins");
+        VirtualTool first = Run(machines, 1, "create --foreground", until: "After the joins");
         foreach (int number in (int[])[2, 3, 4]) machines.Join(number);
         machines.Type(2, "status --wait");
         machines.Type(2, "scale --replicas 3");
@@ -43,7 +43,7 @@ public sealed class ExposureTests
         machines.Type(2, "drain 10.1.0.1");
         Assert.True(first.WaitForExit(60_000), first.Output);
 
-        VirtualTool again = Run(machines, 1, "init --single-shard --foreground", until: "After the joins");
+        VirtualTool again = Run(machines, 1, "create --foreground", until: "After the joins");
         Assert.Contains("taken out of its cluster", again.Output);
     });
 
@@ -63,7 +63,7 @@ public sealed class ExposureTests
     [Fact]
     public void A_full_audit_log_begins_anew_and_its_predecessor_stays() => Play(static machines =>
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         machines[1].Disk.Place($"{Root}/audit.log", new byte[4 << 20]);
         machines.Type(1, "token");
         machines.Type(1, "token");
@@ -94,7 +94,7 @@ public sealed class ExposureTests
     [Fact]
     public void Tokens_and_joins_are_logged_with_their_origin_and_a_full_disk_prevents_no_token() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         string token = machines.Type(1, "token --valid 2h");
         machines.Type(2, $"join {token}");
         string log = machines.FileOn(1, "audit.log")!;

@@ -17,7 +17,7 @@ public sealed class FormerRegionTests
         FormSingleShard(machines);
         string url = MeantRestoreTests.NewBucket(machines);
         machines.Type(1, $"backup {url}");
-        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait 60");
         machines.Type(4, $"backup {url}-2");

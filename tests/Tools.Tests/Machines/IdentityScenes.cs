@@ -16,7 +16,7 @@ internal static class IdentityScenes
         /// <summary>Forms a cluster with the keys a, b and c, each in another shard.</summary>
         public void FormWithThreeKeys()
         {
-            machines.Type(1, "init --lost-after 5s");
+            machines.Type(1, "create --sharded --replicas 1 --lost-after 5s");
             machines.Join(2);
             machines.Join(3);
             machines.Type(1, "status --wait");

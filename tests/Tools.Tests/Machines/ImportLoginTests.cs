@@ -14,7 +14,7 @@ public sealed class ImportLoginTests
     [Fact, Trait("length", "long")]
     public void All_attempts_to_reach_a_source_share_one_TLS_context() => Play(static machines =>
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         AssertExit(0, new VirtualTool(machines.World, static _ => Check()) { Machine = machines[1] });
 
         static int Check()
@@ -69,7 +69,7 @@ public sealed class ImportLoginTests
 
     private static OldServers Prepare(SimulatedMachines machines, string options)
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         for (int number = 2; number <= 3; number++) machines.Type(number, $"join {machines.Type(1, "token")}");
         machines.Type(1, "status --wait 60");
         return new OldServers(machines.World, ["10.2.0.1"], options);

@@ -15,8 +15,8 @@ public sealed class IsolatedMachineTests
     private const string Where = "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster";
 
     [Theory]
-    [InlineData("init")]
-    [InlineData("init --single-shard", Traits = ["stage", "soak"])]
+    [InlineData("create --sharded --replicas 1")]
+    [InlineData("create", Traits = ["stage", "soak"])]
     public void Clients_are_sent_elsewhere_and_the_tools_say_why(string init) => Play(machines =>
     {
         machines.Type(1, init);

@@ -276,7 +276,7 @@ public sealed class KeptHistoryTests
 
     private static VirtualBucket Form(SimulatedMachines machines, string target)
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         machines.Join(2);
         machines.Join(3);
         machines.Type(1, "status --wait");

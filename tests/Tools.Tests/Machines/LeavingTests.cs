@@ -34,7 +34,7 @@ public sealed class LeavingTests
     [Fact]
     public void A_restart_that_would_fail_stops_nothing() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         VirtualTool[] processes = machines.World.ToolsOn(machines[1]);
         Disk disk = machines[1].Disk;
         (string File, string Line, string Refusal)[] cases =
@@ -91,7 +91,7 @@ public sealed class LeavingTests
     [Fact]
     public void The_check_ends_although_the_nodes_hang() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         foreach (VirtualTool tool in machines.World.ToolsOn(machines[1])) tool.SetPaused(true);
         VirtualTool check = machines.Begin(1, "service check");
         Assert.True(check.WaitForExit(StopCheck.LongestMs));

@@ -14,7 +14,7 @@ public sealed class MachineAddressTests
     [Fact]
     public void The_service_waits_for_a_late_address_and_can_be_stopped_meanwhile() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         machines.RebootAt((1, "10.9.0.1"));
         Assert.Contains(" address IP'", machines.Type(1, "service start", exitCode: 1));
         Assert.Contains("address-absent", machines.Type(1, "status --json", exitCode: 1));
@@ -150,7 +150,7 @@ public sealed class MachineAddressTests
     public void Two_regions_find_each_other_when_all_their_addresses_have_changed() => Play(static machines =>
     {
         machines.FormWithThreeKeys();
-        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait");
         machines.RebootAt([.. Enumerable.Range(1, 6).Select(static number => (number, $"10.9.0.{number}"))]);

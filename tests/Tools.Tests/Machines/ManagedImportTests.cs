@@ -192,7 +192,7 @@ public sealed class ManagedImportTests
     [Fact, Trait("length", "long")]
     public void A_source_at_a_loopback_address_stays_with_its_machine_and_its_copy_outlives_both() => Play(static machines =>
     {
-        Form(machines, 1, "init --single-shard");
+        Form(machines, 1, "create");
         foreach (int number in (int[])[1, 2, 3])
         {
             new VirtualMachine(machines[number]).Install("port 7000\nbind 127.0.0.1\nprotected-mode no\nrepl-diskless-sync-delay 0");
@@ -261,7 +261,7 @@ public sealed class ManagedImportTests
     public void The_backup_and_the_standby_follow_an_import_and_its_cancellation() => Play(static machines =>
     {
         OldServers source = Prepare(machines);
-        Form(machines, 4, $"init --standby-of {machines.Type(1, "token")}");
+        Form(machines, 4, $"create --standby-of {machines.Type(1, "token")}");
         machines.Type(1, "backup /var/backups/hexad");
         Assert.Contains("is a standby", machines.Type(4, $"import {source.Url}", exitCode: 1));
         machines.Type(2, $"import {source.Url}");
@@ -303,7 +303,7 @@ public sealed class ManagedImportTests
     [Fact, Trait("length", "long"), Trait("stage", "soak")]
     public void A_cluster_with_too_few_databases_imports_after_the_advised_change() => Play(static machines =>
     {
-        Form(machines, 1, "init");
+        Form(machines, 1, "create --sharded --replicas 1");
         var source = new OldServers(machines.World, ["10.2.0.1"], "databases 32");
         source.Call("SET", "a", "1");
         source.Call("MOVE", "a", "20");
@@ -322,7 +322,7 @@ public sealed class ManagedImportTests
 
     private static OldServers Prepare(SimulatedMachines machines)
     {
-        Form(machines, 1, "init --single-shard");
+        Form(machines, 1, "create");
         var source = new OldServers(machines.World, ["10.2.0.1"]);
         source.Call("SET", "a", "1");
         return source;

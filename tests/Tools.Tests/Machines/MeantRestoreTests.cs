@@ -64,7 +64,7 @@ public sealed class MeantRestoreTests
     [Fact]
     public void The_backup_of_init_counts_before_a_service_has_assigned_it() => Play(static machines =>
     {
-        machines.Type(1, $"init --single-shard --backup {Folder}");
+        machines.Type(1, $"create --backup {Folder}");
         machines.Join(2);
         machines.Join(3);
         machines.Type(1, "status --wait");

@@ -61,7 +61,7 @@ public sealed class NodeSupervisionTests
     [Fact]
     public void The_service_ends_when_all_its_nodes_have_been_shut_down() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         VirtualTool service = machines.World.ToolsOn(machines[1]).Single(static tool => tool.Arguments[1] == "run");
         for (int index = 0; index < 3; index++) new KnownKeys(machines[1]).Call(KnownKeys.NodeOf(machines[1], index), "SHUTDOWN");
         AssertExit(0, service);

@@ -16,8 +16,8 @@ public sealed class OldConnectionTests
         new() { Tls = new ClientTls(new() { VerifiesServer = false }, null), ReplyTimeoutMs = 5000 };
 
     [Theory]
-    [InlineData("init")]
-    [InlineData("init --single-shard")]
+    [InlineData("create --sharded --replicas 1")]
+    [InlineData("create")]
     public void Clients_with_the_old_password_are_counted_once_and_closed_only_on_request(string init) => Play(machines =>
     {
         Form(machines, 1, init);
@@ -39,8 +39,8 @@ public sealed class OldConnectionTests
     });
 
     [Theory]
-    [InlineData("init")]
-    [InlineData("init --single-shard", Traits = ["stage", "soak"])]
+    [InlineData("create --sharded --replicas 1")]
+    [InlineData("create", Traits = ["stage", "soak"])]
     public void Logins_of_nodes_end_with_their_password_and_no_application_notices(string init) => Play(machines =>
     {
         Form(machines, 1, init);
@@ -61,8 +61,8 @@ public sealed class OldConnectionTests
     });
 
     [Theory]
-    [InlineData("init")]
-    [InlineData("init --single-shard")]
+    [InlineData("create --sharded --replicas 1")]
+    [InlineData("create")]
     public void All_connections_can_be_closed_and_the_nodes_find_each_other_again(string init) => Play(machines =>
     {
         Form(machines, 1, init);
@@ -85,8 +85,8 @@ public sealed class OldConnectionTests
     [Fact, Trait("stage", "soak")]
     public void A_standby_follows_after_its_links_have_ended_and_its_clients_count_too() => Play(static machines =>
     {
-        Form(machines, 1, "init --single-shard");
-        Form(machines, 4, $"init --standby-of {machines.Type(1, "token")}");
+        Form(machines, 1, "create");
+        Form(machines, 4, $"create --standby-of {machines.Type(1, "token")}");
         Connection reader = LogIn(5, 6379, "default", Secret(machines, "password"));
         machines.Type(1, "rotate secrets");
         machines.Type(1, "cli -e SET later v");
@@ -137,7 +137,7 @@ public sealed class OldConnectionTests
 
     private static IEnumerable<Connection> Nodes(SimulatedMachines machines, string init) =>
         from number in Enumerable.Range(1, 3)
-        from port in Enumerable.Range(6380, init == "init" ? 3 : 1)
+        from port in Enumerable.Range(6380, init == "create" ? 1 : 3)
         select LogIn(number, port, "default", Secret(machines, "password"));
 
     private static string[] RolesAndCopies(SimulatedMachines machines, string init) =>

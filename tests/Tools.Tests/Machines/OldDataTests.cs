@@ -32,7 +32,7 @@ public sealed class OldDataTests
         disk.Place($"{Elsewhere}/notes.txt", "mine"u8);
         foreach (string mark in (string[])["retired", "machine.incomplete"]) disk.Place($"{Root}/{mark}", []);
         disk.Delete($"{Root}/machine.conf");
-        machines.Type(2, "init");
+        machines.Type(2, "create --sharded --replicas 1");
 
         string output = machines.Type(1, $"join {machines.Type(2, "token")}");
         Assert.Contains($"--dir {Elsewhere}/set-aside/", output);
@@ -46,7 +46,7 @@ public sealed class OldDataTests
     public void A_power_failure_repeats_no_move_whose_process_has_died_at_its_end() => Play(static machines =>
     {
         Disk disk = machines[1].Disk;
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         machines.Type(1, "service stop");
         disk.Reorders = true;
         for (int number = 0; number < 8; number++)
@@ -66,7 +66,7 @@ public sealed class OldDataTests
     private static Disk Prepare(SimulatedMachines machines)
     {
         Disk disk = machines[1].Disk;
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         machines.Type(1, "service stop");
         disk.MakeFolder("/mnt");
         disk.RenameFolder($"{Root}/node-1", Elsewhere);

@@ -13,11 +13,11 @@ using static Hexad.Tools.Tests.TheftTests;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary><c>hexad init --from-backup</c>. The machines 1 to 3 are the former cluster, and 4 to 6 the new one.</summary>
+/// <summary><c>hexad create --from-backup</c>. The machines 1 to 3 are the former cluster, and 4 to 6 the new one.</summary>
 [Trait("length", "long")]
 public sealed class RebuildTests
 {
-    private const string Url = "s3://backups/shop", Init = $"init --from-backup {Url} --key-file /keys/backup.key";
+    private const string Url = "s3://backups/shop", Init = $"create --from-backup {Url} --key-file /keys/backup.key";
     private const int UploadMs = 20_000;
 
     private static readonly Endpoint NewPort = new("10.1.0.5", 6379), NewNode = new("10.1.0.4", 6380);
@@ -157,8 +157,8 @@ public sealed class RebuildTests
         VirtualBucket bucket = Form(machines);
         Lose(machines);
         bucket.Objects.Remove(BlueprintIn(bucket));
-        foreach (string wrong in (string[])[$"{Init} --until 9d", $"{Init} --backup {Url}", $"init --from-backup {Url}", "init --until 1m",
-            "init --from-backup /nowhere", Init.Replace("shop", "other")])
+        foreach (string wrong in (string[])[$"{Init} --until 9d", $"{Init} --backup {Url}", $"create --from-backup {Url}",
+            "create --until 1m", "create --from-backup /nowhere", Init.Replace("shop", "other")])
             Assert.Contains("Nothing was changed", machines.Type(4, wrong, exitCode: 1));
 
         string output = Rebuild(machines, $"{Init} --nodes 2");
@@ -178,7 +178,7 @@ public sealed class RebuildTests
         FormSingleShard(machines);
         machines.Type(1, backup);
         machines.Type(1, "service stop");
-        Assert.Contains("Not restored: the certificate", machines.Type(1, "init --from-backup /var/backups/shop --dir /new --port 7000"));
+        Assert.Contains("Not restored: the certificate", machines.Type(1, "create --from-backup /var/backups/shop --dir /new --port 7000"));
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(1, "token --dir /new")}");
 
         machines.AssertOkWithThreeKeys(5);
@@ -253,7 +253,7 @@ public sealed class RebuildTests
         machines.Type(1, "cli -e set price 11");
         Lose(machines);
 
-        Assert.Contains("Nothing was changed", machines.Type(4, $"init --from-backup {Url} --key-file /new.key", exitCode: 1));
+        Assert.Contains("Nothing was changed", machines.Type(4, $"create --from-backup {Url} --key-file /new.key", exitCode: 1));
         Assert.Contains("keep their password", Rebuild(machines, Init));
         Assert.Equal("11", machines.Type(4, "cli get price"));
     });
@@ -286,7 +286,7 @@ public sealed class RebuildTests
         machines.Type(4, $"backup {Url}");
         foreach (int number in (int[])[4, 5, 6]) machines[number].PowerFailure();
 
-        MatchCollection commands = Regex.Matches(machines.Type(7, $"{Init} --dir /new", exitCode: 1), "hexad (init --from-backup .*)");
+        MatchCollection commands = Regex.Matches(machines.Type(7, $"{Init} --dir /new", exitCode: 1), "hexad (create --from-backup .*)");
         Assert.Equal(2, commands.Count);
         machines.Type(7, commands[0].Groups[1].Value);
         foreach (int number in (int[])[8, 9]) machines.Type(number, $"join {machines.Type(7, "token --dir /new")}");

@@ -111,7 +111,7 @@ public sealed class ResizeTests
     {
         Form(machines, "--single-shard --node-memory 64mb");
         machines.Type(1, "scale --node-memory 128mb");
-        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
         for (int number = 5; number <= 6; number++) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait");
         Assert.Equal(MemoryOf(machines, 1), MemoryOf(machines, 5));
@@ -149,7 +149,7 @@ public sealed class ResizeTests
         machines[5].MemoryBytes = Gigabyte;
         Assert.Contains("Go on?", AssertExit(1, LeavingTests.AtTerminal(machines, 5, "no", $"join {token}")));
         Assert.Null(machines.FileOn(5, "machine.conf"));
-        Assert.Contains("runs 1 node of 256 MB", machines.Type(6, $"init --standby-of {token}"));
+        Assert.Contains("runs 1 node of 256 MB", machines.Type(6, $"create --standby-of {token}"));
         Assert.Contains("*** This machine is too small", machines.Type(5, $"join {token}"));
     });
 
@@ -208,7 +208,7 @@ public sealed class ResizeTests
     public void A_change_waits_for_a_move_of_keys_and_outlasts_a_switch_of_regions() => Play(static machines =>
     {
         Form(machines, "--nodes 2");
-        DivisionTests.FormThree(machines, 4, $"init --standby-of {machines.Type(1, "token")}");
+        DivisionTests.FormThree(machines, 4, $"create --standby-of {machines.Type(1, "token")}");
         machines.Type(1, "cli -e mset mail:a 1 mail:b 2 mail:c 3 mail:d 4");
         VirtualTool move = machines.Begin(1, "cli --cluster key-groups 10.1.0.1:6380 add mail=mail: --cluster-move-keys --cluster-yes");
         Until(() => move.Output.Contains(">>>"));

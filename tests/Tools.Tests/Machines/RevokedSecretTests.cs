@@ -29,7 +29,7 @@ public sealed class RevokedSecretTests
 
     [Theory]
     [InlineData("join")]
-    [InlineData("init --standby-of", Traits = ["stage", "soak"])]
+    [InlineData("create --standby-of", Traits = ["stage", "soak"])]
     public void A_new_machine_never_accepts_a_password_that_the_operator_has_revoked(string verb) => Play(machines =>
     {
         Form(machines);
@@ -173,7 +173,7 @@ public sealed class RevokedSecretTests
 
     private static void Form(SimulatedMachines machines)
     {
-        machines.Type(1, "init --nodes 1");
+        machines.Type(1, "create --sharded --replicas 1 --nodes 1");
         machines.Join(2);
         machines.Join(3);
         machines.Type(1, "status --wait");

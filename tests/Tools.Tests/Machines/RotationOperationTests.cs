@@ -15,7 +15,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class RotationOperationTests
 {
-    private const string SingleShard = "init --single-shard", Sharded = "init --nodes 1", Password = MachineSecrets.Password;
+    private const string SingleShard = "create", Sharded = "create --sharded --replicas 1 --nodes 1", Password = MachineSecrets.Password;
 
     private static readonly string[] AllNames = [.. Rotation.Internal, Password, MachineSecrets.Authority];
 

@@ -12,7 +12,7 @@ public sealed class SecretChangeTests
     [Fact]
     public void Root_mends_a_secret_as_the_user_of_the_service_without_the_token_among_the_arguments() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         machines.Join(2);
         string token = machines.Type(1, "token");
         machines[2].Disk.Place($"{Root}/secrets/password", "damaged\n"u8);

@@ -18,7 +18,7 @@ public sealed class SetupDuringRotationTests
     private const int RoundsOfServiceKey = 3;
 
     // Unlike with "create", the standby has no cluster before its third machine.
-    private const string WaitingForJoins = "init --single-shard";
+    private const string WaitingForJoins = "create";
 
     [Fact]
     public void A_standby_catches_up_with_the_rounds_that_it_has_missed() => Play(static machines =>

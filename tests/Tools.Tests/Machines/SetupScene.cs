@@ -43,7 +43,7 @@ public abstract class SetupScene : IDisposable
     private protected MachineDirectory Machine(int machine) => new(PathOf($"machine {machine}"));
 
     private protected void Init(int machine, params string[] flags) => NewMachine.Attempt(() =>
-        new InitCommand(Line(InitCommand.InitFlags, machine, ["--port", $"{Port}", "--node-memory", "32mb", .. flags]), Preset.Init)
+        new InitCommand(Line(InitCommand.CreateFlags, machine, ["--port", $"{Port}", "--node-memory", "32mb", "--sharded", .. flags]))
             .SetUp());
 
     private protected void Join(int machine, params string[] arguments) =>

@@ -48,7 +48,7 @@ internal sealed class SimulatedMachines(VirtualWorld world)
     /// <summary>Makes a cluster of the first three.</summary>
     public void Form()
     {
-        Type(1, "init");
+        Type(1, "create --sharded --replicas 1");
         Join(2);
         Join(3);
         Type(1, "status --wait");

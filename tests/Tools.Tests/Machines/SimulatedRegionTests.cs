@@ -64,10 +64,10 @@ public sealed class SimulatedRegionTests
     [Fact, Trait("stage", "soak")]
     public void A_source_whose_users_do_not_fit_twice_gets_a_standby_with_separate_users() => Play(static machines =>
     {
-        machines.Type(East, "init --single-shard");
+        machines.Type(East, "create");
         foreach (int number in (int[])[2, 3]) machines.Join(number);
         machines.Type(East, $"cli -e acl setuser large ~{new string('k', 600_000)}");
-        machines.Type(West, $"init --standby-of {machines.Type(East, "token")}");
+        machines.Type(West, $"create --standby-of {machines.Type(East, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(West, "token")}");
         Assert.Contains("large", machines.Type(West, "cli acl users"));
         Assert.Contains("separate", machines.Type(West, "regions"));
@@ -233,7 +233,7 @@ public sealed class SimulatedRegionTests
     internal static void FormPair(SimulatedMachines machines, string shape = "--nodes 1")
     {
         Form(East, $"init {shape}", "east");
-        Form(West, $"init --standby-of {machines.Type(East, "token")}", "west");
+        Form(West, $"create --standby-of {machines.Type(East, "token")}", "west");
         Ambient.Sleep(RoundMs);
 
         void Form(int first, string init, string name)
@@ -262,7 +262,7 @@ public sealed class SimulatedRegionTests
         public North(SimulatedMachines machines)
         {
             (_machines, First) = (machines, machines.World.AddHardware("10.2.0.1"));
-            Type($"init --standby-of {machines.Type(East, "token")}");
+            Type($"create --standby-of {machines.Type(East, "token")}");
             foreach (string address in (string[])["10.2.0.2", "10.2.0.3"])
                 AssertExit(0, machines.World.StartHexad(machines.World.AddHardware(address), ["join", Type("token")], Stream.Null));
             Type("regions --name north");

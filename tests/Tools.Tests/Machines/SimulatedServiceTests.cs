@@ -41,7 +41,7 @@ public sealed class SimulatedServiceTests
     [Fact]
     public void Idle_connections_do_not_keep_other_machines_from_the_service() => Play(static machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         var options = new ConnectOptions { Tls = new ClientTls(new() { VerifiesServer = false }, null) };
         for (int count = 0; count < 2 * RequestListener.MaxConnections; count++) Connection.Open(new Endpoint("10.1.0.1", 16379), options);
         Assert.Contains("has joined", machines.Join(2));
@@ -52,7 +52,7 @@ public sealed class SimulatedServiceTests
     [InlineData(4, Traits = ["stage", "soak"])]
     public void A_set_up_that_keeps_failing_is_a_finding_until_its_cause_is_gone(int last) => Play(machines =>
     {
-        machines.Type(1, "init");
+        machines.Type(1, "create --sharded --replicas 1");
         for (int number = 2; number < last; number++) machines.Join(number);
         VirtualTool join = machines.Begin(last, $"join {machines.Type(1, "token")}");
         Ambient.Host!.Wait(() => machines[last].Disk.Find($"{Root}/machine.conf") is not null, -1);
@@ -88,7 +88,7 @@ public sealed class SimulatedServiceTests
     public void A_standby_whose_set_up_has_failed_shows_no_error_while_it_copies() => Play(static machines =>
     {
         machines.Form();
-        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
         Network network = machines.World.World.Network;
         network.Rejects.AddRange(Enumerable.Range(1, 3).Select(number => new RejectRule(machines[number + 3], machines[1], 6379)));
         foreach (int number in (int[])[5, 6]) machines.Begin(number, $"join {machines.Type(4, "token")}");
@@ -152,7 +152,7 @@ public sealed class SimulatedServiceTests
 
     private static bool InitWithPowerFailure(SimulatedMachines machines, int syncCount)
     {
-        const string Init = "init --nodes 1 --no-spares";
+        const string Init = "create --sharded --replicas 1 --nodes 1 --no-spares";
         machines[1].Disk.Reorders = true;
         VirtualTool init = machines.Begin(1, Init);
         init.BeforeSync = _ =>

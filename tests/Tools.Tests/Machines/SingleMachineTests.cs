@@ -28,7 +28,7 @@ public sealed class SingleMachineTests
     [Fact]
     public void The_first_machine_of_init_still_tells_its_clients_that_it_waits() => Play(static machines =>
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         Ambient.Sleep(2000);
         Assert.Contains("CLUSTERDOWN The cluster waits for 'hexad join' on 2 more machines.", machines.Type(1, "cli -e ping", exitCode: 1));
     });

@@ -49,7 +49,7 @@ public sealed class SingleShardMachineTests
     public void It_holds_as_much_as_three_shards_and_has_a_backlog_that_follows_its_memory() => Play(static machines =>
     {
         Form(machines);
-        Assert.Contains("with --single-shard", machines.Type(4, "init"));
+        Assert.Contains("without --sharded", machines.Type(4, "create --sharded --replicas 1"));
         for (int number = 5; number <= 6; number++) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait");
         long Option(int number, string name) => long.Parse(machines.Type(number, $"cli config get {name}").Split('\n')[1]);
@@ -64,10 +64,10 @@ public sealed class SingleShardMachineTests
     public void Options_for_another_shape_are_refused() => Play(static machines =>
     {
         foreach (string option in (string[])["--nodes 2", "--replicas 1", "--no-spares"])
-            Assert.Contains("one node on each machine", machines.Type(1, $"init --single-shard {option}", exitCode: 1));
-        machines.Type(1, "init");
-        Assert.Contains("has 'single-shard no'", machines.Type(1, "init --single-shard", exitCode: 1));
-        Assert.Contains("has its shape", machines.Type(2, $"init --single-shard --standby-of {machines.Type(1, "token")}", exitCode: 1));
+            Assert.Contains("one node on each machine", machines.Type(1, $"create {option}", exitCode: 1));
+        machines.Type(1, "create --sharded --replicas 1");
+        Assert.Contains("has 'single-shard no'", machines.Type(1, "create --single-shard", exitCode: 1));
+        Assert.Contains("has its shape", machines.Type(2, $"create --single-shard --standby-of {machines.Type(1, "token")}", exitCode: 1));
     });
 
     [Fact]
@@ -205,7 +205,7 @@ public sealed class SingleShardMachineTests
 
     internal static void Form(SimulatedMachines machines, string options = "")
     {
-        Assert.Contains("in 3 copies", machines.Type(1, $"init --single-shard{options}"));
+        Assert.Contains("in 3 copies", machines.Type(1, $"create{options}"));
         machines.Join(2);
         Assert.DoesNotContain("spare", machines.Join(3));
         machines.Type(1, "status --wait");

@@ -62,7 +62,7 @@ public sealed class TheftRestartTests
     [Fact, Trait("stage", "soak")]
     public void Nodes_that_would_start_without_data_restart_only_after_their_files_are_corrected() => Play(static machines =>
     {
-        Form(machines, "init --single-shard");
+        Form(machines, "create");
         machines.Type(1, "cli -e set a 2");
         string options = machines.FileOn(2, "common.conf")!;
         machines[2].Disk.Place($"{Root}/common.conf", Encoding.UTF8.GetBytes($"{options}appendonly no\nsave \"\"\n"));
@@ -77,7 +77,7 @@ public sealed class TheftRestartTests
     [InlineData(true, Traits = ["stage", "soak"])]
     public void Nodes_that_start_from_a_dump_save_one_although_saving_was_switched_off(bool failsAtFirst) => Play(machines =>
     {
-        Form(machines, "init --single-shard --cache");
+        Form(machines, "create --cache");
         foreach (int number in (int[])[1, 2, 3])
         {
             string options = $"{machines.FileOn(number, "common.conf")}appendonly no\nsave 3600 1\n";
@@ -102,7 +102,7 @@ public sealed class TheftRestartTests
     [Fact]
     public void Writes_survive_although_the_append_only_file_was_switched_off() => Play(static machines =>
     {
-        Form(machines, "init --single-shard --cache");
+        Form(machines, "create --cache");
         foreach (int number in (int[])[1, 2, 3]) machines.Type(number, "cli -e -p 6380 config set appendonly no");
         machines.Type(1, "cli -e set a 2");
         string options = machines.FileOn(2, "common.conf")!;
@@ -147,7 +147,7 @@ public sealed class TheftRestartTests
         Assert.Equal("2", machines.Type(1, "cli incr a"));
     });
 
-    private static void Form(SimulatedMachines machines, string init = "init --single-shard")
+    private static void Form(SimulatedMachines machines, string init = "create")
     {
         machines.Type(1, init);
         machines.Join(2);

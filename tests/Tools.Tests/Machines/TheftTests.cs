@@ -33,7 +33,7 @@ public sealed class TheftTests
         Ambient.SetVariable("AWS_ACCESS_KEY_ID", "operator");
         Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", "bucket-secret");
         machines.Type(3, "backup s3://backups/shop");
-        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(1, "rotate password");
         machines.Type(1, "rotate authority");
@@ -115,7 +115,7 @@ public sealed class TheftTests
         LoadLibrary(machines, "kept", "2");
         LoadLibrary(machines, "late", "3");
         machines.Type(2, "backup /var/backups/late");
-        machines.Type(4, $"init --standby-of {machines.Type(3, "token")}");
+        machines.Type(4, $"create --standby-of {machines.Type(3, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Join(7);
         machines.Type(1, $"{command} --strike password:shop/{AccessList.Digest("extra")[..16]}");
@@ -231,14 +231,14 @@ public sealed class TheftTests
     internal static void FormRegions(SimulatedMachines machines)
     {
         FormSingleShard(machines);
-        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait 60");
     }
 
     internal static void FormSingleShard(SimulatedMachines machines)
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         machines.Join(2);
         machines.Join(3);
         machines.Type(1, "status --wait");

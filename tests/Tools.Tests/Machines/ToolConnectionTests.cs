@@ -87,7 +87,7 @@ public sealed class ToolConnectionTests
     [Fact]
     public void A_check_of_the_files_loads_no_further_TLS_context() => Play(static machines =>
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         AssertExit(0, new VirtualTool(machines.World, static _ => Check(new MachineDirectory(Root))) { Machine = machines[1] });
 
         static int Check(MachineDirectory machine)
@@ -100,7 +100,7 @@ public sealed class ToolConnectionTests
     [Fact]
     public void A_cut_over_succeeds_if_the_primary_changes_during_any_of_its_first_logins() => Play(static machines =>
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         machines.Join(2);
         machines.Join(3);
         var source = new OldServers(machines.World, ["10.2.0.1"]);

@@ -14,7 +14,7 @@ internal sealed class TroubleScene
 {
     private readonly SimulatedMachines _machines;
 
-    public TroubleScene(SimulatedMachines machines, string init = "init")
+    public TroubleScene(SimulatedMachines machines, string init = "create --sharded --replicas 1")
     {
         _machines = machines;
         machines.Type(1, init);

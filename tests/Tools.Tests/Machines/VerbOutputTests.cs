@@ -121,7 +121,7 @@ public sealed class VerbOutputTests
     [Fact, Trait("length", "long")]
     public void A_script_reads_a_cluster_from_its_set_up_to_its_stop() => Play(static machines =>
     {
-        machines.Type(1, "init --single-shard");
+        machines.Type(1, "create");
         VerbDocument waiting = VerbDocument.Of(machines, 1, "status --wait 3", "findings", answer: "");
         Assert.Equal(["awaits-machines"], waiting.FindingCodes);
         Assert.Contains("] Waiting, 1 problem: The cluster waits", waiting.Text);

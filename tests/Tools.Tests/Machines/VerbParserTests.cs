@@ -20,7 +20,7 @@ public sealed class VerbParserTests
     internal static MachineCommand[] Verbs => new MachinePrograms(static _ => new VirtualNodeLauncher()).Commands;
 
     [Theory]
-    [InlineData("init --port 1 --cache --port=2 --cache", "", "--port=1 --cache= --port=2 --cache=")]
+    [InlineData("create --port 1 --cache --port=2 --cache", "", "--port=1 --cache= --port=2 --cache=")]
     [InlineData("status --wait", "", "--wait=600")]
     [InlineData("status --wait 5 --wait --all", "", "--wait=5 --wait=600 --all=")]
     [InlineData("status --wait --dir=a", "", "--wait=600 --dir=a")]
@@ -32,7 +32,7 @@ public sealed class VerbParserTests
     [InlineData("drain [::1]", "[::1]", "")]
     [InlineData("service duties --dir a", "duties", "--dir=a")]
     [InlineData("join a\nb", "a\nb", "")]
-    [InlineData($"init --standby-of {Token}", "", $"--standby-of={Token}")]
+    [InlineData($"create --standby-of {Token}", "", $"--standby-of={Token}")]
     public void A_line_is_understood(string line, string arguments, string flags)
     {
         string[] words = line.Split(' ');
@@ -42,9 +42,9 @@ public sealed class VerbParserTests
     }
 
     [Theory]
-    [InlineData("init --cahce", "Unknown option --cahce. Did you mean '--cache'?")]
-    [InlineData("init -cache", "Unknown option -cache. Did you mean '--cache'?")]
-    [InlineData("init --nonsense=1", "Unknown option --nonsense. See 'hexad init --help'.")]
+    [InlineData("create --cahce", "Unknown option --cahce. Did you mean '--cache'?")]
+    [InlineData("create -cache", "Unknown option -cache. Did you mean '--cache'?")]
+    [InlineData("create --nonsense=1", "Unknown option --nonsense. See 'hexad create --help'.")]
     [InlineData("drain -x", "Unknown option -x.")]
     [InlineData("drain -- a", "Unknown option --.")]
     [InlineData("drain --yes:no", "Unknown option.")]
@@ -55,7 +55,7 @@ public sealed class VerbParserTests
     [InlineData("drain --dir a --dir", "--dir needs a value")]
     [InlineData("drain --dir --lost", "--dir needs a value")]
     [InlineData("drain --dir=--lost", "--dir needs a value")]
-    [InlineData("init --zone a\nb", "--zone needs a value")]
+    [InlineData("create --zone a\nb", "--zone needs a value")]
     [InlineData("status --wait=", "--wait needs a value")]
     [InlineData("status a", "Too many arguments.")]
     [InlineData("drain a --lost b", "Too many arguments.")]

@@ -1,4 +1,4 @@
-// A Redis with data and a working BullMQ moves into three machines of "hexad init", with their backup, in namespaces of its own.
+// A Redis with data and a working BullMQ moves into three machines of "hexad create", with their backup, in namespaces of its own.
 //
 //   node moving_in.js HEXAD [--megabytes 1024] [--max-pause 2000] [--faults] [--compare] [--server redis-8.8]
 //
@@ -57,7 +57,8 @@ async function until(what, holds) {
 }
 
 async function startCluster() {
-  await run('init', '--dir', 'a', '--address', '127.0.0.1', '--backup', 'backup', '--node-memory', `${100 + Math.ceil(megabytes / 2)}mb`);
+  await run('create', '--sharded', '--replicas', '1', '--dir', 'a', '--address', '127.0.0.1', '--backup', 'backup',
+    '--node-memory', `${100 + Math.ceil(megabytes / 2)}mb`);
   for (const [dir, address] of [['b', '127.0.0.2'], ['c', '127.0.0.3']])
     await run('join', await run('token', '--dir', 'a'), '--dir', dir, '--address', address);
   process.env.HEXAD_DIR = path.resolve('a');

@@ -22,11 +22,11 @@ internal sealed class Choices
           --faults A,B      draws only these, or none
           --play A+F+G,5:B  draws nothing, and plays operation A with faults F and G, and then B as episode 5; or none
           --coverage FILE   keeps count of the played combinations across runs; the least played are drawn first
-          --managed         the machines of "hexad create" or "init" (default in the simulator: three seeds in four)
+          --managed         the machines of "hexad create" (default in the simulator: three seeds in four)
           --containers      the containers of "hexad run", under a platform that knows only their readiness
           --by-hand         a cluster that is run with "hexad cli --cluster"; a named operation or fault can decide that too
           --shape SHAPE     Sharded or SingleShard (default: drawn)
-          --verb VERB       Create or Init, for a managed life (default: Create for odd seeds, but Init with --play)
+          --verb VERB       Create, or CreateAll: commits by all, two copies of shards (default for even seeds, and with --play)
           --with FEATURES   None, Standby, Backup or All, besides what the named operations and faults need (default: drawn)
           --everysec        gives a hand-run cluster "appendfsync everysec" (default: one in four)
           --thorough        restores the backup after each episode, and not only after the last
@@ -162,7 +162,7 @@ internal sealed class Choices
         return new LifePlan(seed, kind, features, episodes)
         {
             Shape = rarest.Shape,
-            Verb = _verb ?? (kind == LifeKind.Managed && _named is null && seed % 2 == 1 ? SetupVerb.Create : SetupVerb.Init),
+            Verb = _verb ?? (kind == LifeKind.Managed && _named is null && seed % 2 == 1 ? SetupVerb.Create : SetupVerb.CreateAll),
             Plant = _plant,
             IsThorough = _isThorough,
             SyncsEverySecond = _syncsEverySecond,

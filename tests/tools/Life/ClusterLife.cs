@@ -1,4 +1,4 @@
-// The life of a cluster that is run by hand, or by the service of "hexad init".
+// The life of a cluster that is run by hand, or by the service of "hexad create".
 //
 //   create ─▶ episode: an operation ──┬─▶ the operator mends what is left ─▶ checks ─▶ next episode
 //                      and faults ────┘

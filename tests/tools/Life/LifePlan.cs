@@ -24,7 +24,9 @@ internal enum Shape
 /// <summary>The verb that sets a managed cluster up.</summary>
 internal enum SetupVerb
 {
-    Init,
+    /// <summary><c>create</c> with <c>cluster-durable-commit all</c>, and two copies of several shards.</summary>
+    CreateAll,
+
     Create,
     Run,
 }

@@ -115,7 +115,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         ManagementUser is { } name && session.User?.Name == Encoding.Latin1.GetString(LosslessUtf8.GetBytes(name));
 
     /// <summary>
-    /// Whether a command or a service of a machine of <c>hexad init</c> has chosen this very node, or the session is new and may yet log
+    /// Whether a command or a service of a machine of <c>hexad create</c> has chosen this very node, or the session is new and may yet log
     /// in as one. In other clusters, applications may share the <see cref="ManagementUser"/>.
     /// </summary>
     public bool MayBeMachineTool(Session session) => node.Options.ClientPortsManaged && session.Link?.Listener is { LeadsToPrimary: false }

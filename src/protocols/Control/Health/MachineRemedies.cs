@@ -2,7 +2,7 @@ using System.Linq;
 
 namespace Hexad.Control;
 
-/// <summary>The remedies for a cluster of <c>hexad init</c>, whose operator handles machines instead of nodes.</summary>
+/// <summary>The remedies for a cluster of <c>hexad create</c>, whose operator handles machines instead of nodes.</summary>
 internal sealed class MachineRemedies(ObservedCluster cluster, CommandText commands)
 {
     private Remedy Join => "Let another machine join. To print a token for that: " + commands.ForMachine("token").If(Precondition.Chosen);

@@ -31,7 +31,7 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
         FindingCode.MachineAbsent or FindingCode.NodeAbsent when found.Severity == Severity.Risk || found.Remedy.Advises("del-node") =>
             $"Start it again. {Outlook} If its machine is gone for good, let another one join, "
             + "and then run " + CommandText.Plain.ForMachine("drain", Placeholder.Ip, "--lost").If(Precondition.GoneForGood, found.Subject)
-            + " on a machine. If neither 'hexad create' nor 'hexad init' has made this cluster: "
+            + " on a machine. If 'hexad create' has not made this cluster: "
             + Manage("drain", Placeholder.Machine, "lost").If(Precondition.GoneForGood, found.Subject),
         FindingCode.UnevenKeys or FindingCode.UnevenMemory when !found.Remedy.Advises("rebalance") => found.Remedy,
         FindingCode.OutageRisk or FindingCode.UnevenKeys or FindingCode.UnevenMemory =>

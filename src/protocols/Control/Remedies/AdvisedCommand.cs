@@ -6,7 +6,7 @@ namespace Hexad.Control;
 /// <summary>What takes the verb of a command. Scripts match these names.</summary>
 public enum CommandProgram
 {
-    /// <summary><c>hexad VERB</c>, on a machine that <c>hexad init</c> or <c>hexad join</c> has set up.</summary>
+    /// <summary><c>hexad VERB</c>, on a machine that <c>hexad create</c> or <c>hexad join</c> has set up.</summary>
     Machine,
 
     /// <summary><c>hexad cli --cluster VERB</c></summary>

@@ -2,7 +2,7 @@ using System.Linq;
 
 namespace Hexad.Control;
 
-/// <summary>The table of the verbs that do, on a cluster of <c>hexad init</c>, what the commands of the cluster tool do.</summary>
+/// <summary>The table of the verbs that do, on a cluster of <c>hexad create</c>, what the commands of the cluster tool do.</summary>
 public static class MachineVerbs
 {
     public const string Recover = "recover", Switch = "switch", Promote = "promote", Standby = "standby", KeyGroups = "key-groups";

@@ -20,7 +20,7 @@ internal sealed record Flag(string Name, string Value, string Help) : OptionHelp
     public bool IsRepeatable { get; init; }
 }
 
-/// <summary>A command such as <c>hexad init</c>. Each takes <c>--dir</c> and <c>--help</c>.</summary>
+/// <summary>A command such as <c>hexad create</c>. Each takes <c>--dir</c> and <c>--help</c>.</summary>
 /// <param name="Name">The argument after <c>hexad</c>.</param>
 /// <param name="Argument">Its argument in the help; empty if it takes none.</param>
 /// <param name="Summary">What it does.</param>

@@ -19,7 +19,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private (string Title, MachineCommand[] Commands)[] ByTask =>
     [
-        ("Set up a cluster", [Create, Init, Join, Token, RunCommand.Command]),
+        ("Set up a cluster", [Create, Join, Token, RunCommand.Command]),
         ("Connect applications", [ConnectCommand.Command, UserCommand.Command, ClientsCommand.Command, CertificateCommand.Command]),
         ("Operate", [StatusCommand.Command, OperationsVerb.Command, Service, RotateCommand.Command, ManagerVerb.Command,
             ChangesVerb.Command]),
@@ -31,18 +31,12 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
         ("Repair", [RecoverVerb.Command, MendCommand.Command, DiscardCommand.Command]),
     ];
 
-    private MachineCommand Create => new(Preset.Create.Verb, "", """
+    private MachineCommand Create => new("create", "", """
         Sets up the first machine of a cluster with the recommended defaults. It serves at once, with one copy of the data.
         After two joins, the cluster has three copies, and acknowledges a write once two have it on disk.
         With --sharded, it serves only after the two joins. A standby or a rebuilt cluster inherits its settings.
-        """, InitCommand.CreateFlags, line => RunInit(line, Preset.Create))
+        """, InitCommand.CreateFlags, RunCreate)
     { Example = "--backup s3://backups/shop\n--sharded\n--from-backup s3://backups/shop --key-file backup.key" };
-
-    private MachineCommand Init => new(Preset.Init.Verb, "",
-        "Sets up the first machine of a cluster with the older defaults. The cluster serves once two more have joined.\n"
-            + "Unlike 'hexad create', it makes several shards with two copies, and a write waits for all copies that are in sync.",
-        InitCommand.InitFlags, line => RunInit(line, Preset.Init))
-    { Example = "--single-shard\n--from-backup s3://backups/shop --key-file backup.key" };
 
     private MachineCommand Join => new("join", "TOKEN",
         "Adds this machine to a cluster, and starts its service. 'hexad create' and 'hexad token' print a token.",
@@ -94,10 +88,10 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
         }
     }
 
-    private int RunInit(CommandLine line, Preset preset)
+    private int RunCreate(CommandLine line)
     {
-        var init = new InitCommand(line, preset);
-        return SetUp(line, init.SetUp, init.Report);
+        var create = new InitCommand(line);
+        return SetUp(line, create.SetUp, create.Report);
     }
 
     private int RunJoin(CommandLine line)

@@ -79,9 +79,9 @@ async function deadShard(page, address, other) {
   await namesAsTool(page, `No member of the shard of ${other} responds.`, 'check', address);
 }
 
-// Three machines of "hexad init", with their backup. The manager is paused, so that it hands nothing back by itself.
+// Three machines of "hexad create", with their backup. The manager is paused, so that it hands nothing back by itself.
 async function machines(browser) {
-  run('init', '--dir', 'a', '--address', '127.0.0.1', '--backup', 'backup');
+  run('create', '--sharded', '--replicas', '1', '--dir', 'a', '--address', '127.0.0.1', '--backup', 'backup');
   for (const n of [2, 3]) run('join', run('token', '--dir', 'a').trim(), '--dir', `m${n}`, '--address', `127.0.0.${n}`);
   process.env.HEXAD_DIR = 'a';
   const password = fs.readFileSync('a/secrets/password', 'utf8').trim();

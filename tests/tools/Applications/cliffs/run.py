@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs each library with a backlog and many clients, on a new cluster of plain hexad init.
+"""Runs each library with a backlog and many clients, on a new cluster of hexad create --sharded --replicas 1.
 
 The backlog grows in steps. After each, the clients work, and hexad status is asked. A library passes if no call is refused, or if status
 has named a key group before that. Its command is run after the first refusal, when a step takes too long, or else at the end. From then
@@ -48,7 +48,7 @@ class Failure(Exception):
 class Trial:
     def __init__(self, stack: contextlib.ExitStack, library: str, options: argparse.Namespace) -> None:
         self.library, self.options = library, options
-        self.machines = Machines(stack, options.hexad, options.port)
+        self.machines = Machines(stack, options.hexad, options.port, "--sharded", "--replicas", 1)
         self.url = self.machines.address(1).url
         self.log = self.machines.root / "driver.log"
         self.driver: subprocess.Popen[str] | None = None

@@ -27,7 +27,7 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
     public void Form()
     {
         world.Journal = (machine, text) => story.Write($"{machine.Address}: {text}");
-        Achieve(_machines[0], dice.OneIn(4) ? ["init", "--cache"] : ["init"]);
+        Achieve(_machines[0], ["create", "--sharded", "--replicas", "1", .. dice.OneIn(4) ? ["--cache"] : (string[])[]]);
         foreach (Hardware machine in _machines[1..]) Achieve(machine, "join", Achieve(_machines[0], "token"));
         Achieve(_machines[0], "status", "--wait");
         Keys.Write(KnownKeys.PortOf(_machines[0]), 60);

@@ -13,13 +13,20 @@ internal static class CommitChanges
     // Far above the other disks, and far below the timeout that would remove the member.
     private const int LaggingSyncMs = 200;
 
-    /// <summary>Each option gets the value of either verb, several times, in all regions.</summary>
+    /// <summary>For a new cluster, whose standby then inherits the rule.</summary>
+    public static void CommitOnAll(ManagedLife life)
+    {
+        life.Operator.Achieve(life.Source, $"cli -e config set {CommitFindings.Option} all");
+        ManagedLife.AwaitRepair(() => SparesOne(life.Source) ? $"{life.Source} does not commit on all" : null);
+    }
+
+    /// <summary>Each option gets that value or the server's default, several times, in all regions.</summary>
     public static void SwitchDefaults(ManagedLife life)
     {
         life.MayCommitByMajority = true;
         for (int left = 3; left > 0; left--)
         {
-            string[] values = [.. Preset.Create.Options
+            string[] values = [.. Preset.Options
                 .Select(option => $"{option.Name} {life.Dice.Of(option.Value, NodeOptions.Find(option.Name)!.DefaultText)}")];
             foreach (Region region in life.Regions) life.Operator.Achieve(region, $"cli -e config set {string.Join(' ', values)}");
             Ambient.Sleep(life.Dice.Between(10, 5000));

@@ -69,7 +69,7 @@ internal static class Departures
             return result.Output.Trim();
         }
 
-        Succeed(first, "init", "--cache", "--lost-after", $"{ManagedLife.DelayMs / 1000}s");
+        Succeed(first, "create", "--sharded", "--replicas", "1", "--cache", "--lost-after", $"{ManagedLife.DelayMs / 1000}s");
         foreach (Server server in servers[1..]) Succeed(server, "join", Succeed(first, "token"));
         Succeed(first, "status", "--wait");
         Fill(arguments => Succeed(first, arguments));

@@ -42,7 +42,7 @@ internal enum ManagedEvent
 }
 
 /// <summary>
-/// The life of a cluster of <c>hexad create</c> or <c>init</c>. The real commands set its machines up, and their real services run them,
+/// The life of a cluster of <c>hexad create</c>. The real commands set its machines up, and their real services run them,
 /// with TLS, the manager and the backup. It needs the simulator.
 /// </summary>
 internal sealed class ManagedLife : ClusterLife
@@ -59,7 +59,7 @@ internal sealed class ManagedLife : ClusterLife
     {
         Simulator = (VirtualWorld)world;
         IsSingleShard = plan.Shape == Shape.SingleShard;
-        MayCommitByMajority = plan.Verb != SetupVerb.Init;
+        MayCommitByMajority = plan.Verb != SetupVerb.CreateAll;
         _source = new Region(this, 1);
         Standby = Has(Features.Standby) ? new Region(this, 2) : null;
         (Operator, Steps, Backups) = (new ManagedOperator(this), new ManagerSteps(this), new BackupPlaces(this));
@@ -76,14 +76,12 @@ internal sealed class ManagedLife : ClusterLife
 
     public bool MayCommitByMajority { get; set; }
 
-    public string Verb => Plan.Verb == SetupVerb.Init ? "init" : "create";
-
     /// <summary>The verb with the flag for this life's shape.</summary>
     public string SetupCommand => (Plan.Verb, IsSingleShard) switch
     {
         (SetupVerb.Create, false) => "create --sharded",
-        (SetupVerb.Init, true) => "init --single-shard",
-        _ => Verb,
+        (SetupVerb.CreateAll, false) => "create --sharded --replicas 1",
+        _ => "create",
     };
 
     public override Region Source => _source;
@@ -181,8 +179,9 @@ internal sealed class ManagedLife : ClusterLife
         string backup = Has(Features.Backup) && Plan.Verb != SetupVerb.Run && Dice.OneIn(2) ? $" --backup {Backups.Draw()}" : "";
         if (IsSingleShard) Count(ManagedEvent.SingleShard);
         Form(Source, () => $"{SetupCommand} --lost-after {DelayMs / 1000}s{backup}");
+        if (Plan.Verb == SetupVerb.CreateAll) CommitChanges.CommitOnAll(this);
         StartClients();
-        if (Standby is not null) Form(Standby, () => $"{Verb} --standby-of {Operator.Token(Source)}");
+        if (Standby is not null) Form(Standby, () => $"create --standby-of {Operator.Token(Source)}");
         foreach (Region region in Has(Features.Backup) ? Regions : [])
             if (region != Source || backup.Length == 0) Backups.Assign(region, Backups.Draw());
     }

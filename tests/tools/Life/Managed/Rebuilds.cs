@@ -6,7 +6,7 @@ using Hexad.Control;
 
 namespace Hexad.Life;
 
-/// <summary><c>hexad init --from-backup</c> beside the living cluster.</summary>
+/// <summary><c>hexad create --from-backup</c> beside the living cluster.</summary>
 internal static class Rebuilds
 {
     private const int FirstNetwork = 100, JoinMs = 600_000;
@@ -45,8 +45,8 @@ internal static class Rebuilds
     private static void Build(ManagedLife life, Server[] servers, long untilMs)
     {
         servers[0].Hardware.Disk.Place(KeyFile, life.Source.Any.Hardware.Disk.Peek($"{Server.Root}/secrets/backup.key"));
-        string create = $"{life.Verb} --from-backup {life.Source.Backup!.Target} --key-file {KeyFile} --until {untilMs}";
-        if (life.Plan.Verb == SetupVerb.Create && life.Source.IsSingleShard) InterruptRestore(life, servers[0], create);
+        string create = $"create --from-backup {life.Source.Backup!.Target} --key-file {KeyFile} --until {untilMs}";
+        if (life.Plan.Verb != SetupVerb.Run && life.Source.IsSingleShard) InterruptRestore(life, servers[0], create);
         Require(life, servers[0], create);
         string join = $"join {Require(life, servers[0], "token").Trim()}";
         Require(life, servers[1], join);

@@ -18,7 +18,7 @@ internal enum Standing
     Gone,
 }
 
-/// <summary>A machine of <c>hexad init</c> or <c>hexad join</c>. Each fault lasts until its result is disposed; they may overlap.</summary>
+/// <summary>A machine of <c>hexad create</c> or <c>join</c>. A fault lasts until its result is disposed; faults may overlap.</summary>
 internal sealed class Server(VirtualWorld world, Region region, string address)
 {
     public const string Root = MachineDirectory.PackagePath;

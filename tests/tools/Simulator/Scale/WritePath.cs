@@ -85,7 +85,7 @@ public sealed class WritePath : IDisposable
     /// <summary>Many clients of one node repeat a MULTI on the same two keys. A sync takes 1 ms, and a round trip half of that.</summary>
     public (double Syncs, double Rate) MeasureHotKeys()
     {
-        // As after hexad init. Steps are counted without it, since slow syncs would make its marks sync by themselves.
+        // As after hexad create. Steps are counted without it, since slow syncs would make its marks sync by themselves.
         LogChanges();
         SetDelays(UsualSyncUs, UsualRoundTripUs);
         (long syncsBefore, long beganUs) = (SyncCount, World.NowUs);

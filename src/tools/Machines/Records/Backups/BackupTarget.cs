@@ -13,7 +13,7 @@ namespace Hexad.Machines;
 /// <summary>Checks the place of the cluster's own backup, and keeps the key and login of a bucket among the machines' secrets.</summary>
 internal static class BackupTarget
 {
-    /// <summary>The name of the cluster and the assignment that <c>init</c> was asked for, until there is a shared document.</summary>
+    /// <summary>The name of the cluster and the assignment that <c>create</c> was asked for, until there is a shared document.</summary>
     public const string FirstSecret = "first-backup";
 
     public const string KeySecret = "backup.key", LoginSecret = "bucket-login", AuthoritySecret = "bucket-ca.crt";
@@ -46,7 +46,7 @@ internal static class BackupTarget
         _ => typed.TrimEnd('/'),
     };
 
-    /// <summary>Checks the target of <c>init</c>, and returns the secrets for it.</summary>
+    /// <summary>Checks the target of <c>create</c>, and returns the secrets for it.</summary>
     public static Dictionary<string, string> ForInit(MachineDirectory machine, string typed, Action<string> print)
     {
         var first = BackupAssignment.After(null, machine.Settings.Address, Normalize(typed));
@@ -67,7 +67,7 @@ internal static class BackupTarget
         return secrets;
     }
 
-    /// <summary>The assignment of <c>init</c>. A standby has the secrets of its source, but not its backup.</summary>
+    /// <summary>The assignment of <c>create</c>. A standby has the secrets of its source, but not its backup.</summary>
     public static BackupAssignment? FirstOf(MachineDirectory machine) =>
         machine.FindSecret(FirstSecret)?.Split('\n', 2) is [var cluster, var text] && cluster == machine.Settings.Cluster
             ? BackupAssignment.Parse(text) : null;

@@ -8,7 +8,7 @@ using Hexad.Client;
 
 namespace Hexad.Machines;
 
-/// <summary>Which ports a cluster has for clients. A switch that was never chosen follows from the options of <c>init</c>.</summary>
+/// <summary>Which ports a cluster has for clients. A switch that was never chosen follows from the options of <c>create</c>.</summary>
 /// <param name="Settings">Those of any machine of the cluster.</param>
 /// <param name="Text">The stored choices; empty for none. Lines of later releases are kept.</param>
 internal sealed record ClientPorts(MachineSettings Settings, string Text)

@@ -4,7 +4,7 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>The backup from which a cluster was built. It is among the secrets, so each machine gets it when it joins.</summary>
-/// <param name="Request">The place and the time, as they were given to <c>init</c>.</param>
+/// <param name="Request">The place and the time, as they were given to <c>create</c>.</param>
 /// <param name="Target">Where the former cluster has kept its continuous backup; empty for a backup of one time.</param>
 /// <param name="MaxAge">How far back that has reached; empty if unknown.</param>
 internal sealed record Origin(string Request, string Target, string MaxAge)

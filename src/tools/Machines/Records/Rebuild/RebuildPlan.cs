@@ -20,7 +20,7 @@ internal enum RebuildStage
     Admitting = 2,
 }
 
-/// <summary>What <c>init --from-backup</c> leaves to the service of the first machine. The file exists until that is done.</summary>
+/// <summary>What <c>create --from-backup</c> leaves to the service of the first machine. The file exists until that is done.</summary>
 internal sealed record RebuildPlan
 {
     public const string WayOut = "To begin anew, as with another --until or more memory, stop the services of the new machines, and move "
@@ -44,7 +44,7 @@ internal sealed record RebuildPlan
     /// <summary>See <see cref="ClientPorts.Text"/>.</summary>
     public required string Ports { get; init; }
 
-    /// <summary>The lines that <c>init</c> prints, also when it is repeated.</summary>
+    /// <summary>The lines that <c>create</c> prints, also when it is repeated.</summary>
     public required IReadOnlyList<string> Remarks { get; init; }
 
     /// <summary>The members that later releases have added.</summary>

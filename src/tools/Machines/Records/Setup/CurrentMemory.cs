@@ -4,7 +4,7 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>
-/// The sizes in an invitation. A new machine must bear that of the settings, which <c>init</c> or <c>scale</c> has chosen. A limit from
+/// The sizes in an invitation. A new machine must bear that of the settings, which <c>create</c> or <c>scale</c> has chosen. A limit from
 /// <c>CONFIG SET</c> is a further line: it admits smaller machines if it is lower, and is a warning if it is higher.
 /// </summary>
 internal static class CurrentMemory

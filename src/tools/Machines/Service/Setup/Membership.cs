@@ -1,4 +1,4 @@
-// How a machine enters its cluster. "hexad init" and "hexad join" only leave a file, so the service can go on after any interruption.
+// How a machine enters its cluster. "hexad create" and "hexad join" only leave a file, so the service can go on after any interruption.
 //
 //   the first machine, with the file "founding"     Waiting ─▶ Forming ─▶ Member
 //   each other one, with the file "joining"         (the phase of the first) ─▶ Joining ─▶ Member

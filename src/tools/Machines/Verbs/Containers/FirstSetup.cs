@@ -48,7 +48,7 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
         var create = new CommandLine(RunCommand.VerbWith(InitCommand.CreateFlags), arguments, line.Console);
         try
         {
-            new InitCommand(create, Preset.Create) { Password = Secrets.Password }.SetUp();
+            new InitCommand(create) { Password = Secrets.Password }.SetUp();
         }
         catch (MachineException e) when (_hasBackup)
         {

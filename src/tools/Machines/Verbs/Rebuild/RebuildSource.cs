@@ -11,7 +11,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>The backup that <c>init --from-backup</c> names. It is only read, and decides on settings, secrets and the plan.</summary>
+/// <summary>The backup that <c>create --from-backup</c> names. It is only read, and decides on settings, secrets and the plan.</summary>
 internal sealed class RebuildSource
 {
     public const string FromBackup = "--from-backup";

@@ -12,7 +12,7 @@ internal sealed class SizeFindings(ScaleObservation observation)
     // From the second share on, memory-full is a risk.
     private const double FillingShare = 0.75, NearlyFullShare = 0.9;
 
-    // In a container, the default of "hexad init" leaves room for a third more.
+    // In a container, the default of earlier releases leaves room for a third more.
     private const double NotedGain = 1.4;
 
     private readonly ClusterSize _size = observation.Size;

@@ -7,8 +7,8 @@ using Hexad.Options;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad create</c> and <c>hexad init</c> set the first machine of a cluster up, each with its own defaults.</summary>
-internal sealed class InitCommand(CommandLine line, Preset preset)
+/// <summary><c>hexad create</c> sets the first machine of a cluster up.</summary>
+internal sealed class InitCommand(CommandLine line)
 {
     private const string SingleShard = "--single-shard", Sharded = "--sharded";
     private const int MaxNodeCount = 32;
@@ -24,8 +24,11 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
     public static readonly Flag LostAfter =
         new("--lost-after", "DURATION", "How long a machine may be down before its copies are rebuilt (default: 10m)");
 
-    private static readonly Flag[] ClusterFlags =
+    public static readonly Flag[] CreateFlags =
     [
+        .. NewMachine.Flags,
+        new(SingleShard, "", "One shard, with up to three copies (default, unless a backup or a standby's source has several)"),
+        new(Sharded, "", "Several shards, for more than 25 GB or one core; allows --nodes, --replicas and --no-spares"),
         new("--cacert", "FILE", "The private CA of your own certificates, which the nodes then trust too"),
         NoClientTls,
         new("--port", "PORT", "The port for clients, with which all others move (default: 6379)"),
@@ -35,24 +38,9 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         new("--standby-of", "TOKEN|FILE", "Makes this cluster the standby of the one that has printed the token"),
         new("--nodes", "COUNT", "Nodes on each machine (default: 3)"),
         new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory; a single shard: 77 %)"),
-        new("--replicas", "1|2", "Replicas of each shard; with 1, a repair runs on one disk (default: 2; for init: 1)"),
+        new("--replicas", "1|2", "Replicas of each shard; with 1, a repair runs on one disk (default: 2)"),
         new("--no-spares", "", "Uses all nodes for data, so that lost copies wait for a new machine"),
         LostAfter,
-    ];
-
-    public static readonly Flag[] InitFlags =
-    [
-        .. NewMachine.Flags,
-        new(SingleShard, "", "One shard with three copies: faster, and any keys may meet in a script (advised up to 25 GB)"),
-        .. ClusterFlags,
-    ];
-
-    public static readonly Flag[] CreateFlags =
-    [
-        .. NewMachine.Flags,
-        new(SingleShard, "", "One shard, with up to three copies (default, unless a backup or a standby's source has several)"),
-        new(Sharded, "", "Several shards, for more than 25 GB or one core; allows --nodes, --replicas and --no-spares"),
-        .. ClusterFlags,
     ];
 
     private readonly NewMachine _new = new(line);
@@ -73,7 +61,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
     /// <summary>Writes the directory, or checks the one of an earlier run.</summary>
     public void SetUp()
     {
-        // A restarted container may not mean to. The new cluster serves nobody until two machines have joined.
+        // A restarted container may not mean to.
         if (line.Has("--foreground") && !Machine.Exists && Retirement.HasRetired(Machine))
             line.Console.WriteError("Warning: This machine was taken out of its cluster, and now begins a new, empty one.\n");
         if (line.Has(SingleShard) && line.Has(Sharded)) throw new MachineException($"Give either {SingleShard} or {Sharded}.");
@@ -82,7 +70,6 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
             ? JoinToken.Parse(Files.Exists(text) ? Files.ReadAllText(text) : text) : null;
         if (Machine.Exists)
         {
-            preset.RequireSame(line.Directory, line.Commands);
             if (line.Has(Sharded) && Machine.IsSingleShard)
                 throw new MachineException($"This machine is set up already, for a single shard. See '{line.Typed("scale")}'.");
             _new.RequireSame(WithOptions(Machine.Settings with { StandbyOf = token?.Cluster ?? Machine.Settings.StandbyOf }));
@@ -98,7 +85,7 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         if (settings.IsCache && (source is not null || line.Has("--backup")))
             throw new MachineException("A cache keeps no change log, which a backup and a standby need.");
         if (line.Has(SingleShard)) settings = settings with { IsDivided = false };
-        settings = settings with { StartsAlone = preset.StartsAlone && settings.IsUndivided };
+        settings = settings with { StartsAlone = settings.IsUndivided };
         if (settings.IsUndivided) RequireSingleShardFits(settings, source);
         _new.Reserve(settings).Dispose();
         if (source is not null) MachinePorts.CheckSource(source.Settings);
@@ -108,7 +95,6 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         {
             (_rebuild = backup?.PlanFor(settings))?.Save(Machine);
             StartupOptions.Adopt(Machine);
-            preset.Mark(Machine);
             SetupMarks.MarkFounder(Machine, source?.Services ?? []);
             if (line.Value("--backup") is not { } target) return;
             foreach ((string name, string secret) in BackupTarget.ForInit(Machine, target, line.Print)) Machine.WriteSecret(name, secret);
@@ -198,19 +184,17 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
             throw new MachineException("The source is no single shard, and a standby has its shape. Leave --single-shard out.");
         if (settings is { NodeCount: 1, ReplicaCount: ClusterGoal.FewestMachines - 1, HasSpares: true }) return;
         throw new MachineException("A single shard has one node on each machine and three copies, and further machines are spares. "
-            + $"Leave --nodes, --replicas and --no-spares out{(preset.IsSingleShard && source is null ? $", or add {Sharded}" : "")}.");
+            + $"Leave --nodes, --replicas and --no-spares out{(source is null ? $", or add {Sharded}" : "")}.");
     }
 
     private string? AdviceOnShape(MachineSettings settings, long capacityBytes)
     {
         string limit = SizeText.Of(MaxAdvisedShardBytes);
         string again = $"To change now, run '{line.Typed("service stop")}', move {Machine.Root} away, and repeat this command";
-        (string forOne, string forSeveral) = preset.IsSingleShard ? ($"without {Sharded}", $"with {Sharded}")
-            : ($"with {SingleShard}", $"without {SingleShard}");
         if (!settings.IsSingleShard)
-            return $"For up to {limit}, a single shard is faster at transactions and scripts.\n{again} {forOne}.";
+            return $"For up to {limit}, a single shard is faster at transactions and scripts.\n{again} without {Sharded}.";
         return capacityBytes <= MaxAdvisedShardBytes ? null
-            : $"If you expect more than {limit}, several shards restart and repair sooner.\n{again} {forSeveral}.";
+            : $"If you expect more than {limit}, several shards restart and repair sooner.\n{again} with {Sharded}.";
     }
 
     // A standby is like its source, so that it can take its place.
@@ -230,14 +214,14 @@ internal sealed class InitCommand(CommandLine line, Preset preset)
         {
             Cluster = cluster,
             Address = address,
-            IsSingleShard = preset.IsSingleShard && !line.Has(Sharded),
-            ReplicaCount = preset.ReplicaCount,
+            IsSingleShard = !line.Has(Sharded),
+            ReplicaCount = Preset.ReplicaCount,
         };
         bool isSingleShard = settings.IsUndivided || line.Has(SingleShard);
         if (isSingleShard) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1, HasSpares = true };
         if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;
         int nodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount;
-        long nodeBytes = NewMachine.DefaultNodeBytes(preset.UsableMemoryBytes, nodeCount, isSingleShard);
+        long nodeBytes = NewMachine.DefaultNodeBytes(Preset.UsableMemoryBytes, nodeCount, isSingleShard);
         return settings with { NodeMemoryBytes = Math.Max(CurrentMemory.MinNodeBytes, nodeBytes) };
     }
 

@@ -8,7 +8,7 @@ using Hexad.Core;
 
 namespace Hexad.Machines;
 
-/// <summary>What <c>init</c> and <c>join</c> have in common: the machine's own options, the checks, and writing the directory.</summary>
+/// <summary>What <c>create</c> and <c>join</c> have in common: the machine's own options, the checks, and writing the directory.</summary>
 internal sealed class NewMachine(CommandLine line)
 {
     // The default takes 75 to 78 %. The difference admits machines whose kernels keep more for themselves.

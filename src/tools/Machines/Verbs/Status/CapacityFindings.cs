@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 /// <summary>Compares what the nodes of each machine may use with the memory and the disk that it has reported.</summary>
 internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<string, ServiceHealth> services, CommandText commands)
 {
-    // "hexad init" gives the nodes 75 % of the memory, and accepts up to 85 %. Buffers and the duties need the rest.
+    // "hexad create" gives the nodes 75 % of the memory, and accepts up to 85 %. Buffers and the duties need the rest.
     private const double AdvisedMemoryShare = 0.75, MaxMemoryShare = 0.9;
     private const double LowDiskShare = 0.1, LastDiskShare = 0.02;
 

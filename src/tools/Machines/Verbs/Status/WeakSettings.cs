@@ -8,7 +8,7 @@ using Hexad.Options;
 
 namespace Hexad.Machines;
 
-/// <summary>Options with which a cluster promises less than with those of <c>hexad init</c>. The operator may want that.</summary>
+/// <summary>Options with which a cluster promises less than with those of <c>hexad create</c>. The operator may want that.</summary>
 internal static class WeakSettings
 {
     private const int SlowFailoverMs = 10_000;
@@ -40,7 +40,7 @@ internal static class WeakSettings
         new("import-mode", "no", "Expired keys keep their memory, and nothing is evicted."),
     ];
 
-    // "hexad init --cache" gives these up.
+    // "hexad create --cache" gives these up.
     private static readonly Setting[] OfStores =
     [
         new("maxmemory-policy", "noeviction", "A full shard deletes keys whose writes were acknowledged."),
