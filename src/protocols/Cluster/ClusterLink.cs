@@ -32,6 +32,9 @@ public sealed class ClusterLink
     /// <summary>Whether this node has opened it, and a PONG has come on it.</summary>
     internal bool IsAnswered { get; set; }
 
+    /// <summary>Whether the other end is one of the <see cref="OutdatedPeers"/>.</summary>
+    internal bool IsOutdated { get; set; }
+
     /// <summary>Its least timeout, which follows the time of recent answers (<see cref="Dialer"/>).</summary>
     internal long PatienceMs { get; set; }
 

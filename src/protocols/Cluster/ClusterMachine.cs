@@ -305,7 +305,7 @@ public sealed class ClusterMachine
             _failures.LinkLost(found, null);
             _state.Effects.Close(link);
         }
-        else if (fault == PacketFault.None)
+        else if (fault == PacketFault.None && !OutdatedPeers.Refuse(_state, _failures, found, packet))
         {
             _received[(int)packet.Type]++;
             if (packet.IsRecord) recordSender = _inbox.RecordSender(found, packet);

@@ -96,6 +96,12 @@ internal sealed class DifferenceFindings(ObservedCluster cluster, CommandText co
 
     private IEnumerable<Finding> Versions()
     {
+        if (OutdatedFinding.Among(Nodes) is { } outdated)
+        {
+            yield return outdated;
+            yield break;
+        }
+
         string[] versions = [.. Nodes.Where(static node => node.Version.Length > 0).GroupBy(static node => $"{node.Server} {node.Version}")
             .Select(static same => $"{same.Key} on {Addresses(same)}")];
         if (versions.Length < 2) yield break;

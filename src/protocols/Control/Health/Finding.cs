@@ -27,7 +27,7 @@ public enum FindingCode
     ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
     TwoSidesWrite, Importing, KeysApart, RevocationPending, StandbyOwnUsers, RegionAbsent, RegionForgotten,
     NodeRemoved, ManagerFails, RenewalRefused,
-    LongCommand, NodeBusy, CommitDiffers, BelowFloor,
+    LongCommand, NodeBusy, CommitDiffers, BelowFloor, OutdatedMember,
 
     // Only "hexad scale" has these.
     NextStep, ClusterBusy, MachineTooSmall, TooFewMachines, CallsWouldFail, GroupTooLarge, DataTooLarge,

@@ -63,6 +63,9 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     /// <summary>For a planted fault: changes what it sends.</summary>
     public Func<byte[], byte[]>? AlterSent { get; set; }
 
+    /// <summary>Changes what it receives from a server. The length must stay.</summary>
+    public Func<Endpoint, byte[], byte[]>? AlterReceived { get; set; }
+
     /// <summary>For a planted fault: the files whose content it does not sync.</summary>
     public Func<string, bool>? SkipsSync { get; set; }
 

@@ -76,6 +76,7 @@ internal sealed class VirtualTransport : IByteTransport, IStation
         if (!_socket.IsOpen) throw new SocketException((int)SocketError.ConnectionReset);
         if (!_socket.TryPeek(out ReadOnlySpan<byte> bytes, out _)) return 0;
         int size = Math.Min(bytes.Length, target.Length);
+        if (_tool.AlterReceived is { } alter) bytes = alter(_endpoint, bytes.ToArray());
         bytes[..size].CopyTo(target);
         _socket.Consume(size);
         return size;

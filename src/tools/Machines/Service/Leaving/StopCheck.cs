@@ -20,6 +20,9 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
     /// <summary>Whether a shard that acknowledges no write on one copy would be left with fewer than two.</summary>
     public bool BreaksFloor { get; init; }
 
+    /// <summary>The nodes of other machines that this release would refuse after a restart; null if there are none.</summary>
+    public Finding? Outdated { get; init; }
+
     /// <summary>The running operations that a stop would interrupt or hold up.</summary>
     public IReadOnlyList<OperationStatus> Disturbed { get; init; } = [];
 
@@ -52,9 +55,11 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
     {
         try
         {
-            if (!ServiceLock.IsRunning(machine) || IsOnlyMachine(machine)) return new StopCheck(null, []);
+            if (IsOnlyMachine(machine)) return new StopCheck(null, []);
             string address = (machine.AcceptedSettings ?? machine.Settings).Address;
             IReadOnlyList<Endpoint> places = machine.Settings.NodesAt(address);
+            if (!ServiceLock.IsRunning(machine))
+                return new(null, []) { Outdated = OutdatedFinding.Among(Observe(machine, NodeSession.AllNodesOf(machine).Except(places))) };
             Task<string[]> intents = Ambient.Start(() => StopIntent.FindAmong(machine, MachineAccess.MembersOf(machine).Except([address])));
             List<ObservedNode> own = Observe(machine, places);
             if (own.Count == 0) return Unknown("Its nodes do not answer.");
@@ -67,7 +72,8 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
             var check = new DepartureCheck(cluster, new ManagedMachine(address, [.. own.Select(static node => node.Address)]));
             string cause = string.Concat(stopping.Select(static other => $"{other} is stopping, and counts as down. "));
             string? need = check.WhyNeeded() is { } reason ? $"{cause}{reason} Without it, clients get errors until it is back." : null;
-            return new StopCheck(need, []) { BreaksFloor = check.BreaksFloor };
+            Finding? outdated = OutdatedFinding.Among(cluster.Nodes.ExceptBy(own.Select(static node => node.Id), static node => node.Id));
+            return new StopCheck(need, []) { BreaksFloor = check.BreaksFloor, Outdated = outdated };
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
@@ -77,7 +83,7 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
 
     private static List<ObservedNode> Observe(MachineDirectory machine, IEnumerable<Endpoint> nodes) =>
     [
-        .. QuickCalls.Ask(machine, nodes, AnswerMs, ["INFO", "persistence", "replication", "durability"], ["CLUSTER", "NODES"])
+        .. QuickCalls.Ask(machine, nodes, AnswerMs, ["INFO", "server", "persistence", "replication", "durability"], ["CLUSTER", "NODES"])
             .Select(static it => ObservedNode.Of($"{it.Key.Host}:{it.Key.Port}", it.Value[0].Text, it.Value[1].Text))
             .OfType<ObservedNode>(),
     ];

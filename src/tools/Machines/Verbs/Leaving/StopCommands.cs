@@ -107,7 +107,8 @@ internal sealed class StopCommands(CommandLine line)
     }
 
     private static IEnumerable<string> Objections(StopCheck check) =>
-        check.Obstacles.Select(static obstacle => $"{NoStart} {obstacle}").Prepend(check.WhyNeeded).OfType<string>();
+        check.Obstacles.Select(static obstacle => $"{NoStart} {obstacle}").Prepend(check.WhyNeeded)
+            .Append(check.Outdated is { } found ? $"{found.Problem} {found.Reason} {found.Remedy}" : null).OfType<string>();
 
     private static string DisturbanceOf(OperationStatus status) => $"{status.Warning} A stop can interrupt it.";
 
@@ -118,6 +119,7 @@ internal sealed class StopCommands(CommandLine line)
             yield return Finding.Risk(FindingCode.MachineNeeded, address, "The cluster may need this machine.", reason, "");
         foreach (string obstacle in check.Obstacles)
             yield return Finding.Risk(FindingCode.CannotRestart, address, NoStart, obstacle, "");
+        if (check.Outdated is { } outdated) yield return outdated;
         foreach (OperationStatus status in check.Disturbed)
             yield return Finding.Note(FindingCode.OperationRunning, status.Operation.Id, DisturbanceOf(status), "", "");
     }
@@ -132,7 +134,8 @@ internal sealed class StopCommands(CommandLine line)
 
     private void ConfirmRestart(StopCheck check)
     {
-        if (check.Obstacles.Count > 0) throw new MachineException($"{string.Join('\n', Objections(check))}\nNothing was stopped.");
+        if (check.Obstacles.Count > 0 || check.Outdated is not null)
+            throw new MachineException($"{string.Join('\n', Objections(check))}\nNothing was stopped.");
         Confirm(check);
     }
 

@@ -26,6 +26,7 @@ internal static class Causes
     [
         new(AddressAbsent, [ClusterNotExamined], [ServiceStopped, MachineAbsent]),
         new(MachineShutOut, [ClusterNotExamined], [DutyFailing]),
+        new(OutdatedMember, [.. OfAbsentNodes, CountedAsFailed, BusBlocked], []),
         new(DamagedCopy, OfAbsentNodes, OfFailedNode),
         new(NodeFailing, OfAbsentNodes, OfFailedNode),
         new(NodeShutDown, OfAbsentNodes, OfFailedNode),
