@@ -205,7 +205,6 @@ spec:
             - 75% of $(MEMORY_LIMIT)
             - --proc-title-template
             - "{title} {listen-addr} {server-mode} d9e1602665 hexad:latest"
-            # Not in the file, which pods of version 0.3.0 also read if they restart during an upgrade. They refuse this option.
             - --primary-port
             - "6380"
             # The file comes last, so that its lines win.

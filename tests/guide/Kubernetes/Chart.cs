@@ -21,9 +21,6 @@ internal static class Chart
 
     public static string Manifests { get; } = SourceTree.PathTo("packaging/kubernetes/hexad.yaml");
 
-    /// <summary>The manifests of the last release without the chart.</summary>
-    public static string OldManifests { get; } = SourceTree.PathTo("tests/guide/Kubernetes/hexad-0.2.0.yaml");
-
     public static void Require() => Assert.SkipUnless(File.Exists(Program), "There is no helm in .servers (scripts/prepare test)");
 
     public static Outcome Helm(params string[] arguments)

@@ -128,7 +128,6 @@ public sealed partial class ChartTests
             ? node.Ports.Single(port => port.Name == service.Spec.Ports[0].TargetPort.Value).ContainerPort : null;
         Assert.Equal((client, server), (TargetOf("hexad-client"), TargetOf("hexad-server")));
 
-        // A sharded node of version 0.3.0 that restarts during the upgrade reads the new file, and would refuse the option.
         Assert.Equal(client == 6380, objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"].Contains("primary-port 6380\n"));
         Assert.Equal(client == 6379 && server == 6380, string.Join(' ', node.Args).Contains("--primary-port 6380"));
     }
@@ -233,7 +232,7 @@ public sealed partial class ChartTests
         Assert.Contains("loses its data with its volume, although it is durable", notes, StringComparison.Ordinal);
     }
 
-    /// <summary>The values are removed, as they are missing in an upgrade from 0.3.0 with --reuse-values.</summary>
+    /// <summary>The values are removed, as they may be missing in an upgrade with --reuse-values.</summary>
     [Fact]
     public void Only_the_container_that_looks_up_the_zone_has_a_right_and_only_in_its_namespace()
     {
@@ -302,11 +301,11 @@ public sealed partial class ChartTests
     [Fact]
     public void The_plain_manifests_keep_the_earlier_configuration_and_wait_for_a_replaced_image()
     {
+        const string Earlier = "hexad";
         List<object> now = Chart.Parse(File.ReadAllText(Chart.Manifests).Replace("hexad:latest", "hexad:next", StringComparison.Ordinal));
-        string earlier = Chart.Parse(File.ReadAllText(Chart.OldManifests)).OfType<V1ConfigMap>().Single().Name();
-        Assert.NotEqual(earlier, now.OfType<V1ConfigMap>().Single().Name());
+        Assert.NotEqual(Earlier, now.OfType<V1ConfigMap>().Single().Name());
         V1Volume volume = now.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Volumes.Single(static any => any.Name == "config");
-        Assert.Contains(volume.Projected.Sources, source => source.ConfigMap.Name == earlier && source.ConfigMap.Optional == true);
+        Assert.Contains(volume.Projected.Sources, source => source.ConfigMap.Name == Earlier && source.ConfigMap.Optional == true);
         IList<string> arguments = Arguments(Chart.Job(now));
         Assert.EndsWith("hexad:next", arguments[arguments.IndexOf("--when") + 1]);
     }
@@ -334,7 +333,10 @@ public sealed partial class ChartTests
     [Fact]
     public void The_plain_manifests_change_nothing_that_is_immutable()
     {
-        List<object> old = Chart.Parse(File.ReadAllText(Chart.OldManifests)), now = Chart.Parse(File.ReadAllText(Chart.Manifests));
+        string file = $"{EarlierReleases.CommitOf(EarlierReleases.Last)}:packaging/kubernetes/hexad.yaml";
+        Outcome released = Shell.Run("git", ["-C", SourceTree.Root, "show", file]);
+        Assert.SkipWhen(released.Code != 0, "This clone lacks the last release");
+        List<object> old = Chart.Parse(released.Output), now = Chart.Parse(File.ReadAllText(Chart.Manifests));
         static string Immutable(List<object> objects)
         {
             V1StatefulSet set = objects.OfType<V1StatefulSet>().Single();
@@ -343,9 +345,7 @@ public sealed partial class ChartTests
         }
 
         Assert.Equal(Immutable(old), Immutable(now));
-        V1Job job = now.OfType<V1Job>().Single();
-        Assert.NotEqual(old.OfType<V1Job>().Single().Name(), job.Name());
-        Assert.NotNull(job.Spec.TtlSecondsAfterFinished);
+        Assert.NotNull(now.OfType<V1Job>().Single().Spec.TtlSecondsAfterFinished);
     }
 
     [Fact]

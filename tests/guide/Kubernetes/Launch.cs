@@ -28,8 +28,7 @@ internal sealed partial class Launch
         (_core, _pod) = (core, pod);
         Assert.Null(container.Command);
         Assert.Null(container.Lifecycle);
-        Program = Path.GetFullPath((container.Image == "hexad:0.3.0" ? Environment.GetEnvironmentVariable("HEXAD_OLD_BINARY") : null)
-            ?? SourceTree.Hexad);
+        Program = Path.GetFullPath(SourceTree.Hexad);
         User = $"{pod.Spec.SecurityContext.RunAsUser}:{pod.Spec.SecurityContext.RunAsGroup}";
         V1ServiceSpec api = core.ReadNamespacedService("kubernetes", "default").Spec;
         (Variables["KUBERNETES_SERVICE_HOST"], Variables["KUBERNETES_SERVICE_PORT"]) = (api.ClusterIP, $"{api.Ports[0].Port}");
@@ -56,7 +55,7 @@ internal sealed partial class Launch
         }
     }
 
-    /// <summary>The program under test; for the image of 0.3.0, the one that HEXAD_OLD_BINARY names, if it is set.</summary>
+    /// <summary>The program under test, whatever the image.</summary>
     public string Program { get; }
 
     public string User { get; }

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
@@ -129,15 +128,6 @@ public sealed class ShapeStories
     });
 
     [Fact(Explicit = true)]
-    public void An_upgrade_is_rolled_back_to_the_chart_of_0_3_0() => Story.Run("to-0-3-0", static story =>
-    {
-        story.InstallOldChart();
-        story.Upgrade("upgrade", 3, 1);
-        story.Step("roll back", () => story.Complete(story.Tenant.Helm("rollback", "hexad")));
-        story.AssertShape(3, 1);
-    });
-
-    [Fact(Explicit = true)]
     public void A_shrink_evicts_no_keys() => Story.Run("full", static story =>
     {
         story.Upgrade("install 4 × 2", 4, 1, "durable=true", "config.maxmemory=20mb", "config.maxmemory-policy=allkeys-lru");
@@ -206,44 +196,6 @@ public sealed class ShapeStories
         story.Upgrade("grow to 2 × 2", 2, 1);
         Assert.All(["client", "server"], service => Assert.Equal(2, Call(service, "EXISTS", "a", "b").Integer));
     });
-
-    [Fact(Explicit = true)]
-    public void The_plain_manifests_apply_over_those_of_0_2_0() => Story.Run("plain", static story =>
-    {
-        story.Admin = story.Client = new Credentials(null, "secret");
-        void Apply(string manifests) => story.Tenant.Kubectl("apply -f -", WithLogin(manifests));
-        // The old nodes announce names that clients in other namespaces cannot resolve, so the clients start after the update.
-        story.Step("apply the old manifests, and then the new ones", () =>
-        {
-            Apply(File.ReadAllText(Chart.OldManifests).Replace("    dir /data\n",
-                "    dir /data\n    requirepass secret\n    masterauth secret\n", StringComparison.Ordinal));
-            story.Tenant.Kubectl("wait --for=condition=complete --timeout=10m job/hexad-create");
-            story.Tenant.AwaitRest();
-            Assert.Equal(1, story.Pods.Keys.Count(pod => !story.Ask(pod, "SET", "old", "value").IsError));
-            Apply(File.ReadAllText(Chart.Manifests));
-            story.Tenant.AwaitRest();
-        });
-        story.AssertShape(3, 1);
-        story.AssertZones();
-        Assert.Equal(1, story.Pods.Keys.Count(pod => story.Ask(pod, "GET", "old").Text == "value"));
-        story.Step("apply them with another image", () =>
-        {
-            story.Tenant.Kubectl("delete job hexad-scale --ignore-not-found");
-            Apply(File.ReadAllText(Chart.Manifests).Replace("hexad:latest", "hexad:next", StringComparison.Ordinal));
-            story.Tenant.AwaitRest();
-        });
-        Assert.Contains("hexad:next", story.Tenant.LogOf("hexad-scale"), StringComparison.Ordinal);
-        story.AssertShape(3, 1);
-    });
-
-    /// <summary>Gives the job the password, and shortens the waits for the DNS.</summary>
-    private static string WithLogin(string manifests)
-    {
-        List<object> objects = Chart.Parse(manifests.Replace("initialDelaySeconds: 32", "initialDelaySeconds: 3", StringComparison.Ordinal)
-            .Replace("- \"35\"", "- \"6\"", StringComparison.Ordinal));
-        objects.OfType<V1Job>().Single().Spec.Template.Spec.Containers[0].Env = [new V1EnvVar { Name = "REDISCLI_AUTH", Value = "secret" }];
-        return string.Join('\n', objects.Select(static one => KubernetesJson.Serialize(one)));
-    }
 
     /// <summary>As Prometheus reads them, by the ServiceMonitor.</summary>
     private static void AssertMetrics(Story story)

@@ -177,18 +177,5 @@ internal sealed class Story
         () => Pods.GetValueOrDefault(ordinal)?.Get("metrics", "/health/member")?.Text == "not in a cluster\n",
         $"pod {ordinal} is an outsider");
 
-    /// <summary>Installs three durable shards with the chart and the image of 0.3.0.</summary>
-    public void InstallOldChart()
-    {
-        string folder = Directory.CreateDirectory($"/run/chart-{Tenant.Name}").FullName;
-        Outcome unpacked = Shell.Run("sh", ["-ec",
-            "git -C \"$0\" archive -o \"$1.tar\" 0280dac1:packaging/kubernetes/chart; tar -C \"$1\" -xf \"$1.tar\"",
-            SourceTree.Root, folder]);
-        Assert.True(unpacked.Code == 0, unpacked.ToString());
-        _values.Add("durable=true");
-        Step("install 3 × 2 with the chart of 0.3.0",
-            () => Complete(Tenant.Helm("install", "hexad", folder, "--set=durable=true,image.tag=0.3.0")));
-    }
-
     private void Print(string line) => Console.WriteLine($"{Tenant.Site.Version} {Tenant.Name,-10} {line}");
 }

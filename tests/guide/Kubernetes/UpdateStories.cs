@@ -72,16 +72,4 @@ public sealed class UpdateStories
         Assert.All(story.Pods.Keys, pod => Assert.Equal("0", story.Option(pod, "timeout")));
         story.AssertShape(3, 1);
     });
-
-    [Fact(Explicit = true)]
-    public void A_release_of_the_chart_of_0_3_0_is_upgraded() => Story.Run("from-0-3-0", static story =>
-    {
-        story.InstallOldChart();
-        story.Step("upgrade with --reuse-values",
-            () => story.Complete(story.Tenant.Helm("upgrade", "hexad", Chart.Folder, "--reuse-values", "--set=image.tag=latest")));
-        story.AssertShape(3, 1);
-        Assert.DoesNotContain("kind: Role", story.Tenant.Helm("get", "manifest", "hexad").Output, StringComparison.Ordinal);
-        story.Upgrade("ask for the lookup of zones", 3, 1, "zoneLookup=true");
-        story.AssertZones();
-    });
 }

@@ -120,9 +120,7 @@ standby-tls yes
   {{- $users = set $users "monitor" (print (get $users "monitor") " +info") -}}
 {{- end -}}
 {{- if and (include "hexad.standby" .) .Values.auth.secret -}}
-  {{- /* Version 0.5 does not start with a rule for a command that it lacks. */ -}}
-  {{- $fence := ternary "" " +cluster|fence" (regexMatch "^v?0\\.5\\b" (toString .Values.image.tag)) -}}
-  {{- $users = set $users "standby" (print (get $users "standby") " %R~* +xchanges" $fence) -}}
+  {{- $users = set $users "standby" (print (get $users "standby") " %R~* +xchanges +cluster|fence") -}}
 {{- end -}}
 {{ toJson $users }}
 {{- end -}}
@@ -203,12 +201,10 @@ args:
   - --proc-title-template
   - {{ quote .title }}
   {{- if and (include "hexad.oneServer" .) (not (include "hexad.standalone" .)) }}
-  # Not in the file, which pods of version 0.3.0 also read if they restart during an upgrade. They refuse this option.
   - --primary-port
   - "6380"
   {{- end }}
   {{- with dig "unknownOutcome" "" (default dict .Values.oneServer) }}
-  # Not in the file, since pods before version 0.6.0 refuse it.
   - --primary-port-unknown-outcome
   - {{ . }}
   {{- end }}
