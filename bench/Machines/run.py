@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The rates of three machines of hexad create, as shares of one Redis with a replica and appendfsync always. The columns are:
 
-  single    the single shard of create; clients are at the primary's machine
+  single    a single shard that commits by all; clients are at the primary's machine
   plain     the same without TLS, which the clients of both sides use in all other columns
   relay     the single shard, through a replica's machine
   shards    create --sharded --replicas 1; clients are at the machine of slot 0
@@ -27,6 +27,7 @@ from machines import Address, Machines
 from loads import batches, commands
 from servers import HOST, SYNCED, encode, output_of, redis
 
+ON_ALL = "cluster-durable-commit", "all", "aof-preallocate", "no"
 HERE = pathlib.Path(__file__).resolve().parent
 TITLES = {"single": "single shard", "plain": "without TLS", "relay": "through a replica's machine", "shards": "three shards"}
 KEY, SCRIPT = "key__rand_int__", "return redis.call('INCR', KEYS[1])"
@@ -108,6 +109,7 @@ def start_servers(stack: contextlib.ExitStack) -> dict[str, tuple[Address, Addre
         output_of("cc", "-shared", "-fPIC", "-o", f"{folder}/slow_disk.so", HERE / "slow_disk.c")
         os.environ["LD_PRELOAD"] = f"{folder}/slow_disk.so"
     single = Machines(stack, options.hexad, options.port + 1, "--single-shard")
+    single.run(1, "cli", "-e", "config", "set", *ON_ALL)
     primary, peer = single.first_primary(), Address(HOST, options.port + 200)
     redis(stack, options.peer, peer.port, with_replica=True, more=SYNCED)
     secure = Address(HOST, peer.port + 2, authority=single.address(1, tls=True).authority)
@@ -117,6 +119,7 @@ def start_servers(stack: contextlib.ExitStack) -> dict[str, tuple[Address, Addre
                "relay": (single.address(primary % 3 + 1, tls=True), secure)}
     if "shards" in options.columns:
         shards = Machines(stack, options.hexad, options.port + 100, "--sharded", "--replicas", 1)
+        shards.run(1, "cli", "-e", "config", "set", *ON_ALL)
         columns["shards"] = shards.address(shards.first_primary(), tls=True), secure
         sharded[columns["shards"][0]] = shards
     return {name: columns[name] for name in options.columns}

@@ -68,7 +68,7 @@ def noted(result: T, *labels: str) -> T:
 @contextlib.contextmanager
 def running(hardware: Hardware) -> Iterator[dict[str, Contender]]:
     known = {"hexad": Hexad(hardware, options.hexad, 11000, options.set_up),
-             "release": Hexad(hardware, options.release, 11100, "create"),
+             "release": Hexad(hardware, options.release, 11100, "init --single-shard"),
              "always": Redis(hardware, options.peer, 11200, "always"), "everysec": Redis(hardware, options.peer, 11300, "everysec")}
     with ThreadPoolExecutor() as pool:
         list(pool.map(lambda name: known[name].start(), names))
