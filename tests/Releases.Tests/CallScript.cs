@@ -1,6 +1,6 @@
 // A script in the directory "calls" has one shell command on each line, behind a mark. Its recording adds what a release has answered:
 //
-//   $ hexad init --dir a           a call that succeeds; what it prints is for people, and may change
+//   $ hexad create --dir a         a call that succeeds; what it prints is for people, and may change
 //   ! hexad drain 127.0.0.9        a call that fails
 //     exit 1
 //   ? modes a                      a query, which changes nothing

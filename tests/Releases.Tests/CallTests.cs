@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>The calls of a release's manual have the same results as they had. <see cref="CallScript"/> describes the files.</summary>
+/// <summary>The last release's manual and the stored files of all give the recorded results. See <see cref="CallScript"/>.</summary>
 [Trait("length", "long")]
 public sealed class CallTests
 {
@@ -25,7 +25,7 @@ public sealed class CallTests
     {
         Terminal.SkipUnlessAvailable();
         var release = new Release(commit);
-        string[] recording = File.ReadAllLines(CallScript.RecordingOf(release, name));
+        string[] recording = [.. Withdrawn.RemoveFrom(File.ReadLines(CallScript.RecordingOf(release, name)))];
         Assert.NotEmpty(recording);
         Assert.SkipWhen(recording.Contains("$ start_bucket") && !File.Exists(Terminal.SeaweedFs),
             "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
@@ -75,7 +75,7 @@ public sealed class CallTests
     private static bool IsInCi(Release release, string script) => script switch
     {
         "stored-bucket" => !File.Exists(CallScript.RecordingOf(release, "stored-secrets")),
-        "up" or "verbs" => release == Release.Last,
+        "up" or "verbs" => true,
         _ => OpensStoredFiles(script),
     };
 

@@ -6,11 +6,11 @@
 //   ? data -p 7001                 the same for a query, which is repeated while the answers differ
 //
 // Exit codes are always compared. So is the document of a call with --json or --cluster-json, as JsonFacts describes.
-// An accepted difference follows its call, exactly as the failing test prints it, with a reason:
+// An accepted difference follows its call, exactly as the failing test prints it, with words of its upgrade step in the changelog:
 //
 //     - exit 0
 //     + exit 1
-//     because nothing was written
+//     because Add `--yes` to a script
 using System;
 using System.Collections.Generic;
 using System.IO;

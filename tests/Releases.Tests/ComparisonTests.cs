@@ -1,6 +1,4 @@
-using System;
 using System.Collections.Generic;
-using System.Linq;
 using Hexad.Processes;
 using Xunit;
 
@@ -24,21 +22,5 @@ public sealed class ComparisonTests
         Assert.NotEmpty(results);
         List<Comparison.Result> unlisted = results.FindAll(static result => !result.IsAsListed);
         Assert.True(unlisted.Count == 0, string.Join('\n', unlisted));
-    }
-
-    [Theory, Trait("stage", "soak")]
-    [InlineData("import", "-n 1 lrange jobs", "+ stale")]
-    [InlineData("clients", "hexad cli -p 6443 set", "+ exit 0")]
-    [InlineData("scripts", "log huge order", "+ (error) CROSSSLOT")]
-    public void Between_two_earlier_releases_it_finds_their_known_changes(string script, string call, string change)
-    {
-        Terminal.SkipUnlessAvailable();
-        using var comparison = new Comparison(ReleaseRows.ProgramOf("0.6.0"), ReleaseRows.ProgramOf("0.7.0"));
-
-        List<Comparison.Result> changed = comparison.Run(Comparison.Script(script), patienceMs: 0)
-            .FindAll(static result => result.Difference.Length > 0);
-
-        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', changed));
-        Assert.Contains(changed, it => it.Call.Command.Contains(call, StringComparison.Ordinal) && it.Difference.Contains(change));
     }
 }

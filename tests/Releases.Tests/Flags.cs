@@ -18,7 +18,7 @@ internal static class Flags
     private static readonly string[] Programs = ["server", "cli", "trib", "benchmark", "check-rdb", "check-aof", "up", "down"];
     private static readonly string[] MachineVerbs =
     [
-        "init", "join", "token", "status", "drain", "rotate", "backup", "restore", "service", "add-user", "address", "certificate",
+        "join", "token", "status", "drain", "rotate", "backup", "restore", "service", "add-user", "address", "certificate",
         "changes", "clients", "connect", "discard", "export", "import", "key-groups", "manager", "mend", "promote", "rebalance", "recover",
         "regions", "scale", "standby", "switch", "apply", "conflicts", "create", "operations", "run",
     ];
@@ -31,7 +31,7 @@ internal static class Flags
         var offers = new Offers();
         offers.Add("names", Run(program, "names").Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         offers.Add("programs", Named(Run(program, "--help"), @"^  ([a-z][\w-]*) "));
-        string[] names = HasMachines(program) ? [.. Programs, .. MachineVerbs] : Programs;
+        string[] names = [.. Programs, .. MachineVerbs];
         foreach (string command in names.Select(static name => name + " --help").Append("cli --cluster help"))
         {
             Outcome help = Run(program, command);
@@ -70,8 +70,6 @@ internal static class Flags
         IEnumerable<string> InTool(string tool) => ((string[])[tool, "Client"])
             .SelectMany(folder => ServerOffers.InSources(Path.Combine(sources, "src/tools", folder), @"""(--?[a-zA-Z\d][\w-]*)"""));
     }
-
-    public static bool HasMachines(string program) => Named(Run(program, "--help"), @"^  (init)\b").Any();
 
     public static Outcome Run(string program, string commandLine) => Shell.Run(program, commandLine.Split(' '));
 

@@ -7,15 +7,12 @@ namespace Hexad.Releases.Tests;
 [Trait("length", "long")]
 public sealed class MixedBucketTests
 {
-    private const string WithWholeHistoryOnDisk = "0.6.0";
-
-    [Theory, Trait("stage", "soak")]
-    [MemberData(nameof(ReleaseRows.WithMachines), MemberType = typeof(ReleaseRows))]
-    public void An_upgraded_machine_continues_the_bucket_also_when_taken_back_and_both_releases_restore_from_it(string version)
+    [Fact, Trait("stage", "soak")]
+    public void An_upgraded_machine_continues_the_bucket_and_both_releases_restore_from_it()
     {
         Terminal.SkipUnlessAvailable();
         Assert.SkipUnless(File.Exists(Terminal.SeaweedFs), "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
-        string release = ReleaseRows.ProgramOf(version);
+        string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
         using var terminal = new Terminal(release);
         terminal.Require("start_bucket");
         terminal.Require("three_machines && hexad status --wait 120 && hexad backup s3://backups/shop");
@@ -38,15 +35,5 @@ public sealed class MixedBucketTests
             terminal.Require($"{restore} --before-flush");
             Assert.Equal("2", terminal.Require("hexad cli exists before after"));
         }
-
-        // The older writer finds a directory whose files are only in the bucket.
-        terminal.Install(release);
-        terminal.Require("hexad cli -e del before after && hexad service restart --dir a && hexad status --wait 120");
-        if (version == WithWholeHistoryOnDisk)
-            terminal.Require($"eventually sh -c \"'{SourceTree.Hexad}' backup --list 2>&1 | grep -i gap\"");
-        else
-            Assert.Equal((copy, snapshots), (terminal.Require(Copy), terminal.Require(Snapshots)));
-        terminal.Require("hexad restore --before-flush");
-        Assert.Equal("2", terminal.Require("hexad cli exists before after"));
     }
 }

@@ -9,19 +9,17 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>A cluster in which every other node runs the program of a release, as in the middle of a rolling upgrade.</summary>
+/// <summary>A cluster in which every other node runs the last release, as in the middle of a rolling upgrade.</summary>
 [Trait("length", "long")]
 public sealed class MixedClusterTests
 {
-    private const string WithoutLogAndGroups = "0.4.0";
     private const int Shards = 5;
     private const int NodeTimeoutMs = 3_000;
 
-    [Theory, Trait("stage", "soak")]
-    [MemberData(nameof(ReleaseRows.All), MemberType = typeof(ReleaseRows))]
-    public void It_stays_healthy_and_both_versions_replace_primaries_of_both(string version)
+    [Fact, Trait("stage", "soak")]
+    public void It_stays_healthy_and_both_versions_replace_primaries_of_both()
     {
-        string release = ReleaseRows.ProgramOf(version);
+        string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
         using var cluster = new ProcessCluster();
         int port = FreePorts.Take(2 * Shards);
         for (int i = 0; i < 2 * Shards; i++)
@@ -42,11 +40,10 @@ public sealed class MixedClusterTests
         Assert.All(cluster.Nodes, static node => Assert.DoesNotContain("Bad message", node.Log, StringComparison.Ordinal));
     }
 
-    [Theory]
-    [MemberData(nameof(ReleaseRows.All), MemberType = typeof(ReleaseRows))]
-    public async Task A_durable_cluster_is_upgraded_node_by_node_without_losing_a_write(string version)
+    [Fact]
+    public async Task A_durable_cluster_is_upgraded_node_by_node_without_losing_a_write()
     {
-        string release = ReleaseRows.ProgramOf(version);
+        string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
         using var workspace = new Workspace(SourceTree.Hexad);
         string link = workspace.PathTo("hexad");
         File.CreateSymbolicLink(link, release);
@@ -55,7 +52,6 @@ public sealed class MixedClusterTests
         for (int i = 0; i < 6; i++) cluster.Add([link, "server", "--appendonly", "yes"], "127.0.0.1", port + i, NodeTimeoutMs);
         cluster.Start();
         Endpoint first = cluster.Nodes[0].Endpoint;
-        Assert.SkipUnless(first.Has("CLUSTER|DURABILITY"), "the release has no durable shards");
         cluster.Create([link, "cli"], 6, replicas: 1);
         cluster.AwaitHealth();
         Assert.Equal(0, Shell.Run(link, ["cli", "--cluster", "durability", $"{first}", "on", "--cluster-yes"]).Code);
@@ -73,87 +69,11 @@ public sealed class MixedClusterTests
         Assert.All(cluster.Nodes, static node => Assert.Contains(EarlierReleases.InfoLineOf(SourceTree.Hexad), node.Ask("INFO", "server")));
     }
 
-    [Fact, Trait("stage", "soak")]
-    public void The_log_of_changes_needs_all_nodes_upgraded_and_after_its_end_they_can_be_downgraded()
-    {
-        string release = ReleaseRows.ProgramOf(WithoutLogAndGroups);
-        using var workspace = new Workspace(SourceTree.Hexad);
-        string link = workspace.PathTo("hexad");
-        void Link(string program)
-        {
-            File.Delete(link);
-            File.CreateSymbolicLink(link, program);
-        }
-
-        Link(release);
-        using var cluster = new ProcessCluster();
-        int port = FreePorts.Take(3);
-        for (int i = 0; i < 3; i++) cluster.Add([link, "server", "--appendonly", "yes"], "127.0.0.1", port + i, NodeTimeoutMs);
-        cluster.Start();
-        Endpoint first = cluster.Nodes[0].Endpoint;
-        Outcome Tool(string command, string mode) =>
-            Shell.Run(SourceTree.Hexad, ["cli", "--cluster", command, $"{first}", mode, "--cluster-yes"]);
-        cluster.Create([link, "cli"], 3, replicas: 0);
-        cluster.AwaitHealth();
-        Assert.Equal(0, Tool("durability", "on").Code);
-        Assert.Contains("Upgrade them first", Tool("changes", "on").ToString());
-
-        Link(SourceTree.Hexad);
-        cluster.Nodes.ToList().ForEach(node => Restart(cluster, node));
-        Patience.Until(() => Tool("changes", "on").Code == 0, "the log is on");
-        string[] keys = [.. Enumerable.Range(0, 20).Select(static i => $"key{i}")];
-        foreach (string key in keys) Patience.Until(() => TryWrite(first, key), "a key is written");
-        Assert.Equal(0, Tool("changes", "off").Code);
-
-        Link(release);
-        cluster.Nodes.ToList().ForEach(node => Restart(cluster, node));
-        Assert.All(keys, key => Assert.Equal("kept", first.Require("GET", key).Text));
-    }
-
-    [Theory, Trait("stage", "soak")]
-    [InlineData("nodes.conf", "--cluster-enabled", "Remove all key groups before a downgrade")]
-    [InlineData("dump.rdb", null, "keygroups")]
-    [InlineData("appendonlydir", "--appendonly", "keygroups")]
-    public void A_release_without_key_groups_refuses_their_files_until_the_groups_are_removed(string file, string? option, string reason)
-    {
-        string release = ReleaseRows.ProgramOf(WithoutLogAndGroups);
-        using Workspace today = new(SourceTree.Hexad), older = new(release);
-        string[] options = option is null ? [] : [option, "yes"];
-        Assert.Contains(reason, Assert.Throws<InvalidOperationException>(() => StartAfter("ADD", "rq=rq:")).Message);
-        Assert.Equal("PONG", StartAfter("REMOVE", "rq").Require("PING").Text);
-
-        Endpoint StartAfter(string verb, string group)
-        {
-            ServerProcess node = today.StartProcess("0", today.Port, "--cluster-enabled", "yes", "--appendonly", "yes");
-            Assert.Equal("OK", node.Endpoint.Call("CLUSTER", "KEY-GROUPS", verb, group).Text);
-            Patience.Until(() => Shell.Run("grep", ["-rq", "rq=rq:", today.PathTo("0/appendonlydir")]).Code == (verb == "ADD" ? 0 : 1)
-                && node.Field("aof_rewrite_in_progress", "INFO") == "0" && !node.Endpoint.Call("SAVE").IsError, "the files are written");
-            today.StopLast();
-            Directory.CreateDirectory(older.PathTo(verb));
-            Assert.Equal(0, Shell.Run("cp", ["-r", today.PathTo($"0/{file}"), older.PathTo(verb)]).Code);
-            return older.Start(verb, older.Port, options);
-        }
-    }
-
-    [Fact, Trait("stage", "soak")]
-    public void A_release_without_key_groups_is_told_why_it_cannot_join_a_cluster_that_has_them()
-    {
-        string release = ReleaseRows.ProgramOf(WithoutLogAndGroups);
-        using Workspace today = new(SourceTree.Hexad), older = new(release);
-        ServerProcess member = today.StartProcess("0", today.Port, "--cluster-enabled", "yes");
-        Endpoint added = older.Start("0", older.Port, "--cluster-enabled", "yes");
-        member.Call("CLUSTER", "KEY-GROUPS", "ADD", "rq=rq:");
-        member.Call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-        Outcome refused = Shell.Run(SourceTree.Hexad, ["cli", "--cluster", "add-node", $"{added}", member.Address]);
-        Assert.Matches("the key groups 'rq=rq:'.* runs Hexad 0\\.", refused.Output);
-    }
-
-    [Theory]
-    [MemberData(nameof(ReleaseRows.WithLogAndGroups), MemberType = typeof(ReleaseRows))]
-    public void The_tool_of_a_release_reads_a_key_group_with_several_prefixes(string version)
+    [Fact]
+    public void The_tool_of_a_release_reads_a_key_group_with_several_prefixes()
     {
         const string Group = "shop=cart:,order:";
-        string tool = ReleaseRows.ProgramOf(version);
+        string tool = ReleaseRows.ProgramOf(EarlierReleases.Last);
         using var cluster = new ProcessCluster();
         int port = FreePorts.Take(3);
         for (int i = 0; i < 3; i++) cluster.Add([SourceTree.Hexad, "server"], "127.0.0.1", port + i, NodeTimeoutMs);

@@ -1,23 +1,12 @@
-using System;
 using Hexad.Processes;
 using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>Machines that a release has set up, in the rolling upgrade of the manual and on its way back.</summary>
+/// <summary>Machines that the last release has set up, in the rolling upgrade of the manual.</summary>
 [Trait("length", "long")]
 public sealed class MixedMachineTests
 {
-    // This release keeps its own options in the operator's files, so an operator changes and deletes lines there.
-    private const string WithoutReleaseConf = "0.6.0";
-
-    private const string WithoutMajorityCommits = "0.7.0";
-
-    private const string ChangedLines = """
-        sed -i -e 's/^logfile .*/logfile edited.log/' -e '/^tls-auto-reload-interval/d' ?/common.conf &&
-            sed -i -e '/^unixsocket/d' -e '/^metrics-port/a syslog-ident second' ?/node-2/node.conf
-        """;
-
     private const string OverridingLines = """
         printf 'logfile edited.log\ntls-auto-reload-interval 0\n' | tee -a ?/common.conf &&
             printf 'unixsocket ""\nsyslog-ident second\n' | tee -a ?/node-2/node.conf
@@ -43,91 +32,100 @@ public sealed class MixedMachineTests
         """;
 
     private const string StopWriter = "touch stop && wait $!";
-    private const string SwitchOn = "hexad cli -e config set cluster-durable-commit majority aof-preallocate yes maxmemory-clients 5%";
 
     private const string AwaitWrites = """
         written() { [ "$(grep -c . acknowledged)" -ge "$1" ]; } && eventually written $(($(grep -c . acknowledged) + 3))
         """;
 
-    [Fact]
-    public void Three_machines_that_the_last_release_has_created_are_upgraded_without_losing_a_write_and_get_the_floor()
+    private static string LastRelease => ReleaseRows.ProgramOf(EarlierReleases.Last);
+
+    [Theory]
+    [InlineData("create", "majority")]
+    [InlineData("init --single-shard", "all", Traits = ["stage", "soak"])]
+    public void A_single_shard_is_upgraded_without_losing_a_write_keeps_its_commit_rule_and_gets_the_floor(string verb, string rule)
     {
         Terminal.SkipUnlessAvailable();
-        string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
-        using var terminal = new Terminal(release);
-        terminal.Require("three_created --backup history && hexad status --wait 120");
+        using var terminal = new Terminal(LastRelease);
+        terminal.Require($"three_of {verb} --backup history && hexad status --wait 120");
 
         terminal.Require(Writer);
-        Upgrade(terminal, EarlierReleases.Last);
-        Assert.Equal("3", CountOfNodesWith(terminal, SourceTree.Hexad));
+        Upgrade(terminal);
+        Assert.Equal("3", CountOfUpgradedNodes(terminal));
         terminal.Require($"hexad cli --cluster call 127.0.0.1:6380 config rewrite && {AwaitWrites}");
 
         terminal.Require($"eventually sh -c 'hexad cli -p 6380 info durability | grep durability_floor:2' && {StopWriter}");
         AssertWritesAndBackup(terminal);
         terminal.Require("hexad restore --with-settings --only-definitions --yes");
+        terminal.Require("hexad create --address 127.0.0.1 && hexad status --wait 120");
+        Assert.Equal(rule, terminal.Require("hexad cli config get cluster-durable-commit | tail -n 1"));
     }
 
     [Fact, Trait("stage", "soak")]
-    public void Three_machines_without_majority_commits_are_upgraded_and_try_the_new_defaults_without_losing_a_write()
+    public void Several_shards_of_init_are_upgraded_without_losing_a_write_an_edit_or_their_backup()
     {
         Terminal.SkipUnlessAvailable();
-        string release = ReleaseRows.ProgramOf(WithoutMajorityCommits);
-        using var terminal = new Terminal(release);
-        terminal.Require("three_machines --single-shard --backup history && hexad status --wait 120");
+        using var terminal = new Terminal(LastRelease);
+        terminal.Require("three_of init --backup history && hexad status --wait 120");
+        terminal.Require("hexad cli -e config set standby-reports-primary yes");
+        terminal.Require(OverridingLines);
+        terminal.Require(Edits);
 
         terminal.Require(Writer);
-        Upgrade(terminal, WithoutMajorityCommits);
-        Assert.Equal("3", CountOfNodesWith(terminal, SourceTree.Hexad));
+        Upgrade(terminal);
+        terminal.Require($"{AwaitWrites} && {StopWriter}");
 
-        terminal.Require($"{SwitchOn} && eventually sh -c 'hexad status | grep \"on 2 of 3 copies\"' && {AwaitWrites}");
-        terminal.Require("hexad cli --cluster call 127.0.0.1:6380 config rewrite && ! hexad service check --downgrade");
-        terminal.Require($"hexad cli -e config set cluster-durable-commit all aof-preallocate no && {AwaitWrites}");
-        terminal.Require($"{StopWriter} && hexad service check --downgrade | grep 'with a floor'");
+        AssertEdits(terminal);
+        Assert.Equal("9", CountOfUpgradedNodes(terminal));
         AssertWritesAndBackup(terminal);
         terminal.Require("hexad restore --with-settings --only-definitions --yes");
     }
 
-    [Theory, Trait("stage", "soak")]
-    [MemberData(nameof(ReleaseRows.WithMachines), MemberType = typeof(ReleaseRows))]
-    public void Three_machines_are_upgraded_and_taken_back_one_by_one_without_losing_a_write_an_edit_or_their_backup(string version)
+    [Fact, Trait("stage", "soak")]
+    public void Two_regions_are_upgraded_and_switch_without_losing_a_write()
     {
         Terminal.SkipUnlessAvailable();
-        string release = ReleaseRows.ProgramOf(version);
-        using var terminal = new Terminal(release);
-        terminal.Require("three_machines --backup history && hexad status --wait 120");
-        terminal.Require(version == WithoutReleaseConf ? ChangedLines : OverridingLines);
-        terminal.Require(Edits);
+        using var terminal = new Terminal(LastRelease);
+        terminal.Require("""
+            three_created --node-memory 64mb && hexad create --standby-of "$(hexad token)" --dir x --address 127.0.1.1 &&
+                hexad join "$(hexad token --dir x)" --dir y --address 127.0.1.2 &&
+                hexad join "$(hexad token --dir x)" --dir z --address 127.0.1.3 &&
+                hexad status --wait 120 && hexad status --dir x --wait 120
+            """);
+
         terminal.Require(Writer);
-        Upgrade(terminal, version);
-        terminal.Require(StopWriter);
-        AssertEdits(terminal);
-        terminal.Require($"'{release}' server --check-config ?/node-?/node.conf");
-
-        Assert.Equal("9", CountOfNodesWith(terminal, SourceTree.Hexad));
-        string count = AssertWritesAndBackup(terminal);
-
-        terminal.Require("hexad rotate secrets && hexad add-user web >web && hexad cli -e config set standby-reports-primary yes");
-        terminal.Require("hexad status --wait 120");
-        TakeBack(terminal, release);
-        Assert.Equal("9", CountOfNodesWith(terminal, release));
-        AssertEdits(terminal);
-        Assert.Equal(count, terminal.Require("hexad cli --user web --pass $(cat web) exists $(cat acknowledged)"));
-        terminal.Require("hexad cli -e set last 1 && hexad cli -e flushall && hexad restore --before-flush");
-        Assert.Equal($"{count}\n1", terminal.Require("hexad cli exists $(cat acknowledged) && hexad cli get last"));
-
-        // Release 0.6.0 leaves the checksums and the ledger of the secrets behind.
-        terminal.Require("old=$(cat a/secrets/password) && hexad rotate password && hexad rotate password --finish");
-        const string Secrets = "cat ?/secrets/password ?/secrets/node-password ?/secrets/bus-secret ?/secrets/service-key";
-        string secrets = terminal.Require($"hexad rotate secrets >&2 && hexad status --wait 120 >&2 && {Secrets}");
         terminal.Install(SourceTree.Hexad);
-        foreach (char machine in "abc") terminal.Require($"hexad service restart --dir {machine} && hexad status --wait 120");
-        Assert.Equal(secrets, terminal.Require(Secrets));
-        terminal.Require("hexad cli --user default --pass $old ping 2>&1 | grep WRONGPASS");
+        foreach (char machine in "xyzabc")
+            terminal.Require($"hexad service restart --dir {machine} && hexad status --dir {machine} --wait 120 && {AwaitWrites}");
+        terminal.Require($"hexad switch --dir x --yes && {StopWriter}");
+
+        Assert.Equal(terminal.Require("grep -c . acknowledged"), terminal.Require("HEXAD_DIR=x hexad cli exists $(cat acknowledged)"));
+        terminal.Require("HEXAD_DIR=x hexad cli -e set switched 1 && hexad cli --wait 60 --wait-for 1 get switched");
     }
 
-    private static void Upgrade(Terminal terminal, string version)
+    [Fact, Trait("stage", "soak")]
+    public void Machines_of_the_release_before_the_last_are_refused_and_start_cold()
     {
-        string release = ReleaseRows.ProgramOf(version);
+        const string BothWays = "(?s)Either upgrade the whole cluster to .* first.*Or stop all machines";
+        Terminal.SkipUnlessAvailable();
+        using var terminal = new Terminal(ReleaseRows.ProgramOf(EarlierReleases.Versions[1]));
+        terminal.Require("three_of init --single-shard --node-memory 64mb && hexad status --wait 120 && hexad cli -e set key kept");
+        terminal.Install(SourceTree.Hexad);
+        Assert.Matches(BothWays, terminal.Require("! hexad service check --dir c"));
+        Assert.Matches(BothWays, terminal.Require("! hexad service restart --dir c 2>&1"));
+
+        terminal.Require("hexad service stop --dir c --yes && { hexad service run --dir c & }");
+        terminal.Require("eventually grep 'runs a Hexad older than' c/node-1/node.log");
+        Assert.Matches(BothWays, terminal.Require("! hexad status --dir c"));
+        terminal.Require("hexad cli -e --wait 60 set meanwhile kept && kill -0 $!");
+
+        terminal.Require("hexad service stop --dir a --yes && hexad service stop --dir b --yes");
+        terminal.Require("hexad service start --dir a && hexad service start --dir b && hexad status --wait 120");
+        Assert.Equal("2", terminal.Require("hexad cli exists key meanwhile"));
+    }
+
+    private static void Upgrade(Terminal terminal)
+    {
+        string release = LastRelease;
         terminal.Install(SourceTree.Hexad);
         terminal.Require("hexad service restart --dir b && hexad status --dir b --wait 120");
 
@@ -137,40 +135,19 @@ public sealed class MixedMachineTests
         terminal.Require($"'{release}' rotate secrets --dir a");
         terminal.Require("hexad rotate secrets --dir b && hexad status --dir b --wait 120");
         terminal.Require("hexad service restart --dir a && hexad status --wait 120");
-        if (Version.Parse(version) <= Version.Parse(WithoutMajorityCommits))
-        {
-            terminal.Require("hexad cli -p 6380 config set cluster-durable-commit majority | grep 'First upgrade.*127.0.0.3'");
-            terminal.Require("hexad restore --only-missing --pause-clients 2>&1 | grep '127.0.0.3 runs release 0.7.0 or older'");
-        }
-
         terminal.Require("hexad cli --cluster call 127.0.0.1:6380 info durability >floors && ! grep durability_floor:2 floors");
         terminal.Require("hexad service restart --dir c && hexad status --wait 120");
     }
 
-    private static string CountOfNodesWith(Terminal terminal, string program) =>
-        terminal.Require($"hexad cli --cluster call 127.0.0.1:6380 info server | grep -cF {EarlierReleases.InfoLineOf(program)}");
+    private static string CountOfUpgradedNodes(Terminal terminal) =>
+        terminal.Require($"hexad cli --cluster call 127.0.0.1:6380 info server | grep -cF {EarlierReleases.InfoLineOf(SourceTree.Hexad)}");
 
-    // Returns the number of acknowledged writes.
-    private static string AssertWritesAndBackup(Terminal terminal)
+    private static void AssertWritesAndBackup(Terminal terminal)
     {
         string count = terminal.Require("grep -c . acknowledged");
         Assert.Equal(count, terminal.Require("hexad cli exists $(cat acknowledged)"));
         terminal.Require("hexad cli -e flushall && hexad restore --before-flush");
         Assert.Equal(count, terminal.Require("hexad cli exists $(cat acknowledged)"));
-        return count;
-    }
-
-    // "Undo an upgrade" in docs/operations/upgrades.md.
-    private static void TakeBack(Terminal terminal, string release)
-    {
-        terminal.Install(release);
-        foreach (char machine in "abc")
-        {
-            terminal.Require($"eventually '{SourceTree.Hexad}' service check --downgrade --dir {machine}");
-            // The release's "service restart" allows the nodes only 30 seconds, however busy the machine is.
-            terminal.Require($"hexad service stop --dir {machine} && hexad service start --dir {machine}");
-            terminal.Require($"'{(machine == 'c' ? release : SourceTree.Hexad)}' status --dir c --wait 120");
-        }
     }
 
     private static void AssertEdits(Terminal terminal)
@@ -190,8 +167,5 @@ public sealed class MixedMachineTests
         Assert.Equal("9", Option(2, 6380, "replica-priority"));
         Assert.Equal("6", terminal.Require("cat ?/common.conf ?/machine.conf | grep -cE '# For (bursts|clients)'"));
         Assert.Contains("db.example", terminal.Require("openssl x509 -noout -text -in c/machine.pem"));
-
-        // The release's own options have left the operator's files.
-        terminal.Require("! grep -E '^(bind|appendonly|dir|tls-port) ' ?/common.conf ?/node-?/node.conf");
     }
 }

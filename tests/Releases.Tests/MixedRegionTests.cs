@@ -5,17 +5,14 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>A source and a standby of which one runs an earlier release. The tool is the present one.</summary>
+/// <summary>A source and a standby of which one runs the last release. The tool is the present one.</summary>
 [Trait("length", "long"), Trait("stage", "soak")]
 public sealed class MixedRegionTests
 {
-    private const string WithoutFence = "0.5.0";
-
-    [Theory]
-    [MemberData(nameof(ReleaseRows.WithLogAndGroups), MemberType = typeof(ReleaseRows))]
-    public void Each_release_follows_the_other_through_a_switch_a_promotion_and_a_failback(string version)
+    [Fact]
+    public void Each_release_follows_the_other_through_a_switch_a_promotion_and_a_failback()
     {
-        string release = ReleaseRows.ProgramOf(version);
+        string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
         using Region older = new(release, shards: 3, replicas: 0), newer = new(SourceTree.Hexad, shards: 3, replicas: 0);
         (string oldLink, string newLink) = (older.Balancer.Address, newer.Balancer.Address);
         newer.Succeed("changes", newer.Address, "on");
@@ -26,11 +23,11 @@ public sealed class MixedRegionTests
         newer.Succeed("switch", newLink, oldLink);
         AssertFollows(newer, older, "switched");
 
-        // The old source stays open: a release that can be fenced is not asked to.
-        newer.Succeed(version == WithoutFence ? ["promote", newLink, "--cluster-fence"] : ["promote", newLink]);
+        // The old source stays open.
+        newer.Succeed("promote", newLink);
         PortOf(older).Require("SET", "late", "1");
         Assert.Contains("set \"late\"", newer.Succeed("lost", newLink, oldLink));
-        Assert.Contains(version == WithoutFence ? "is not sealed yet" : "is open too", newer.Tool("doctor", newer.Address).Output);
+        Assert.Contains("is open too", newer.Tool("doctor", newer.Address).Output);
 
         // The promotion is given up, so that the older release serves a copy too.
         newer.Succeed("standby", newer.Address, oldLink, "--cluster-replace");
@@ -41,7 +38,6 @@ public sealed class MixedRegionTests
         newer.Succeed("standby", older.Address, newLink, "--cluster-replace");
         AssertFollows(older, newer, "failed back");
         Assert.Equal(2, PortOf(older).Require("EXISTS", "copied", "late").Integer);
-        if (version == WithoutFence) return;
 
         newer.Succeed("switch", newLink, oldLink);
         AssertFollows(newer, older, "switched again");

@@ -3,12 +3,12 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>Changes of secrets that span an upgrade from a release.</summary>
+/// <summary>Changes of secrets that span an upgrade from the last release.</summary>
 [Trait("length", "long")]
 public sealed class MixedSecretsTests
 {
     private const string BeginRotations = """
-        three_machines --nodes 1 &&
+        three_of init --nodes 1 &&
             hexad init --standby-of "$(hexad token)" --dir x --address 127.0.1.1 &&
             hexad join "$(hexad token --dir x)" --dir y --address 127.0.1.2 &&
             hexad join "$(hexad token --dir x)" --dir z --address 127.0.1.3 &&
@@ -20,12 +20,11 @@ public sealed class MixedSecretsTests
 
     private static readonly string[] Hosts = ["127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.1.1", "127.0.1.2", "127.0.1.3"];
 
-    [Theory, Trait("stage", "soak")]
-    [MemberData(nameof(ReleaseRows.WithMachines), MemberType = typeof(ReleaseRows))]
-    public void Two_regions_with_unfinished_rotations_are_upgraded_and_finish_them_while_a_machine_is_down(string version)
+    [Fact, Trait("stage", "soak")]
+    public void Two_regions_with_unfinished_rotations_are_upgraded_and_finish_them_while_a_machine_is_down()
     {
         Terminal.SkipUnlessAvailable();
-        string release = ReleaseRows.ProgramOf(version);
+        string release = ReleaseRows.ProgramOf(EarlierReleases.Last);
         using var terminal = new Terminal(release);
         terminal.Require(BeginRotations);
 

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>Whatever a release has offered is still there.</summary>
+/// <summary>Whatever the last release has offered is still there, unless it is <see cref="Withdrawn"/>.</summary>
 public sealed class OfferTests
 {
     private static readonly Lazy<Dictionary<string, Offers>> OfServer =
@@ -24,13 +24,8 @@ public sealed class OfferTests
     public void The_help_names_every_program_and_flag() => AssertNoneMissing(Flags.HelpList, Flags.InHelp(SourceTree.Hexad).MissingOf);
 
     [Fact]
-    public void Every_command_line_is_accepted()
-    {
-        Dictionary<string, Outcome> outcomes = Release.All
-            .SelectMany(static release => File.ReadLines(release.PathTo(Flags.CommandLineList)))
-            .Distinct().ToDictionary(static line => line, static line => Flags.Run(SourceTree.Hexad, line));
-        AssertNoneMissing(Flags.CommandLineList, file => File.ReadLines(file).Where(line => outcomes[line].Code != 0));
-    }
+    public void Every_command_line_is_accepted() => AssertNoneMissing(
+        Flags.CommandLineList, static file => File.ReadLines(file).Where(static line => Flags.Run(SourceTree.Hexad, line).Code != 0));
 
     [Fact]
     public void The_packages_have_every_public_type_and_member()
@@ -41,9 +36,11 @@ public sealed class OfferTests
 
     private static void AssertNoneMissing(string list, Func<string, IEnumerable<string>> missingOf)
     {
-        Assert.Contains(Release.All, release => File.ReadLines(release.PathTo(list)).Any());
-        string[] missing =
-            [.. Release.All.SelectMany(release => missingOf(release.PathTo(list)).Select(name => $"{release.Name}: {name}"))];
-        Assert.True(missing.Length == 0, $"Missing of {list}:\n{string.Join('\n', missing)}");
+        string file = Release.Last.PathTo(list);
+        Assert.NotEmpty(File.ReadLines(file));
+        string[] missing = [.. missingOf(file).Select(name => $"{list} {name}")];
+        string[] withdrawn = [.. Withdrawn.All.SelectMany(static it => it.Offers).Where(name => name.Split(' ')[0] == list)];
+        Assert.True(missing.ToHashSet().SetEquals(withdrawn),
+            $"Missing:\n{string.Join('\n', missing)}\nListed as withdrawn:\n{string.Join('\n', withdrawn)}");
     }
 }

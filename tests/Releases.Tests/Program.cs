@@ -34,7 +34,6 @@ internal static class Program
         File.WriteAllLines(release.PathTo(Flags.CommandLineList), Flags.AcceptedCommandLines(program, sources));
         File.WriteAllLines(release.PathTo(PublicApi.List), PublicApi.Of(sources));
         new StoredFiles(release, program).Record();
-        if (!Flags.HasMachines(program)) return 0;
         foreach (string script in CallScript.NamesIn(CallScript.Folder)) CallScript.Record(release, program, script);
         return 0;
     }

@@ -22,7 +22,7 @@ namespace Hexad.Releases.Tests;
 /// key-groups    the dump and nodes.conf of a node with a key group
 /// source        the folders of three durable shards with a key group and a log of changes
 /// standby       the folders of their standby
-/// machines      the directories of three machines of "hexad init", with shared settings and the cluster's own backup
+/// machines      the directories of three machines with several shards, with shared settings and the cluster's own backup
 /// bucket        the objects of that cluster's backup in a bucket, and their key
 /// single-shard  the same as "machines" for a single shard, after an import and in the middle of two rotations and a change of size
 /// create        three machines of "hexad create", with an operation, conflicts, and a copy that has crashed and is behind
@@ -67,7 +67,7 @@ internal sealed class StoredFiles(Release release, string program)
         ContinuousBackup();
         KeyGroups();
         Regions.Record(release, program);
-        if (Flags.HasMachines(program)) Machines();
+        Machines();
     }
 
     /// <summary>Its files have checksums, so their ports stay as they are.</summary>

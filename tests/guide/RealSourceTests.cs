@@ -80,26 +80,4 @@ public sealed class RealSourceTests : PageScene
         await says OK old 7001 set a new
         has a new
         """);
-
-    [Fact, Trait("stage", "soak")]
-    public void An_import_that_version_0_6_0_has_begun_goes_on_without_a_new_copy_on_its_nodes()
-    {
-        string? earlier = EarlierReleases.Program("0.6.0");
-        Assert.SkipWhen(earlier is null, EarlierReleases.HowToBuild);
-        Run(Functions, $"""
-            serve 7000 '--port 7000'
-            create '{earlier}'
-            from=127.0.0.1:7000
-            await says OK redis-cli -p 7000 set a 1
-            '{earlier}' cli --cluster import 127.0.0.1:6379 --cluster-from $from --cluster-follow > follower 2>&1 &
-            await grep -q Following follower
-            kill -9 $!
-            redis-cli -p 7000 incr a
-            import --cluster-follow > follower 2>&1 &
-            has a 2
-            import --cluster-cut-over --cluster-compare
-            redis-cli -c incr a     # prints 3
-            says sync_full:1 redis-cli -p 7000 info
-            """);
-    }
 }

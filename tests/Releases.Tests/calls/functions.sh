@@ -8,9 +8,15 @@ server() {
 }
 
 # three_machines OPTION...: sets up the machines a, b and c, and lets the tools use the first.
-three_machines() { three_of init "$@"; }
+# They have several shards with two copies, unless an option decides the shape.
+three_machines() {
+    case " $* " in
+    *" --single-shard "* | *" --from-backup "*) three_created "$@" ;;
+    *) three_created --sharded --replicas 1 "$@" ;;
+    esac
+}
 
-# three_created OPTION...: the same with the defaults of "hexad create".
+# three_created OPTION...: the same with all defaults of "hexad create".
 three_created() { three_of create "$@"; }
 
 three_of() {

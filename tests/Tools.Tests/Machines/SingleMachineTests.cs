@@ -26,9 +26,9 @@ public sealed class SingleMachineTests
     });
 
     [Fact]
-    public void The_first_machine_of_init_still_tells_its_clients_that_it_waits() => Play(static machines =>
+    public void The_first_machine_of_several_shards_tells_its_clients_that_it_waits() => Play(static machines =>
     {
-        machines.Type(1, "create");
+        machines.Type(1, "create --sharded --nodes 1");
         Ambient.Sleep(2000);
         Assert.Contains("CLUSTERDOWN The cluster waits for 'hexad join' on 2 more machines.", machines.Type(1, "cli -e ping", exitCode: 1));
     });

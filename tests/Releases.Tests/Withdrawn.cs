@@ -1,0 +1,21 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Releases.Tests;
+
+/// <summary>Lines that are recorded for the last release, and that this program no longer has. Empty the table at a release.</summary>
+/// <param name="Step">Words of the upgrade step in the changelog.</param>
+/// <param name="Offers">As <see cref="OfferTests"/> prints them.</param>
+/// <param name="Answers">Lines that queries in the recorded calls have printed.</param>
+internal sealed record Withdrawn(string Step, string[] Offers, string[] Answers)
+{
+    public static readonly Withdrawn[] All =
+    [
+        new("run `hexad init`", ["help.txt init --help", "help.txt programs: init"], []),
+        new("`hexad service check --downgrade`", ["help.txt service --help: --downgrade"], []),
+        new("`standby-reports-primary yes`", ["options.txt standby-reports-primary"], ["standby-reports-primary no"]),
+    ];
+
+    public static IEnumerable<string> RemoveFrom(IEnumerable<string> recording) =>
+        recording.Where(static line => !All.Any(withdrawn => withdrawn.Answers.Contains(line.TrimStart())));
+}
