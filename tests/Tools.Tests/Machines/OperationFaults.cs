@@ -40,7 +40,7 @@ internal sealed class OperationFaults
         };
     }
 
-    /// <summary>Makes a cluster of three machines with a command such as <c>init --single-shard</c>.</summary>
+    /// <summary>Makes a cluster of three machines with a command such as <c>create --sharded</c>.</summary>
     public static void Form(SimulatedMachines machines, string setup, int first = 1)
     {
         machines.Type(first, setup);

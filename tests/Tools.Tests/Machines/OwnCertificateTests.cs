@@ -143,7 +143,7 @@ public sealed class OwnCertificateTests
     public void A_public_certificate_that_is_damaged_in_all_copies_stops_no_node() => Play(static machines =>
     {
         var authority = new OutsideAuthority();
-        machines.Type(1, $"init {Small}");
+        machines.Type(1, $"create --sharded --replicas 1 {Small}");
         Provide(machines, 1, authority, authority.Issue(Name));
         machines.Type(1, $"certificate {Given} --cacert /ca");
         Assert.Equal(Name, $"{VerbDocument.Of(machines, 1, "certificate").One("certificate")["names"]![0]}");
@@ -169,7 +169,7 @@ public sealed class OwnCertificateTests
         var authority = new OutsideAuthority();
         IssuedCertificate first = authority.Issue(Address, usages: [OutsideAuthority.ServerAuth, OutsideAuthority.ClientAuth]);
         Provide(machines, 1, authority, first);
-        machines.Type(1, $"init {Small} {Given} --cacert /ca");
+        machines.Type(1, $"create --sharded --replicas 1 {Small} {Given} --cacert /ca");
         return (authority, first);
     }
 

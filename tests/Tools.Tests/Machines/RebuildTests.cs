@@ -298,7 +298,7 @@ public sealed class RebuildTests
         VirtualBucket bucket = machines.World.Buckets.Create("backups", "operator");
         Ambient.SetVariable("AWS_ACCESS_KEY_ID", "operator");
         Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", "secret");
-        machines.Type(1, $"init {options}");
+        machines.Type(1, Create(options));
         machines.Join(2);
         machines.Type(3, $"join {machines.Type(1, "token")} --host-name c.example");
         machines.Type(1, "status --wait");

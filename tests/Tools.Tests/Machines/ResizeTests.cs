@@ -138,7 +138,7 @@ public sealed class ResizeTests
     });
 
     [Fact]
-    public void A_limit_from_CONFIG_SET_refuses_no_machine_that_bears_the_size_of_init() => Play(static machines =>
+    public void A_limit_from_CONFIG_SET_refuses_no_machine_that_bears_the_size_of_the_setup() => Play(static machines =>
     {
         Form(machines, "--single-shard --node-memory 256mb");
         machines.Type(1, "cli -e config set maxmemory 2gb");
@@ -226,7 +226,7 @@ public sealed class ResizeTests
 
     private static void Form(SimulatedMachines machines, string options)
     {
-        machines.Type(1, $"init {options}");
+        machines.Type(1, Create(options));
         machines.Join(2);
         machines.Join(3);
         machines.Type(1, "status --wait");

@@ -33,6 +33,10 @@ internal sealed class SimulatedMachines(VirtualWorld world)
         world.Run(() => story(new SimulatedMachines(world)));
     }
 
+    /// <summary>The command for a new cluster. Several shards get two copies, which cost less than three.</summary>
+    public static string Create(string options) =>
+        options.Contains("--single-shard") ? $"create {options}" : $"create --sharded --replicas 1 {options}";
+
     public static string AssertExit(int code, VirtualTool tool)
     {
         Assert.True(tool.WaitForExit(900_000) && tool.ExitCode == code, $"exit code {tool.ExitCode}: {tool.Output}");

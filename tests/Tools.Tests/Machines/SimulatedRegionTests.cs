@@ -232,7 +232,7 @@ public sealed class SimulatedRegionTests
 
     internal static void FormPair(SimulatedMachines machines, string shape = "--nodes 1")
     {
-        Form(East, $"init {shape}", "east");
+        Form(East, Create(shape), "east");
         Form(West, $"create --standby-of {machines.Type(East, "token")}", "west");
         Ambient.Sleep(RoundMs);
 

@@ -40,6 +40,7 @@ public sealed class SimulatedStatusTests
     public void Each_setting_that_breaks_or_weakens_the_promise_is_named_and_its_remedy_works() => Play(static machines =>
     {
         machines.Form();
+        machines.Type(1, "cli -e config set cluster-durable-commit all");
         Assert.Equal(FindingCode.NoBackup, Assert.Single(StrictRisksOn(1)).Code);
         machines.Type(1, "backup /var/lib/hexad/backup");
         (string Command, FindingCode Code)[] changes =
