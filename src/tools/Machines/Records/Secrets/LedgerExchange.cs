@@ -72,6 +72,9 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
 
     public Patience Patience { get; init; }
 
+    /// <summary>Services that get no new pin. One may be about to join, and a change revokes the keys of unlisted machines.</summary>
+    public Endpoint[] Unlisted { get; init; } = [];
+
     /// <summary>Release 0.6.0 takes the argument of a request that it does not know for a wrong service key.</summary>
     public static bool IsOfOldRelease(string error) => error.Contains("other secrets", StringComparison.Ordinal);
 
@@ -161,6 +164,7 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
 
         connection.ReplyTimeoutMs = ReplyTimeoutMs;
         Pin? pin = ledger.PinOf(theirKey);
+        if (pin is null && Unlisted.Contains(service)) return new Contact(service, ContactState.Stranger, $"{service.Host} is no member.");
         try
         {
             if (pin is null || ownStanding != Codes.Of(KeyTrust.Pinned)) pin = Introduce(Ask, service, ledger, theirKey);

@@ -76,9 +76,9 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
     private List<Contact> Exchange(Ledger ledger, IEnumerable<Endpoint> services, Patience patience)
     {
         MachineSettings settings = machine.Settings;
-        var exchange = new LedgerExchange(machine, store.EnsureKey()) { Ledger = ledger, Patience = patience };
-        List<Contact> contacts = exchange.Spread(
-            services.Union(PeerSearch.Named(machine).Select(settings.ServiceAt)).Except([settings.ServiceAt(settings.Address)]));
+        Endpoint[] known = [.. services], named = [.. PeerSearch.Named(machine).Select(settings.ServiceAt).Except(known)];
+        var exchange = new LedgerExchange(machine, store.EnsureKey()) { Ledger = ledger, Patience = patience, Unlisted = named };
+        List<Contact> contacts = exchange.Spread(known.Union(named).Except([settings.ServiceAt(settings.Address)]));
         // A sender may have been shut out meanwhile.
         store.Update(present => ledger.Pins.All(pin => present.PinOf(pin.Key) is not null) ? present.Merge(exchange.Ledger) : present);
         _exchanged = exchange.Ledger.Encode();
