@@ -11,7 +11,7 @@ internal sealed record Withdrawn(string Step, string[] Offers, string[] Answers)
 {
     public static readonly Withdrawn[] All =
     [
-        new("run `hexad init`", ["help.txt init --help", "help.txt programs: init"], []),
+        new("run `hexad init`", ["help.txt init --help", "help.txt programs: init"], ["a/created 600"]),
         new("`hexad service check --downgrade`", ["help.txt service --help: --downgrade"], []),
         new("`standby-reports-primary yes`", ["options.txt standby-reports-primary"], ["standby-reports-primary no"]),
     ];

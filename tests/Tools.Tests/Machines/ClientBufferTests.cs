@@ -61,6 +61,7 @@ public sealed class ClientBufferTests
     public void Each_advised_command_closes_a_forgotten_monitor_and_writes_go_on() => Play(static machines =>
     {
         SingleShardMachineTests.Form(machines, " --no-client-tls --node-memory 64mb");
+        machines.Type(1, "cli -e config set maxmemory-clients 0");
         machines.Type(1, "cli -e acl setuser app on >secret ~* +@all");
         using Connection application = LogIn(1);
         Assert.Equal(40_000_001, application.Call("SETRANGE", "data", "40000000", "x").Integer);

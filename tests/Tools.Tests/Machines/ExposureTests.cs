@@ -17,12 +17,12 @@ public sealed class ExposureTests
     [Fact]
     public void A_restarted_container_prints_no_secret_and_starts_whatever_has_become_of_its_arguments() => Play(static machines =>
     {
-        VirtualTool first = Run(machines, 1, "create --foreground", until: "After the joins");
+        VirtualTool first = Run(machines, 1, "create --sharded --nodes 1 --foreground", until: "After the joins");
         Run(machines, 2, $"join {machines.Type(1, "token")} --foreground", until: "has joined");
         machines.Reboot(1);
         machines.Reboot(2);
 
-        VirtualTool again = Run(machines, 1, "create --foreground --zone other", until: "After the joins");
+        VirtualTool again = Run(machines, 1, "create --sharded --nodes 1 --foreground --zone other", until: "After the joins");
         VirtualTool joined = Run(machines, 2, "join --token-file /gone --foreground", until: "has joined");
         machines.Join(3);
         machines.Type(1, "status --wait");

@@ -17,15 +17,15 @@ public sealed class SetupDuringRotationTests
     // The service key is new by then, and the nodes' password is not.
     private const int RoundsOfServiceKey = 3;
 
-    // Unlike with "create", the standby has no cluster before its third machine.
-    private const string WaitingForJoins = "create";
+    // The standby of several shards has no cluster before its third machine.
+    private const string Sharded = "create --sharded --replicas 1 --nodes 1";
 
     [Fact]
     public void A_standby_catches_up_with_the_rounds_that_it_has_missed() => Play(static machines =>
     {
-        OperationFaults.Form(machines, "create");
+        OperationFaults.Form(machines, Sharded);
         PausedWorker paused = RotationOperationTests.BeginUntil(machines, Rotate, RoundsOfServiceKey);
-        machines.Type(4, $"{WaitingForJoins} --standby-of {machines.Type(2, "token")}");
+        machines.Type(4, $"create --standby-of {machines.Type(2, "token")}");
         paused.Resume();
         AssertExit(0, paused.Terminal);
         Assert.NotEqual(machines.FileOn(1, "secrets/node-password"), machines.FileOn(4, "secrets/node-password"));
@@ -51,8 +51,8 @@ public sealed class SetupDuringRotationTests
     [Fact]
     public void A_standby_from_before_the_rotation_is_told_to_begin_again() => Play(static machines =>
     {
-        OperationFaults.Form(machines, "create");
-        machines.Type(4, $"{WaitingForJoins} --standby-of {machines.Type(1, "token")}");
+        OperationFaults.Form(machines, Sharded);
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
         machines.Type(1, Rotate);
         machines.Type(5, $"join {machines.Type(4, "token")}");
         Assert.Contains(Advice, machines.Type(6, $"join {machines.Type(4, "token")}", exitCode: 1));

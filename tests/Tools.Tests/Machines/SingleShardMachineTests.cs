@@ -205,7 +205,7 @@ public sealed class SingleShardMachineTests
 
     internal static void Form(SimulatedMachines machines, string options = "")
     {
-        Assert.Contains("in 3 copies", machines.Type(1, $"create{options}"));
+        Assert.Contains("runs 1 node", machines.Type(1, $"create{options}"));
         machines.Join(2);
         Assert.DoesNotContain("spare", machines.Join(3));
         machines.Type(1, "status --wait");

@@ -121,13 +121,15 @@ public sealed class VerbOutputTests
     [Fact, Trait("length", "long")]
     public void A_script_reads_a_cluster_from_its_set_up_to_its_stop() => Play(static machines =>
     {
-        machines.Type(1, "create");
-        VerbDocument waiting = VerbDocument.Of(machines, 1, "status --wait 3", "findings", answer: "");
+        machines.Type(9, "create --sharded --nodes 1");
+        VerbDocument waiting = VerbDocument.Of(machines, 9, "status --wait 3", "findings", answer: "");
         Assert.Equal(["awaits-machines"], waiting.FindingCodes);
         Assert.Contains("] Waiting, 1 problem: The cluster waits", waiting.Text);
         JsonNode finding = waiting.Root["findings"]![0]!;
         Assert.Equal("code severity subject problem reason remedy commands", NamesOf(finding));
         Assert.Equal("program verb arguments placeholders machine condition subject text", NamesOf(finding["commands"]![0]!));
+        machines[9].PowerFailure();
+        machines.Type(1, "create");
         machines.Join(2);
         machines.Join(3);
         machines.Type(1, "status --wait");
