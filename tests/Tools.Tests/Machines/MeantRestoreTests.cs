@@ -62,7 +62,7 @@ public sealed class MeantRestoreTests
     });
 
     [Fact]
-    public void The_backup_of_init_counts_before_a_service_has_assigned_it() => Play(static machines =>
+    public void The_backup_of_create_counts_before_a_service_has_assigned_it() => Play(static machines =>
     {
         machines.Type(1, $"create --backup {Folder}");
         machines.Join(2);
@@ -158,7 +158,7 @@ public sealed class MeantRestoreTests
         Ambient.Sleep(15_000);
 
         string list = machines.Type(1, "backup --list");
-        Assert.Matches("from .*\n +a gap of .*\n +from .*\nTheir flushes.*\n.*flushdb 1 in all slots", list);
+        Assert.True(Regex.IsMatch(list, "from .*\n +a gap of .*\n +from .*\nTheir flushes.*\n.*flushdb 1 in all slots"), list);
         string[] ends = [.. Regex.Matches(list, @"(?:from|to) (\d\S+)").Select(static match => match.Groups[1].Value)];
         Assert.Equal(4, ends.Length);
         foreach (string time in ends) machines.Type(1, $"restore --until {time} --only-missing --dry-run");

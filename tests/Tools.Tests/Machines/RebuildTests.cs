@@ -161,7 +161,7 @@ public sealed class RebuildTests
             "create --until 1m", "create --from-backup /nowhere", Init.Replace("shop", "other")])
             Assert.Contains("Nothing was changed", machines.Type(4, wrong, exitCode: 1));
 
-        string output = Rebuild(machines, $"{Init} --nodes 2");
+        string output = Rebuild(machines, $"{Init} --sharded --replicas 1 --nodes 2");
         Assert.Contains("Not restored: the shape", output);
         Assert.Contains("Not restored: the certificate authority", output);
         Assert.Equal("10", machines.Type(4, "cli get price"));
