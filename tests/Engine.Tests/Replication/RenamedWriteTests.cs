@@ -84,7 +84,7 @@ public sealed class RenamedWriteTests
         _family.Net.Run(100);
         Assert.Equal(Data(other), Data(node));
 
-        Assert.Equal(":4", NetScene.Await(_family.Net, node.Connect(), "LPUSH l c d"));
+        Assert.Equal(":4\r\n", NetScene.Await(_family.Net, node.Connect(), "LPUSH l c d"));
         _family.Net.Run(2000);
         string data = Data(node);
         node.Kill();

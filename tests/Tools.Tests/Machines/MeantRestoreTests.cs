@@ -158,7 +158,7 @@ public sealed class MeantRestoreTests
         Ambient.Sleep(15_000);
 
         string list = machines.Type(1, "backup --list");
-        Assert.True(Regex.IsMatch(list, "from .*\n +a gap of .*\n +from .*\nTheir flushes.*\n.*flushdb 1 in all slots"), list);
+        Assert.Matches("from .*\n +a gap of .*\n +from .*\nTheir flushes.*\n.*flushdb 1\n", list);
         string[] ends = [.. Regex.Matches(list, @"(?:from|to) (\d\S+)").Select(static match => match.Groups[1].Value)];
         Assert.Equal(4, ends.Length);
         foreach (string time in ends) machines.Type(1, $"restore --until {time} --only-missing --dry-run");
