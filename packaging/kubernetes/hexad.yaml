@@ -204,7 +204,7 @@ spec:
             - --maxmemory
             - 75% of $(MEMORY_LIMIT)
             - --proc-title-template
-            - "{title} {listen-addr} {server-mode} d9e1602665 hexad:latest"
+            - "{title} {listen-addr} {server-mode} 21b05833de hexad:latest"
             - --primary-port
             - "6380"
             # The file comes last, so that its lines win.
@@ -346,7 +346,7 @@ spec:
             - "scale"
             - "--follow"
             - "--when"
-            - "proc-title-template={title} {listen-addr} {server-mode} d9e1602665 hexad:latest"
+            - "proc-title-template={title} {listen-addr} {server-mode} 21b05833de hexad:latest"
             - --replicas
             - "1"
             - --patience
