@@ -71,6 +71,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         Notes notes = Of(process.Name);
         notes.IsDiskTroubled = !process.IsDiskWell || (notes.IsDiskTroubled && occupant.Replication.DiskFails);
         if (machine.Leading is { } record && !ReferenceEquals(record, notes.Record)) Decided(process, notes.Record = record);
+        if (occupant.IsScriptAborted) notes.AbortedScriptIn = notes.Member;
         if (!machine.Shard.IsNone && !occupant.Member.IsLoaded) return;
         Member member = machine.Shard.IsNone ? default : new Member(cluster.Myself.Id, occupant.Member.Life);
         if (member != notes.Member) LifeEnded(process, notes);
@@ -114,9 +115,13 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         if (notes.IsWithdrawn) _mayBeLost.Add(notes.Member);
         if (_shards.GetValueOrDefault(notes.Shard)?.Newest is not { Mode: ShardMode.On } record || !record.IsInSync(notes.Member)) return;
         if (_mayBeLost.Contains(notes.Member)) world.Counters.Count(Counter.LostLives);
-        else if (!excuses.IsSwitching && _takeoverOrders == 0)
+        else if (!excuses.IsSwitching && _takeoverOrders == 0 && !HasLeftScriptToSuccessor(notes, record))
             verdict.Violated($"{process.Name} is in sync, and has lost its life {notes.Member.Life}, which {promise.Name} keeps");
     }
+
+    // It drops its memory and keeps its files, so no loss is excused. Its successor may remove it only once another replica has confirmed.
+    private static bool HasLeftScriptToSuccessor(Notes notes, ShardRecord record) =>
+        notes.AbortedScriptIn == notes.Member && record.Term > notes.Record?.Term;
 
     private void Decided(Process process, ShardRecord record)
     {
@@ -212,5 +217,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         public bool IsDiskTroubled { get; set; }
 
         public bool IsWithdrawn { get; set; }
+
+        public Member AbortedScriptIn { get; set; }
     }
 }
