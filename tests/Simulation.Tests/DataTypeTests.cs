@@ -97,7 +97,9 @@ public sealed class DataTypeTests
         ClusterNode member = primary.View!.Myself.Replicas[0];
         cluster.Find(member.Id)!.Process!.Kill();
         cluster.World.RunFor(Second);
-        primary.View.State.TakeStatus(member, member.Badge!.Value with { HexadFlags = HexadFlags.None });
+        ((Engine.Node)primary.Occupant.Node).Cluster!.OlderNodes.Features = Features.Own.Without(FeatureSet.Parse("sketches"));
+        HexadStatus status = member.Badge!.Value;
+        primary.View.State.TakeStatus(member, status with { HexadFlags = status.HexadFlags & ~HexadFlags.HasVersion09Features });
         cluster.World.RunFor(Second);
         string Ask(params string[] call) => cluster.Operator.Ask(primary.Address, call)!.Value.Text;
         Assert.Contains($"node {member.Id} at ", Ask("BF.ADD", Key, "a"), StringComparison.Ordinal);

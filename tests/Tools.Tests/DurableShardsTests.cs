@@ -109,14 +109,12 @@ public sealed class DurableShardsTests : IDisposable
         AssertRefused("--cluster recover", "fix", _a.Address, "--cluster-fix-with-unreachable-masters", "--cluster-yes");
     }
 
-    [Theory]
-    [InlineData("Any words [durable-shard]")]
-    [InlineData("A durable shard does not drop slots")] // As version 0.4.0 sends it.
-    public void The_slots_of_a_shard_of_which_nothing_is_left_are_taken_over(string refusal)
+    [Fact]
+    public void The_slots_of_a_shard_of_which_nothing_is_left_are_taken_over()
     {
         _c.Server.Dispose();
         _replica.Server.Dispose();
-        _a.Replies["CLUSTER DELSLOTS 16383"] = $"-ERR {refusal}\r\n";
+        _a.Replies["CLUSTER DELSLOTS 16383"] = "-ERR Any words [durable-shard]\r\n";
         (int code, string output) = ScriptedCluster.Run("fix", _a.Address, "--cluster-fix-with-unreachable-masters", "--cluster-yes");
         Assert.True(code == 0, output);
         Assert.Equal("CLUSTER ADDSLOTSRANGE 16383 16383 TAKEOVER",

@@ -1,7 +1,6 @@
 // The modules of Hexad pass codes to each other: an enum, a field, the first word of a RESP error, or a FaultCode. This file reads the
-// sentences that have none: those of Redis, which Hexad must send too, and those of releases up to 0.4.0.
+// sentences that have none: those of Redis, which Hexad must send too.
 using System;
-using System.Linq;
 
 namespace Hexad.Core;
 
@@ -12,7 +11,6 @@ public enum KnownError
     UnknownCommand,
     UnknownSubcommand,
     WrongArity,
-    Syntax,
 
     /// <summary>How servers before Redis 2.8 ask for a password.</summary>
     NotPermitted,
@@ -47,7 +45,7 @@ public static class MigrationFault
     public const string ReplicasBehind = "replicas-behind";
 }
 
-/// <summary>Maps the messages of Redis and of older nodes to codes.</summary>
+/// <summary>Maps the messages of Redis to codes.</summary>
 public static class ForeignText
 {
     /// <summary>The end of the advice in an error of the kind <see cref="KnownError.ReplicaMissing"/>.</summary>
@@ -56,22 +54,11 @@ public static class ForeignText
     private static readonly (string Beginning, KnownError Error)[] Errors =
     [
         ("unknown command", KnownError.UnknownCommand), ("unknown subcommand", KnownError.UnknownSubcommand),
-        ("wrong number", KnownError.WrongArity), ("syntax error", KnownError.Syntax), ("operation not permitted", KnownError.NotPermitted),
+        ("wrong number", KnownError.WrongArity), ("operation not permitted", KnownError.NotPermitted),
         ("This instance has cluster support disabled", KnownError.ClusterDisabled), ("Unknown node", KnownError.UnknownNode),
         ("Please use SETSLOT only with masters", KnownError.SetSlotOnReplica),
         ("Please use SETSLOT only with primaries", KnownError.SetSlotOnReplica),
     ];
-
-    private static readonly string[] TroubleBeginnings =
-        ["Marking node", "Cluster state changed: fail", "No majority", "Currently unable", "Migration of", "The durable shard"];
-
-    private static readonly string[] ChangeBeginnings =
-    [
-        "Clear FAIL", "Cluster state", "Handing over", "Manual failover", "Taking over", "Address updated", "Migrating to", "My last slot",
-        "Voters", "Failover auth denied", "Durability is", "No hand-over",
-    ];
-
-    private static readonly string[] ChangeParts = ["in-sync set", "durable shard ends", "primary of the durable shard"];
 
     /// <summary>What an error reply means, with or without its leading minus.</summary>
     public static KnownError ErrorOf(ReadOnlySpan<char> reply)
@@ -93,32 +80,7 @@ public static class ForeignText
             FaultCode.ReplicaMissing => KnownError.ReplicaMissing,
             FaultCode.DurableShard => KnownError.DurableShard,
             _ when reply.EndsWith("is already busy") => KnownError.SlotBusy,
-            _ => ErrorOfVersion04(reply),
+            _ => KnownError.Other,
         };
     }
-
-    /// <summary>The <see cref="MigrationFault"/> of a <c>last_error</c> that came without one; empty for any other failure.</summary>
-    public static string MigrationFaultOf(string reason) =>
-        reason.Contains(ForgetAdvice, StringComparison.Ordinal) ? MigrationFault.ReplicaMissing
-        : reason.StartsWith("the target ", StringComparison.Ordinal) ? MigrationFault.TargetUnfit
-        : reason.StartsWith("no replica of the target ", StringComparison.Ordinal) ? MigrationFault.ReplicasBehind
-        : "";
-
-    /// <summary>The kind of an event that came without one.</summary>
-    public static EventKind KindOfEvent(string text)
-    {
-        return Begins("Failover completed") || Has("slots are mine") ? EventKind.Takeover
-            : TroubleBeginnings.Any(Begins) ? EventKind.Trouble
-            : ChangeBeginnings.Any(Begins) || ChangeParts.Any(Has) ? EventKind.Change
-            : EventKind.Detail;
-
-        bool Begins(string beginning) => text.StartsWith(beginning, StringComparison.Ordinal);
-
-        bool Has(string part) => text.Contains(part, StringComparison.Ordinal);
-    }
-
-    private static KnownError ErrorOfVersion04(ReadOnlySpan<char> reply) =>
-        reply.Contains(ForgetAdvice, StringComparison.Ordinal) ? KnownError.ReplicaMissing
-        : reply.Contains("durable shard", StringComparison.Ordinal) ? KnownError.DurableShard
-        : KnownError.Other;
 }

@@ -10,7 +10,7 @@ public readonly record struct Location(string Zone, string Machine)
     /// <summary>What a neighbour in the zone adds to <see cref="Crowding"/>: more than any sum of neighbours on machines.</summary>
     public const long ZoneWeight = 1L << 32;
 
-    /// <summary>A node that names no zone, as an older release does, is also in the zone of the others on its machine.</summary>
+    /// <summary>A node that names no zone is also in the zone of the others on its machine.</summary>
     public bool SharesZone(Location other) =>
         Zone == other.Zone || (Machine == other.Machine && (Zone.Length == 0 || other.Zone.Length == 0));
 

@@ -8,9 +8,6 @@ public static class CallErrors
 {
     public const string NoCluster = "CLUSTERDOWN This node belongs to no cluster: it has not joined one, or has been removed";
 
-    public const string OlderOwner =
-        "CROSSSLOT A script can use keys that it has not declared only when their shard has version 0.6.0. Nothing has run";
-
     /// <summary>No client sees it.</summary>
     public const string ClientGone = "ERR The client has gone";
 
@@ -39,5 +36,5 @@ public static class CallErrors
         $"ERR {NameOf(node)} refuses calls from this node ({reason}). {CallAccess.Advice}";
 
     internal static string TakesNoCalls(ClusterNode node) =>
-        $"ERR {NameOf(node)} takes no calls from other nodes: it is another server, or a Hexad before 0.4.0";
+        $"ERR {NameOf(node)} takes no calls from other nodes: it is another server";
 }

@@ -66,9 +66,6 @@ internal sealed record ClientSettings(string? User, int Database, bool Resp3, Se
         return fields.IsComplete ? new ClientSettings(user, database, resp3, flags, tracks) { Name = name } : null;
     }
 
-    /// <summary>What a node can read of them.</summary>
-    public ClientSettings For(ClusterNode node) => Name.Length == 0 || node.HasVersion06Features ? this : this with { Name = [] };
-
     public bool Describes(Session session) =>
         Database == session.Db.Index && Resp3 == session.Resp3 && Flags == (session.Flags & Carried) && User == session.User?.Name
         && Tracks == session.Tracking is not null && ReferenceEquals(Name, session.Name);

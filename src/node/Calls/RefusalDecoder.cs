@@ -31,11 +31,9 @@ internal enum RefusalKind : byte
     BadLogin,
 }
 
-/// <summary>The one place that reads the texts of refusals: the error codes of the Redis protocol, and a sentence of 0.4.0.</summary>
+/// <summary>The one place that reads the texts of refusals: the error codes of the Redis protocol.</summary>
 internal static class RefusalDecoder
 {
-    private const string LockTimeoutOf040 = "TRYAGAIN The command has not run: ";
-
     /// <summary>Decodes the code with which an error begins. Only for an error in place of a command: a script can return any.</summary>
     public static RefusalKind KindOf(string error) => CodeOf(error) switch
     {
@@ -48,11 +46,6 @@ internal static class RefusalDecoder
         "WRONGPASS" or "NOPERM" => RefusalKind.BadLogin,
         _ => RefusalKind.Final,
     };
-
-    /// <summary>The outcome that a <see cref="FrameKind.Refused"/> reports. A node before 0.5.0 sets no flag for it.</summary>
-    public static CallFault FaultOf(Frame frame, string error, ClusterNode sender) => frame.Has(FrameFlags.LockTimeout)
-        || (!sender.HasVersion05Features && error.StartsWith(LockTimeoutOf040, StringComparison.Ordinal))
-            ? CallFault.LockTimeout : CallFault.Refused;
 
     /// <summary>An error without its code.</summary>
     public static string SentenceOf(string error) => error[CodeOf(error).Length..].TrimStart(' ');

@@ -38,22 +38,20 @@ internal sealed class GroupBarriers(
     public string? WhyNoBarrier()
     {
         if (!changes.IsOn && !node.IsStandby) return null;
-        if (calls.Nodes.FirstOrDefault(static it => it.HasVersion05Features && !it.HasVersion06Features) is { } older)
-            return $"with a log of changes, all nodes need Hexad 0.6.0. Upgrade {older.Address}:{older.Port}";
         if (calls.OwnerOf(0) is { } owner && calls.IsDeniedBy(owner))
             return $"the nodes refuse calls from each other. {CallAccess.Advice}";
         Registration[] registered = [.. changes.Readers.Registry.All];
         if (Array.Find(registered, it => it.Kind == ReaderKind.Standby && it.Era == changes.Settings.Era
             && (!it.FollowsBarriers || it.Position == default)) is { } standby)
         {
-            return "a standby has not finished its first copy, or has a node older than Hexad 0.6.0. If it is gone for good: "
+            return "a standby has not finished its first copy. If it is gone for good: "
                 + node.Options.Advice.ForgetReader(node.AddressForTool(), standby.Id);
         }
 
-        // A backup of version 0.5.0 does not register.
+        // Its registration may not have reached this node yet.
         return changes.Readers.All.FirstOrDefault(it => it.Kind == ReaderKind.Backup && node.Now.Wall.Value - it.ReadAtMs < RecentMs
             && !Array.Exists(registered, known => known.Name == it.Name)) is { } backup
-            ? $"the backup {backup.Name} has not registered. Upgrade it to Hexad 0.6.0" : null;
+            ? $"the backup {backup.Name} has not registered yet" : null;
     }
 
     public long? WriteBarrier(GroupStatus change)

@@ -39,7 +39,7 @@ internal sealed class PrimaryMarks(
     public MonotonicMs NextWake => _log is not { OwesMarks: true } || !MayAppend ? ChangesModule.Never
         : _log.FollowUpAt > node.Now.Monotonic ? _log.FollowUpAt : node.Now.Monotonic + 2;
 
-    // The machines of "hexad init" keep their era through a conversion. Other shards may have members and readers of release 0.6.0.
+    // The machines of "hexad init" keep their era through a conversion.
     private bool KeepsEra => node.Options.PrimaryPortShared;
 
     // Until all members are converted, the next primary may write across slots again. One that has yet to hear of the end has its mark.
@@ -101,8 +101,8 @@ internal sealed class PrimaryMarks(
         : marks.State.IsOn ? null
         : !node.Options.AppendOnly ? "it is the append-only file, so each node needs appendonly yes"
         : cluster.KeyGroups.IsChanging && !wasChecked && !node.IsStandby ? "the key groups are being changed"
-        : OlderNode(wasChecked) is { } older ? $"{older.Address}:{older.Port} is another server, or is older than version 0.5.0"
-        : !replication.Primary.AllRead(Features.Changes) ? "a replica is another server, or an older Hexad"
+        : ForeignNode(wasChecked) is { } other ? $"{other.Address}:{other.Port} is another server, or does not answer"
+        : !replication.Primary.AllRead(Features.Changes) ? "a replica is another server"
         : null;
 
     /// <summary>Switches the log on or changes its settings, unless <see cref="WhyNot"/> has a reason.</summary>
@@ -157,11 +157,11 @@ internal sealed class PrimaryMarks(
     }
 
     // A cluster that keeps facts has checked its nodes. One that was lost before this node started is never heard here.
-    private ClusterNode? OlderNode(bool wasChecked)
+    private ClusterNode? ForeignNode(bool wasChecked)
     {
+        if (wasChecked) return null;
         bool keepsFacts = cluster.Machine.Nodes.All.Any(static it => it.KeepsFacts);
-        return cluster.Machine.Nodes.All.FirstOrDefault(it => !it.InHandshake && !it.HasVersion05Features
-            && (it.IsOlderHexad || !(wasChecked || (keepsFacts && it.IsMissing))));
+        return cluster.Machine.Nodes.All.FirstOrDefault(it => !it.InHandshake && !it.IsHexad && !(keepsFacts && it.IsMissing));
     }
 
     private bool IsAlignedWith(ShardRecord record) =>

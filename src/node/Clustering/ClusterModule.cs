@@ -28,7 +28,6 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
 
     private const int StoppingTickMs = 20;
 
-    private readonly OlderNodes _olderNodes = new();
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly StorageModule _storage;
@@ -204,9 +203,11 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         Machine.Tick(_node.Now);
         Reach.Tick();
         _replication.ExpectedReplicas = Machine.Myself.Replicas.Count;
-        if (Machine.HasHeardOlderHexad) _olderNodes.Look(Machine, _serving.Refusals.OlderMembers);
+        if (Machine.HasHeardOlderHexad) OlderNodes.Look(Machine, _serving.Refusals.OlderMembers);
         LookAtHandOver();
     }
+
+    public OlderNodes OlderNodes { get; } = new();
 
     /// <summary>Brings <see cref="ClusterLink.QueuedBytes"/> up to date.</summary>
     internal void ReportQueues() => _effects.ReportQueues();

@@ -12,15 +12,15 @@ namespace Hexad.Clustering;
 /// </summary>
 public sealed class OlderNodes
 {
-    private readonly List<(ClusterNode Node, FeatureSet Features)> _found = [];
-    private (ClusterNode Node, FeatureSet Features)[] _reported = [];
+    private readonly List<ClusterNode> _found = [];
+    private ClusterNode[] _reported = [];
 
-    /// <summary>What an older Hexad can read, by its flags on the bus.</summary>
-    public static FeatureSet FeaturesOf(ClusterNode older) =>
-        older.ReadsValueParts ? Features.OfVersion04 : older.HasRedis88Features ? Features.OfVersion03 : Features.OfVersion01;
+    /// <summary>What they can read. Tests take features away, since a release need not add any.</summary>
+    public FeatureSet Features { get; set; } = Commands.Features.OfLastRelease;
 
     internal void Look(ClusterMachine machine, OlderMembers members)
     {
+        if (Features == Commands.Features.Own) return;
         _found.Clear();
         ClusterNode myself = machine.Myself;
         IReadOnlyList<ClusterNode> all = machine.Nodes.All;
@@ -29,12 +29,11 @@ public sealed class OlderNodes
             ClusterNode node = all[i];
             if (!node.IsOlderHexad) continue;
             if (node.Primary == myself || (node.IsPrimary && !node.ServesSlots && node.ShardId == myself.ShardId))
-                _found.Add((node, FeaturesOf(node)));
+                _found.Add(node);
         }
 
         if ((_found.Count == 0 && _reported.Length == 0) || _found.SequenceEqual(_reported)) return;
         _reported = [.. _found];
-        members.SetInCluster(_found.Select(static older =>
-            new OlderMember($"node {older.Node.Id} at {older.Node.Address}:{older.Node.Port}", older.Features)));
+        members.SetInCluster(_found.Select(older => new OlderMember($"node {older.Id} at {older.Address}:{older.Port}", Features)));
     }
 }

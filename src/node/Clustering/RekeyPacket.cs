@@ -12,7 +12,7 @@ public enum RekeyStep : byte
     Switch,
 }
 
-/// <summary>A packet that changes the secret of its connection. Releases up to 0.6.0 skip it, like any of an unknown type.</summary>
+/// <summary>A packet that changes the secret of its connection.</summary>
 public static class RekeyPacket
 {
     private const int Length = 24;

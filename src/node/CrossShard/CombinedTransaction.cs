@@ -10,9 +10,6 @@ namespace Hexad.CrossShard;
 /// </summary>
 internal sealed class CombinedTransaction(NodeState node, CrossShardModule module, List<Member> members)
 {
-    /// <summary>Is asked before each attempt of several members. If it returns an error, each begins by itself.</summary>
-    public Func<string?>? Veto { get; init; }
-
     private ref TransactionCounts Counts => ref node.Statistics.Transactions;
 
     /// <summary>It has the deadline of its first member. <paramref name="ended"/> runs before any member has its outcome.</summary>
@@ -29,7 +26,7 @@ internal sealed class CombinedTransaction(NodeState node, CrossShardModule modul
     {
         foreach (Member member in members)
             if (member.Submission.Veto?.Invoke() is { } error) return error;
-        return Veto?.Invoke();
+        return null;
     }
 
     private void Distribute(Outcome outcome)

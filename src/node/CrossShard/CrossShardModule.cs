@@ -52,6 +52,8 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         var data = new ShardData(node, serving, replication, cluster, calls, new PartChecks(node, serving, scripts, _runner), _runner);
         _combiner = new TransactionCombiner(node, calls, this);
         _hotKeys = new HotKeys(node, calls, this);
+        // Release 0.8.0 combines transactions on hot keys only if their owners answer this.
+        calls.Handle("txn.turns", static call => call.RespondAtOnce([]), passesScripts: true);
         Transport = new TransactionTransport(node, calls);
         serving.OpenTransactions = Shard = new LocalShard(node, serving, calls, Transport, data, _runner);
         serving.MemoryUsers.Add(this);
@@ -71,9 +73,6 @@ public sealed class CrossShardModule : IModule, IMemoryUser
 
     /// <summary>The intents that this node has stored.</summary>
     public IEnumerable<Intent> Intents => Shard.Parts.All.Count == 0 ? Array.Empty<Intent>() : Shard.Parts.Records.OfType<Intent>();
-
-    /// <summary>Whether transactions lock keys: no node has an older release.</summary>
-    public bool HasKeyLocks => Transport.AllKnowKeyLocks;
 
     /// <summary>The rules that a test has switched off.</summary>
     public TransactionRule DisabledRules { get => Shard.Parts.Disabled; set => Shard.Parts.Disabled = value; }

@@ -16,7 +16,7 @@ using Hexad.Serving;
 namespace Hexad.CrossShard;
 
 /// <summary>Transactions of the same kind that write the same keys. Only locks isolate them, so turns may overlap.</summary>
-internal sealed class HotKeyQueue(NodeState node, CallsModule calls, CrossShardModule module, Func<string?> veto, Action closed)
+internal sealed class HotKeyQueue(NodeState node, CallsModule calls, CrossShardModule module, Action closed)
 {
     private const int MaxTurnBytes = 256 * 1024, MaxWaitMs = 250, MaxGatherMs = 10;
 
@@ -50,7 +50,7 @@ internal sealed class HotKeyQueue(NodeState node, CallsModule calls, CrossShardM
         (List<Member> members, long turn, MonotonicMs beganAt) = (_waiting, ++_latestTurn, node.Now.Monotonic);
         (_state, _waiting, _waitingBytes) = (State.Running, [], 0);
         module.OpenCount -= members.Count;
-        new CombinedTransaction(node, module, members) { Veto = veto }.Begin(Retries.UntilTimeout, _ =>
+        new CombinedTransaction(node, module, members).Begin(Retries.UntilTimeout, _ =>
         {
             if (turn == _latestTurn) Gather(members.Count, node.Now.Monotonic - beganAt);
         });

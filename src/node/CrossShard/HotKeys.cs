@@ -20,7 +20,6 @@ internal sealed class HotKeys(NodeState node, CallsModule calls, CrossShardModul
 
     private readonly Dictionary<QueueName, HotKeyQueue> _queues = [];
     private readonly LockSet.Builder _keys = new();
-    private readonly TurnSupport _support = new(node, calls);
 
     /// <summary>False if it has to run by itself.</summary>
     public bool TryAdd(Submission submission)
@@ -28,13 +27,11 @@ internal sealed class HotKeys(NodeState node, CallsModule calls, CrossShardModul
         Plan plan = submission.Plan;
         if (plan.Next is not null || plan.IsPipelined || submission.Retries != Retries.UntilTimeout) return false;
         long bytes = plan.Bytes;
-        if (bytes > MaxRequestBytes || KeysOf(plan) is not { } keys || !SpansShards(keys) || !module.HasKeyLocks) return false;
+        if (bytes > MaxRequestBytes || KeysOf(plan) is not { } keys || !SpansShards(keys)) return false;
 
         var kind = new MemberKind(submission.Caller with { ClientId = 0 }, IsPipelined: false, Writes: true);
         var member = new Member(submission with { Deadline = node.Now.Monotonic + calls.TimeoutMs }, kind, keys.Count, bytes);
-        var name = new QueueName(kind, keys);
-        if (_queues.ContainsKey(name)) _support.Ask(keys);
-        QueueOf(name).Add(member);
+        QueueOf(new QueueName(kind, keys)).Add(member);
         return true;
     }
 
@@ -69,7 +66,7 @@ internal sealed class HotKeys(NodeState node, CallsModule calls, CrossShardModul
 
     private HotKeyQueue QueueOf(QueueName name) => _queues.TryGetValue(name, out HotKeyQueue? queue)
         ? queue
-        : _queues[name] = new HotKeyQueue(node, calls, module, veto: () => _support.Veto(name.Keys), closed: () => _queues.Remove(name));
+        : _queues[name] = new HotKeyQueue(node, calls, module, closed: () => _queues.Remove(name));
 
     private readonly record struct QueueName(MemberKind Kind, LockSet Keys)
     {

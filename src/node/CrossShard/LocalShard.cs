@@ -55,10 +55,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     public MonotonicMs NextWake => IsIdle ? new MonotonicMs(long.MaxValue) : Parts.Locks.HasReady ? _node.Now.Monotonic : _nextTick;
 
     /// <inheritdoc/>
-    public FeatureSet Needs => !Parts.Records.Any() ? default
-        : Parts.Records.Any(static record => record is Intent { Part.Format: PartFormat.KeyLocks })
-            ? Features.Transactions.With(Features.KeyLocks)
-            : Features.Transactions;
+    public FeatureSet Needs => Parts.Records.Any() ? Features.Transactions : default;
 
     // Counts the times that this node has lost its role, or may have.
     private long RoleLosses => _serving.Commit.Gate.EndedTerms + _runner.InterruptedParts;

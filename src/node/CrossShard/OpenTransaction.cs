@@ -54,7 +54,6 @@ public sealed class OpenTransaction : IClientNode
     private readonly Action<Outcome> _done;
     private Plan _first;
     private State _state = State.Pausing;
-    private PartFormat _newestFormat = PartFormat.KeyLocks;
     private ReadMode _reads;
     private List<PendingRpc>? _probes;
     private int _failures, _pauseMs, _leastStepTimeoutMs, _leastProbeTimeoutMs;
@@ -228,10 +227,9 @@ public sealed class OpenTransaction : IClientNode
             return;
         }
 
-        PartFormat format = Transport.AllKnowKeyLocks ? _newestFormat : PartFormat.SlotLocks;
-        _phase = format == PartFormat.SlotLocks && _first.ForOlderNodes is { } older ? older() : predecessor?.Successor ?? _first;
+        _phase = predecessor?.Successor ?? _first;
         if (_reads == ReadMode.Isolated && _phase.Next is not null) _phase = _phase.AfterLocking();
-        (_parts, _attemptedAt) = (new ShardParts(_node, _calls, format, _phase, Watched, _reads), _node.Now.Monotonic);
+        (_parts, _attemptedAt) = (new ShardParts(_node, _calls, _phase, Watched, _reads), _node.Now.Monotonic);
         Invariant.That(_parts.Count > 0);
         (_lockedAt, _id, _predecessor) = (null, _module.NewId(), predecessor);
         _locking = predecessor is null && (_failures > 0 || _parts.Count == 1 || (IsLargeWrite && _module.OptimisticLocking.SkipsNext()))
@@ -242,7 +240,7 @@ public sealed class OpenTransaction : IClientNode
         Attempt attempt = _attempt = new Attempt(this, _id, waitMs) { StepTimeoutMs = stepTimeoutMs };
         // A watched key must not expire before the time of the transaction, which is known only when all locks are granted.
         bool coordinatorLocks = _parts.Count == 1 || (_locking == Locking.Optimistic && _parts.AllWrite && Watched.Count == 0);
-        if (Obstacle(format, stepTimeoutMs) is { } failure) _calls.Soon(() => Failed(failure));
+        if (Obstacle(stepTimeoutMs) is { } failure) _calls.Soon(() => Failed(failure));
         else if (_phase.Next is not null) attempt.Lock(_parts.ForLocking(_caller, withCalls: true));
         else if (coordinatorLocks) attempt.Finish(_parts.ForLocking(_caller, withCalls: true), _parts.PreferredCoordinator);
         else attempt.Lock(_parts.ForLocking(_caller, withCalls: false));
@@ -274,15 +272,12 @@ public sealed class OpenTransaction : IClientNode
     }
 
     // Why an attempt must not send its parts, or null.
-    private Response? Obstacle(PartFormat format, int stepTimeoutMs)
+    private Response? Obstacle(int stepTimeoutMs)
     {
-        // The format of 0.4.0 can neither name the clients of a combined write nor mark a run. These have another way.
-        if (format == PartFormat.SlotLocks && _parts.Writes && (Retries != Retries.UntilTimeout || _caller.FurtherClientIds is not null))
-            return Response.Refused("a node has an older release");
         for (int i = 0; i < _parts.Count; i++)
         {
             int slot = _parts.SlotOf(i);
-            if (format == PartFormat.KeyLocks && Transport.IsOfUnknownRelease(slot)) return TransactionTransport.NotServed(slot);
+            if (Transport.IsUnheard(slot)) return TransactionTransport.NotServed(slot);
             bool isSilent = Transport.IsSilent(slot) || (_failures == 0 && Transport.UnansweredMs(slot) >= stepTimeoutMs);
             if (isSilent && _parts.Count > 1) return TransactionTransport.NoAnswer(slot);
         }
@@ -313,15 +308,13 @@ public sealed class OpenTransaction : IClientNode
         if (_lockedAt is { } since && _node.Now.Monotonic - since >= _attempt!.StepTimeoutMs && failure.Verdict != Verdict.Busy)
             _leastStepTimeoutMs = Grown(_attempt.StepTimeoutMs);
         if (failure.IsExpiring) _reads = ReadMode.Isolated;
-        if (failure.Verdict == Verdict.Unsupported) _newestFormat = PartFormat.SlotLocks;
-        if (failure.Verdict is Verdict.Busy or Verdict.Unsupported) BeginAttempt();
+        if (failure.Verdict == Verdict.Busy) BeginAttempt();
         else Pause();
     }
 
     private bool EndsAfter(Response failure)
     {
-        bool isRetried = Retries == Retries.UntilTimeout || failure.Verdict == Verdict.Unsupported
-            || (Retries == Retries.AfterConflict && failure.Verdict == Verdict.Busy);
+        bool isRetried = Retries == Retries.UntilTimeout || (Retries == Retries.AfterConflict && failure.Verdict == Verdict.Busy);
         if (!isRetried || failure.Verdict == Verdict.Refused) End(OutcomeKind.Refused, $"TRYAGAIN {failure.Reason}");
         else if (_node.Now.Monotonic >= Deadline) EndTimedOut(failure.Reason);
         return _state == State.Ended;

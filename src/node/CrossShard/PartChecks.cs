@@ -74,7 +74,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
     {
         Arguments arguments = call.Arguments;
         bool hasKeys = false, writes = row.MayWrite;
-        if ((writes && !part.Writes) || (call.Slot < 0 && part.Format != PartFormat.KeyLocks)) return Malformed;
+        if (writes && !part.Writes) return Malformed;
         for (var keys = new CallKeys(row, arguments); keys.MoveNext(); hasKeys = true)
         {
             ReadOnlySpan<byte> key = arguments[keys.Position];
@@ -82,7 +82,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             if (call.Slot >= 0 && slot != call.Slot) return Misplaced(CrossSlot);
             if (!part.Locks.Covers(call.ResourceOf(row, slot, key), writes)) return Misplaced(Malformed);
             if (!writes && LockWaits.MeetsExpired(node.Databases, call.Database, slot, key, time))
-                return Response.Expiring("a key expires while another transaction reads it", part, time);
+                return Response.Expiring("a key expires while another transaction reads it", time);
         }
 
         return hasKeys ? null : Response.Refused(PartRunner.NotAllowed(row));
@@ -159,9 +159,8 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         bool isPredicted = Array.Exists(work.Calls, static call => call.IsPredicted), isRemembered = false;
         for (int i = 0; i < work.Calls.Length; i++) isRemembered |= scripts.Guard.Concerns(work.Rows![i], work.Calls[i].Arguments);
         if ((isPredicted || isRemembered) && RefusalByDryRun(work, isPredicted) is { } error) return Response.Refused(error);
-        PartWork stored = isPredicted ? work.WithoutPredictions() : work;
-        part = part with { Work = stored };
-        return AddScripts(ref part, stored);
+        part = part with { Work = work };
+        return AddScripts(ref part, work);
     }
 
     private string? RefusalByDryRun(PartWork work, bool isPredicted)

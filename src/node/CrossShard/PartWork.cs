@@ -3,7 +3,7 @@
 //   node, client, user?, RESP3, no-touch, room │ watched: (database, key)…
 //   calls: (slot, database, trusted, options, user?, arguments…)… │ scripts… │ further clients…, if there are any
 //
-// The slot of a call with keys of several slots is 16384. Only PartFormat.KeyLocks has such calls, and further clients.
+// The slot of a call with keys of several slots is 16384.
 using System;
 using System.Collections.Generic;
 using Hexad.Commands;
@@ -92,21 +92,6 @@ internal sealed class PartWork : Work
         FieldWriter fields = new FieldWriter().Number(sources.Count);
         foreach (byte[] source in sources) fields.Bytes(source);
         PartWork work = Decode((byte[])[.. Bytes.Span[.._scriptsAt], .. fields.ToArray()])!;
-        work.Rows = Rows;
-        return work;
-    }
-
-    /// <summary>The same work without <see cref="TransactionCall.IsPredicted"/>, so that older releases can read its record.</summary>
-    public PartWork WithoutPredictions()
-    {
-        FieldWriter fields = Begin(Caller, Watched, Calls.Length, Bytes.Length);
-        foreach (TransactionCall call in Calls)
-        {
-            WriteCall(fields, call with { IsPredicted = false }, call.Slot, call.Arguments.Count);
-            for (int i = 0; i < call.Arguments.Count; i++) fields.Bytes(call.Arguments[i]);
-        }
-
-        PartWork work = Of(End(fields, Caller))!;
         work.Rows = Rows;
         return work;
     }

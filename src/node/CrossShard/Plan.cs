@@ -52,9 +52,6 @@ public sealed class Plan
         }
     }
 
-    /// <summary>For a first phase that leads to commands which 0.4.0 lacks: makes the plan of an attempt that meets this release.</summary>
-    internal Func<Plan>? ForOlderNodes { get; private init; }
-
     /// <summary>The error with which the transaction ends at once, or null.</summary>
     internal string? Error { get; private init; }
 
@@ -70,9 +67,8 @@ public sealed class Plan
     private Func<byte[][], byte[][]>? MakeReply { get; init; }
 
     /// <summary>The first read phase. The locks must cover all later calls.</summary>
-    public static Plan Read(
-        IReadOnlyList<KeyLock> locks, IReadOnlyList<TransactionCall> reads, Func<byte[][], Plan> next, Func<Plan>? forOlderNodes = null) =>
-        new(reads) { Next = next, Locks = locks, ForOlderNodes = forOlderNodes };
+    public static Plan Read(IReadOnlyList<KeyLock> locks, IReadOnlyList<TransactionCall> reads, Func<byte[][], Plan> next) =>
+        new(reads) { Next = next, Locks = locks };
 
     public static Plan ReadMore(IReadOnlyList<TransactionCall> reads, Func<byte[][], Plan> next, long replyBytes = 0) =>
         new(reads) { Next = next, ReplyBytes = replyBytes };
@@ -106,7 +102,7 @@ public sealed class Plan
     /// <summary>Several plans as one: first all their reads, then all their calls. <paramref name="replied"/> gets each reply.</summary>
     public static Plan Together(Plan[] plans, Action<int, byte[][]> replied)
     {
-        Invariant.That(Array.TrueForAll(plans, static plan => plan is { ForOlderNodes: null, Error: null, Releases: false }));
+        Invariant.That(Array.TrueForAll(plans, static plan => plan is { Error: null, Releases: false }));
         TransactionCall[] last = [.. plans.Where(static plan => plan.Next is null).SelectMany(static plan => plan.Calls)];
         Plan[] reading = Array.FindAll(plans, static plan => plan.Next is not null);
         return reading.Length == 0 ? Of(last, Distribute) : new Plan([.. reading.SelectMany(static plan => plan.Calls)])
@@ -158,7 +154,6 @@ public sealed class Plan
     public Plan WithEach(Func<TransactionCall, TransactionCall> change) => new([.. Calls.Select(change)])
     {
         Next = Next is null ? null : replies => Next!(replies).WithEach(change),
-        ForOlderNodes = ForOlderNodes is null ? null : () => ForOlderNodes!().WithEach(change),
         Locks = Locks,
         LaterCalls = LaterCalls,
         ReplyBytes = ReplyBytes,

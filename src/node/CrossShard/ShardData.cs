@@ -72,7 +72,6 @@ internal sealed class ShardData(
         if (!storesRecord) return checks.Check(ref part, time);
         if (Lack(Features.Transactions) is { } lack)
             return Response.Refused($"ERR A transaction that writes on several shards is refused: {lack}");
-        if (part.Format == PartFormat.KeyLocks && Lack(Features.KeyLocks) is { } older) return new Response(Verdict.Unsupported, [], older);
         if (_drainsUntil > Now.Monotonic) return Response.Later("writes are about to be paused");
         return IsHeldForBackup ? Response.Later("a backup holds back transactions") : checks.Check(ref part, time);
     }

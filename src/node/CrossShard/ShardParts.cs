@@ -39,7 +39,6 @@ internal sealed class ShardParts
 
     private readonly NodeState _node;
     private readonly CallsModule _calls;
-    private readonly PartFormat _format;
     private readonly bool _isPipelined;
     private readonly ReadMode _reads;
     private readonly KeyGroups _groups;
@@ -48,11 +47,10 @@ internal sealed class ShardParts
     private Shard? _firstWritten;
 
     /// <summary>Lists the locks that the plan and the watched keys need, and assigns the calls of its first phase.</summary>
-    public ShardParts(
-        NodeState node, CallsModule calls, PartFormat format, Plan first, IReadOnlyList<KeyName> watched, ReadMode reads = default)
+    public ShardParts(NodeState node, CallsModule calls, Plan first, IReadOnlyList<KeyName> watched, ReadMode reads = default)
     {
         _reads = reads;
-        (_node, _calls, _format, _isPipelined, _groups) = (node, calls, format, first.IsPipelined, node.KeySlots.Groups);
+        (_node, _calls, _isPipelined, _groups) = (node, calls, first.IsPipelined, node.KeySlots.Groups);
         for (int i = 0; i < first.Locks.Count; i++) AddLock(first.Locks[i].Resource, first.Locks[i].IsExclusive);
         for (int i = 0; i < watched.Count; i++)
         {
@@ -205,7 +203,7 @@ internal sealed class ShardParts
     // The statistics of slots need calls with one slot, too.
     private void AssignKeys(int index, CommandRow row, in Arguments call, bool locks)
     {
-        bool spansSlots = _format == PartFormat.KeyLocks && row.NamesAllKeys && !_node.Options.ClusterSlotStats;
+        bool spansSlots = row.NamesAllKeys && !_node.Options.ClusterSlotStats;
         (int count, int step, bool isExclusive) = (row.KeyCountOf(call.Count), row.KeyStep, KeyLock.IsExclusiveFor(row));
         int sharedBytes = CallHeadBytes + BytesOf(call, 0, row.FirstKey) + BytesOf(call, row.FirstKey + count * step, call.Count);
         for (int key = 0, at = row.FirstKey; key < count; key++, at += step)
@@ -246,7 +244,7 @@ internal sealed class ShardParts
         Shard shard = ShardOwning(resource.Slot);
         shard.MayWrite |= isExclusive;
         isExclusive |= _reads == ReadMode.Isolated;
-        shard.Wanted.Add(_format == PartFormat.KeyLocks ? resource : Resource.OfSlot(resource.Slot), isExclusive);
+        shard.Wanted.Add(resource, isExclusive);
         return shard;
     }
 
@@ -280,7 +278,7 @@ internal sealed class ShardParts
             IReadOnlyList<KeyName> watched = withWatched && shard.Watched is { } keys ? keys : Array.Empty<KeyName>();
             Work work = Encode(caller, shard, watched, withCalls ? CollectionsMarshal.AsSpan(shard.Shares) : []);
             bool writes = withCalls && (shard.Writes || (Writes && shard.RunsScript));
-            parts[i] = new Part(shard.Locks, work, writes, _format) { IsPipelined = _isPipelined };
+            parts[i] = new Part(shard.Locks, work, writes) { IsPipelined = _isPipelined };
         }
 
         return parts;

@@ -24,7 +24,7 @@ internal sealed class SlowParts
     public void NameClient(Caller caller, long firstId)
     {
         if (caller is not { ClientId: > 0, FurtherClientIds: null }) return;
-        if (_calls.Find(caller.Origin) is not { HasVersion06Features: true } node) return;
+        if (_calls.Find(caller.Origin) is not { IsHexad: true } node) return;
         long endId = _serving.Observer.SlowLog.NextId;
         var request = new RpcRequest(Topic, new FieldWriter().Number(caller.ClientId).ToArray()) { TimeoutMs = PatienceMs };
         _calls.RequestFromNode(node, request, response =>

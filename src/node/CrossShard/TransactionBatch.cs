@@ -46,7 +46,7 @@ internal sealed class TransactionBatch : IClientNode
     {
         (_node, _module, _combiner, _caller, _beganAt) = (node, module, combiner, Member.CallerOf(members), node.Now.Monotonic);
         Plan plan = Open(members);
-        _parts = new ShardParts(node, calls, PartFormat.KeyLocks, plan, []);
+        _parts = new ShardParts(node, calls, plan, []);
         (_id, _coordinator) = (module.NewId(), coordinator);
         _attempt = new Attempt(this, _id, waitMs: 0) { StepTimeoutMs = module.StepTimeoutMs(_parts, plan.Bytes) };
     }

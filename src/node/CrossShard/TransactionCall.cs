@@ -21,16 +21,16 @@ public readonly record struct TransactionCall(int Slot, int Database, ReadOnlyMe
     /// <summary>Whether its reply is in RESP2, whatever the client speaks.</summary>
     public bool IsResp2 { get; init; }
 
-    /// <summary>Whether the messages of its script follow its reply, instead of being published. It needs 0.6.0 on all nodes.</summary>
+    /// <summary>Whether the messages of its script follow its reply, instead of being published.</summary>
     public bool ReturnsMessages { get; init; }
 
-    /// <summary>Whether its part is refused unless a dry run stays in its slots. Nodes up to 0.7.0 do not know it.</summary>
+    /// <summary>Whether its part is refused unless a dry run stays in its slots.</summary>
     public bool IsPredicted { get; init; }
 
-    /// <summary>Whether CLIENT NO-TOUCH is the opposite of that of its transaction. It needs 0.6.0 on all nodes.</summary>
+    /// <summary>Whether CLIENT NO-TOUCH is the opposite of that of its transaction.</summary>
     public bool InvertsNoTouch { get; init; }
 
-    /// <summary>The <see cref="Serving.SessionUser.Reference"/> of another user than its transaction's. It needs 0.6.0 too.</summary>
+    /// <summary>The <see cref="Serving.SessionUser.Reference"/> of another user than its transaction's.</summary>
     public string? User { get; init; }
 
     public Arguments Arguments => new(Bytes.Span, Ranges.Span);

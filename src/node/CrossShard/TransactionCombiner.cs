@@ -109,7 +109,7 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
         _arrived.AddRange(_waiting);
         _waiting.Clear();
         (int fewest, bool hasBatch) = (Window.IsOverloaded ? 1 : 2, false);
-        if (_arrived.Count < fewest || !module.HasKeyLocks || _backoff.SkipsNext()) _arrived.ForEach(Begin);
+        if (_arrived.Count < fewest || _backoff.SkipsNext()) _arrived.ForEach(Begin);
         else if (Combine() is var all && (all.Count < fewest || _batchBackoff.SkipsNext())) all.ForEach(Begin);
         else hasBatch = BeginInBatches(all);
         _arrived.Clear();
@@ -168,7 +168,7 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
     }
 
     private bool FitsBatch(Combination combination) => combination.Owners.Length > 1
-        && Array.TrueForAll(combination.Owners, static owner => owner is { HasVersion06Features: true, IsMissing: false })
+        && Array.TrueForAll(combination.Owners, static owner => owner is { IsHexad: true, IsMissing: false })
         && !Array.Exists(combination.Slots, module.Transport.IsSilent);
 
     private void FindOwners(Plan plan, int shardCount)

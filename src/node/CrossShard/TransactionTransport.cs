@@ -16,7 +16,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
 {
     public const string Topic = "txn";
 
-    /// <summary>That of requests with a predecessor. A node before 0.7.0 refuses it, which counts as a busy lock.</summary>
+    /// <summary>That of requests with a predecessor.</summary>
     public const string TakeOverTopic = "txn.take-over";
 
     private const int ShortMs = 1_000, MaxRoundTripMs = 300;
@@ -37,20 +37,8 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     /// <summary>The number of nodes whose times it keeps.</summary>
     public int TimedNodeCount => Math.Max(_fastestStepMs.Count, _roundTripMs.Count);
 
-    /// <summary>Whether all nodes read <see cref="PartFormat.KeyLocks"/>, as far as they take calls at all.</summary>
-    public bool AllKnowKeyLocks
-    {
-        get
-        {
-            IReadOnlyList<ClusterNode> nodes = calls.Nodes;
-            for (int i = 0; i < nodes.Count; i++)
-                if (nodes[i].IsOlderHexad) return false;
-            return true;
-        }
-    }
-
-    /// <summary>Whether the owner of a slot has not been heard since this node has started. It may turn out to have 0.4.0.</summary>
-    public bool IsOfUnknownRelease(int slot) => calls.OwnerOf(slot) is { TakesCalls: false, RefusesCalls: false };
+    /// <summary>Whether the owner of a slot has not been heard since this node has started.</summary>
+    public bool IsUnheard(int slot) => calls.OwnerOf(slot) is { TakesCalls: false, RefusesCalls: false };
 
     public bool IsSilent(int slot) => _silent.Count > 0 && calls.OwnerOf(slot) is { } owner && _silent.Contains(owner);
 
@@ -86,8 +74,8 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
         (int slot, ClusterNode? owner) = (request.Id.Slot, calls.OwnerOf(request.Id.Slot));
         // While locks are held elsewhere, a step has little time, and is not tried again. After the decision there is nothing else to do.
         bool isStep = request.Verb is Verb.Lock or Verb.Read or Verb.Prepare
-            || (request.Verb == Verb.Confirm && (isFromCoordinator || isOfBatch) && !IsScriptOfOlderNode(request.Part));
-        bool insists = request.Verb is Verb.Commit or Verb.Inquire, takesOver = request.Predecessor is not null;
+            || (request.Verb == Verb.Confirm && (isFromCoordinator || isOfBatch));
+        bool insists = request.Verb is Verb.Commit or Verb.Inquire;
         if (isStep && IsSilent(slot))
         {
             calls.Soon(() => done(NoAnswer(slot)));
@@ -97,8 +85,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
         long timeoutMs = isStep ? (long)request.WaitMs + request.StepTimeoutMs
             : request.Verb is Verb.Abort or Verb.Release ? ShortMs
             : (long)request.WaitMs + request.StepTimeoutMs + calls.TimeoutMs;
-        if (request.Verb == Verb.Commit && !AllKnowKeyLocks) request = request with { Time = default };
-        var rpc = new RpcRequest(takesOver ? TakeOverTopic : Topic, request)
+        var rpc = new RpcRequest(request.Predecessor is null ? Topic : TakeOverTopic, request)
         {
             IsRepeatable = insists,
             IsTriedOnce = !insists,
@@ -114,8 +101,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
             long tookMs = node.Now.Monotonic - sentAt;
             if (isStep && owner is not null && response.Fault != CallFault.None && tookMs >= timeoutMs) Suspect(owner, slot);
             if (isStep && response.Fault == CallFault.None && !mayWait) NoteRoundTrip(slot, tookMs);
-            if (takesOver && response.Fault == CallFault.Error) done(new Response(Verdict.Busy, [], response.Error!));
-            else done(ResponseOf(response, slot));
+            done(ResponseOf(response, slot));
         }
     }
 
@@ -126,9 +112,6 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     /// <summary>Calls back when the owner of a slot serves it and can commit, or with the reason why it has not in time.</summary>
     public PendingRpc Probe(int slot, int timeoutMs, Action<Response> done) => calls.RequestFromSlot(
         slot, ProbeOf(slot) with { IsRepeatable = true, TimeoutMs = timeoutMs }, response => done(ResponseOf(response, slot)));
-
-    // 0.4.0 runs a script that only reads before the decision. It may run long, and must not begin again.
-    private static bool IsScriptOfOlderNode(Part part) => part is { Format: PartFormat.SlotLocks, Locks.HasExclusive: true };
 
     private static RpcRequest ProbeOf(int slot) => new(Topic, new Request(Verb.Inquire, new PartId(ProbeId, slot), []));
 

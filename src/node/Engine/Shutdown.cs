@@ -49,7 +49,7 @@ public sealed class Shutdown(
 
     private const int LookEveryMs = 10;
 
-    // For callers that hang, and those before 0.6.0, which do not disconnect.
+    // For callers that hang.
     private const int HandBackMs = 500;
 
     // With a low shutdown-timeout, a script that is merely slow must not cost the final snapshot.

@@ -12,7 +12,7 @@ namespace Hexad.Migration;
 /// Writes the records of a slot's snapshot as the commands that create its keys at the target. It runs on a worker.
 ///
 /// <code>
-///                    the target's shard reads parts     it has an older member
+///                    the target's shard reads parts     it has another server
 ///   small value      RESTORE                            RESTORE
 ///   large value      RESTORE-PART …                     RPUSH, HSET, … if the type has such commands, otherwise one RESTORE
 /// </code>
@@ -67,7 +67,7 @@ public sealed class ExportedValues(RdbForm form, bool isLfu, PartSizes sizes, No
 
             if (CollectedBytes <= maxWholeBytes) continue;
             Fault = $"the value of '{RdbDecoder.Printable(record.Key)}' has more than {maxWholeBytes >> 20} MB, and the shard of the " +
-                $"target {target} has another server or an older Hexad without the feature '{Features.ValueParts}'. Upgrade it first";
+                $"target {target} has another server, without the feature '{Features.ValueParts}'. Upgrade it to Hexad first";
         }
 
         return needs;

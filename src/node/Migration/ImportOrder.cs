@@ -10,8 +10,7 @@ namespace Hexad.Migration;
 
 /// <summary>
 /// CLUSTER MIGRATESLOTS: the source asks each target to import, one after the other. The client is answered when all have agreed, or the
-/// first has not. It asks with CLUSTER SYNCSLOTS OFFER, which the user of the nodes may run. A target of version 0.1 does not know that,
-/// and gets CLUSTER MIGRATION IMPORT.
+/// first has not. It asks with CLUSTER SYNCSLOTS OFFER, which the user of the nodes may run.
 /// </summary>
 internal sealed class ImportOrder(
     NodeState node, ServingModule serving, KeyMigrations keyMigrations, SlotMigrations slotMigrations, Session session,
@@ -60,32 +59,12 @@ internal sealed class ImportOrder(
         to.Flush();
     }
 
-    private void SendImport()
-    {
-        MigrationConnection to = _connection!;
-        Withdraw();
-        string[] ranges = orders[_next].Slots.Describe(' ').Split(' ');
-        to.Command(3 + ranges.Length * 2);
-        to.Add("CLUSTER"u8);
-        to.Add("MIGRATION"u8);
-        to.Add("IMPORT"u8);
-        foreach (string range in ranges)
-        {
-            string[] ends = range.Split('-');
-            to.Add(Encoding.ASCII.GetBytes(ends[0]));
-            to.Add(Encoding.ASCII.GetBytes(ends[^1]));
-        }
-
-        to.Flush();
-    }
-
     /// <inheritdoc/>
     public bool Replied(string line)
     {
         // The length of the task's id, which follows; or the reply to AUTH.
         if (line.StartsWith('$') || (!line.StartsWith('-') && _greetingsAwaited-- > 0)) return true;
-        if (ForeignText.ErrorOf(line) == KnownError.Syntax && _offer is not null) SendImport();
-        else if (line.StartsWith('-')) End($"ERR Target node refuses: {line[1..]}");
+        if (line.StartsWith('-')) End($"ERR Target node refuses: {line[1..]}");
         else if (HexId.TryParse(line, out HexId task)) Accepted(task);
         else End($"ERR Target node {orders[_next].Target.Id} does not answer as Hexad does");
         return true;

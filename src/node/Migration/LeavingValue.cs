@@ -3,7 +3,7 @@
 //   wait for a snapshot that has yet to write it ─▶ RESTORE-PART BEGIN ─┬─ accepted ─▶ ADD … END
 //                                                                       └─ refused ──▶ measure the payload ─▶ one RESTORE
 //
-// RESTORE names the length of its payload first. So for Redis, Valkey and older releases the value is encoded twice, and never exists in
+// RESTORE names the length of its payload first. So for Redis and Valkey the value is encoded twice, and never exists in
 // a buffer here. The key is held, so both passes have the same length. Only a value that has expiring fields or
 // idempotent IDs changes by itself: its payload is kept instead.
 using System;

@@ -330,15 +330,15 @@ public sealed class SlotExport(
     {
         if (machine.Nodes.Find(targetId) is not { } target) return false;
         foreach (ClusterNode member in machine.Nodes.All)
-            if (!member.ReadsValueParts && (member.Root == target || member.ShardId == target.ShardId)) return false;
+            if (!member.IsHexad && (member.Root == target || member.ShardId == target.ShardId)) return false;
         return true;
     }
 
     // Fails the migration if not.
     private bool TargetReads(FeatureSet needed)
     {
-        if (needed.IsEmpty || cluster.Machine.Nodes.Find(task.Target) is not { IsOlderHexad: true } target) return true;
-        FeatureSet missing = needed.Without(OlderNodes.FeaturesOf(target));
+        if (needed.IsEmpty || cluster.Machine.Nodes.Find(task.Target) is not { IsOlderHexad: true }) return true;
+        FeatureSet missing = needed.Without(cluster.OlderNodes.Features);
         if (missing.IsEmpty) return true;
         Fail($"the target {task.Target} runs an older Hexad without the feature '{missing.First.Name}'. Upgrade it first");
         return false;

@@ -166,8 +166,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         string[] request = ["CLUSTER", "SYNCSLOTS", "EXPORT", Task.Id.ToString(), Task.Target.ToString(), Task.Slots.Describe(',')];
         if (Task.IsOffered) request = [.. request, Task.IsForced ? "FORCED" : "OFFERED"];
 
-        // The source knows the replicas in the cluster, but no others. An older source sends no parts, and would refuse the argument.
-        Task.NeedsWholeValues |= !ReplicasReadParts && Machine.Nodes.Find(Task.Source) is { ReadsValueParts: true };
+        // The source knows the replicas in the cluster, but no others.
+        Task.NeedsWholeValues |= !ReplicasReadParts;
         PeerCommand.Send(_serving, _link, Task.NeedsWholeValues ? [.. request, "WHOLE"] : request);
         _repliesAwaited++;
     }

@@ -41,12 +41,11 @@ public sealed class OneServerModule : IModule, IDisposable
         CrossShardModule crossShard, PubSubModule pubSub, KeyTracking tracking)
     {
         (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
-        Scripts = new KnownScripts(serving, scripts, crossShard);
+        Scripts = new KnownScripts(serving, scripts);
         MissingSources = new MissingSources(scripts, Scripts, calls);
         ScriptFailures = new ScriptFailures(scripts.CrossSlot, calls);
         ScriptSampling = new ScriptSampling(_node, scripts.CrossSlot.Samples, calls);
         scripts.Guard.NewOverlay = () => new DataOverlay(new OverlayStore(serving, Scratch, storage.Persistence));
-        scripts.Guard.CopiesRepeatNumbers = () => ScriptFailures.OwnersJudge;
         Strains = new CallStrains(_node, crossShard);
         _prefixSizes = new PrefixSizes(_node, calls);
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);

@@ -1,7 +1,6 @@
 // Which snapshots and commands a replica supports, by what it sends with REPLCONF.
 //
 //   capa features=…          Hexad, with these features (see Features)
-//   capa hexad               without features: db820ee, which reports version 7.2.0, or 8b1ad4b1
 //   version 9.0.0 …          Valkey 9, with its own snapshot format. No Redis reports a version.
 //   version 8.0.0 …          Valkey 8, which has the data types and commands of Redis 7.2
 //   capa rdb-channel-repl    Redis 8 or newer
@@ -27,7 +26,6 @@ namespace Hexad.Replicating;
 internal readonly struct ReplicaReach(Replica replica, CommandNames names, NodeOptions options, string knownVersion)
 {
     private const int WithListpackSets = 7_02_00, WithExpiringFields = 7_04_00, WithRdbChannel = 8_00_00, FirstOfValkeysOwn = 9_00_00;
-    private const string VersionOfFirstBuild = "7.2.0";
     private const long MaxToSearchBytes = 16L << 20;
     private static readonly RequestLimits Limits = new() { MaxBulkLength = 1L << 40 };
 
@@ -44,8 +42,7 @@ internal readonly struct ReplicaReach(Replica replica, CommandNames names, NodeO
     {
         get
         {
-            if (IsHexad && replica.Features is { } announced) return FeatureSet.Parse(announced);
-            if (IsHexad) return replica.Version == VersionOfFirstBuild ? default : Commands.Features.OfVersion01;
+            if (IsHexad) return FeatureSet.Parse(replica.Features ?? "");
             int version = IsValkey ? 0 : Version;
             return FeatureSet.Where(feature => feature.OldestRedis <= version).With(Assumed);
         }

@@ -29,8 +29,8 @@ public class ScriptRun(
 
     private const long MaxCommandBytes = 1L << 30;
     private const int MaxHeldBytes = 1 << 20;
-    private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys of one slot after a write or a message, in "
-        + "MULTI, or while a node has an older release. Pass all its keys in KEYS, or give them one hash tag";
+    private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys of one slot after a write or a message, or "
+        + "in MULTI. Pass all its keys in KEYS, or give them one hash tag";
     private const string MustPropagate = "redis.set_repl() is not allowed in a durable shard: every write must reach all members.";
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;

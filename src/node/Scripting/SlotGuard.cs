@@ -41,9 +41,6 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
     /// <summary>Set by the module of primary-port, whose clients alone are judged.</summary>
     public Func<IDataOverlay>? NewOverlay { get; set; }
 
-    /// <summary>Whether all nodes know <see cref="ScriptRedirect.RandomNumbers"/>.</summary>
-    public Func<bool> CopiesRepeatNumbers { get; set; } = static () => false;
-
     /// <summary>Whether a call is a remembered script, by its first declared key.</summary>
     public bool Concerns(CommandRow row, in Arguments call) => remembered.Contains(row, call);
 
@@ -104,7 +101,7 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
         Scripts.Inherit(run.Session, run.Caller, run.Caller.Db);
 
         // If only the calls that have drawn a rare branch went to copies and drew again there, it would become much rarer.
-        if (rehearsal.RandomNumbers is { Count: > 0 } numbers && CopiesRepeatNumbers()) run.RandomNumbers = [.. numbers];
+        if (rehearsal.RandomNumbers is { Count: > 0 } numbers) run.RandomNumbers = [.. numbers];
         bool drawsAgain = run is { Placement.AvoidsLocks: true, RandomNumbers: [] };
         if (rehearsal.Stays(drawsAgain ? Certainty.AtThisTime : Certainty.WithTheseNumbers)) return null;
         run.Verdict = run.Placement.AvoidsLocks ? SlotVerdict.TriesCopies : SlotVerdict.MayFail;

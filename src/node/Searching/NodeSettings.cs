@@ -40,7 +40,7 @@ internal sealed class NodeSettings(NodeOptions options)
         };
     }
 
-    // 0.4.0 refuses a scorer that it does not know, also for commands without scores. So a newer one follows, where 0.4.0 does not read.
+    // The sixth value is at most Hamming. A later scorer is the seventh.
     private static int[] ValuesOf(SearchSettings of) => of.DefaultScorer <= Scorer.Hamming
         ? [of.DefaultDialect, of.MinPrefix, of.MinStemLength, of.MaxExpansions, of.MaxResults, (int)of.DefaultScorer]
         : [of.DefaultDialect, of.MinPrefix, of.MinStemLength, of.MaxExpansions, of.MaxResults, (int)Scorer.Bm25Std, (int)of.DefaultScorer];

@@ -45,8 +45,6 @@ internal static class SearchErrors
     public static string NoIndex(string name) =>
         $"SEARCH_INDEX_NOT_FOUND Index not found: {Shown(name)}: no such index (No such index, Unknown index name, Unknown Index name)";
 
-    public static string OlderNode(string feature) => $"ERR {feature} is refused: a node of the cluster runs a Hexad before 0.5.0";
-
     public static string UnknownArgument(byte[] argument) => $"Unknown argument `{Shown(LosslessUtf8.GetString(argument))}`";
 
     public static string TooManyArguments(int max) => $"ERR This command takes at most {max} arguments";

@@ -123,7 +123,7 @@ public sealed class FactsModule : IModule
         {
             (FactsOrigin origin, ShardFacts own) = (_inheritance.Origin, _inheritance.Own);
             if (origin == FactsOrigin.Memory) return _copy.Facts;
-            long identity = own.Role.Role.IsStandby() || _calls.OwnerOf(0) is { IsMissing: false, HasVersion06Features: false } ? 0
+            long identity = own.Role.Role.IsStandby() || _calls.OwnerOf(0) is { IsMissing: false, IsHexad: false } ? 0
                 : own.Log.Era > 0 && (origin == FactsOrigin.FirstShard || own.Role.Role == StandbyRole.Promoted) ? own.Log.Identity
                 : _copy.Facts.Log.Identity;
             return own with { Log = own.Log with { Identity = identity } };

@@ -33,7 +33,7 @@ internal sealed record Report(DocumentVersion Version, DocumentVersion Saved, Sh
     /// <summary>In a request, what readers have reported to the sender. In a response of the primary of slot 0, all readers.</summary>
     public IReadOnlyList<Registration>? Readers { get; init; }
 
-    /// <summary>In a response, the opposite of <see cref="ReturnGate.Vouches"/>. Release 0.7.0 lacks it, and never waits.</summary>
+    /// <summary>In a response, the opposite of <see cref="ReturnGate.Vouches"/>.</summary>
     public bool MayBeSuperseded { get; init; }
 
     /// <summary>Whether the sender has a document, and has not lost a later one with its file.</summary>
@@ -74,7 +74,7 @@ internal static class NodeRequests
 
     /// <summary>The members that seem to run, and know these requests.</summary>
     public static IEnumerable<ClusterNode> Living(this CallsModule calls) =>
-        calls.Members().Where(static node => node is { IsMissing: false, HasVersion06Features: true });
+        calls.Members().Where(static node => node is { IsMissing: false, IsHexad: true });
 
     /// <summary>Asks nodes at the same time. The responses are in the order of their arrival.</summary>
     public static void AskEach(this CallsModule calls, IEnumerable<ClusterNode> nodes, RpcRequest request, Action<List<RpcResponse>> done)

@@ -7,7 +7,7 @@
 //
 // ID is that of the client's session, so a connection has one element at most. Every failover disconnects all clients, which is why any
 // remembered element may have missed its worker. The notes are no data: they are in neither the snapshot nor the append-only file.
-// EXPIRY is that of the list in Unix milliseconds, or else the word "element". Releases up to 0.7.0 send that word, and do not read it.
+// EXPIRY is that of the list in Unix milliseconds, or else the word "element".
 //
 // The connection of a relayed client ends in the same way whether the client has left or the relay has died. So an element is not
 // forgotten before the bus has shown that its relay has outlived the reply, and it is put back if the relay is lost first.

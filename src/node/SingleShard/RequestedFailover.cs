@@ -24,7 +24,6 @@ internal sealed class RequestedFailover(NodeState node, ClusterModule cluster, S
     private readonly Queue<(ClusterNode Replica, bool IsForced)> _attempts = new();
     private readonly HashSet<(NodeId From, bool IsForced)> _heard = [];
     private ClusterNode? _replaced;
-    private HexId _named;
     private MonotonicMs _askedUntil = Never;
     private (ClusterNode Primary, MonotonicMs PingedAt)? _forced;
 
@@ -64,14 +63,12 @@ internal sealed class RequestedFailover(NodeState node, ClusterModule cluster, S
     {
         if (_replaced is not null && view.Primary != _replaced) End();
         else if (node.Now.Monotonic >= _askedUntil) AskNext();
-        Successor = _named;
-        Hear(view.Myself.Id, _named, IsForced);
+        Hear(view.Myself.Id, Successor, IsForced);
         IReadOnlyList<ClusterNode> members = cluster.Machine.Nodes.All;
         for (int i = 0; i < members.Count; i++)
         {
             if (members[i] is not { IsMyself: false, Services: { } asking } member) continue;
             Hear(member.Id, asking.Successor, asking.IsForced);
-            if (!asking.Successor.IsNone && Successor.IsNone && view.Primary == view.Myself && IsAsking(member)) Repeat(asking.Successor);
         }
 
         if (_forced is not var (primary, pingedAt) || node.Now.Monotonic < pingedAt + AnswerMs) return;
@@ -89,7 +86,7 @@ internal sealed class RequestedFailover(NodeState node, ClusterModule cluster, S
         Invariant.That(_replaced is not null);
         if (_attempts.TryDequeue(out (ClusterNode Replica, bool IsForced) next))
         {
-            (_named, IsForced) = (next.Replica.Id.Value, next.IsForced);
+            (Successor, IsForced) = (next.Replica.Id.Value, next.IsForced);
             _askedUntil = node.Now.Monotonic + (_attempts.Count > 0 ? AskMs : LastAskMs);
             return;
         }
@@ -102,13 +99,7 @@ internal sealed class RequestedFailover(NodeState node, ClusterModule cluster, S
     private void End()
     {
         _attempts.Clear();
-        (_replaced, _named, IsForced, _askedUntil) = (null, default, false, Never);
-    }
-
-    // Version 0.3.0 follows only a request of its primary.
-    private void Repeat(HexId successor)
-    {
-        if (cluster.Machine.Nodes.Find(new NodeId(successor)) is { Services.Priority: null }) Successor = successor;
+        (_replaced, Successor, IsForced, _askedUntil) = (null, default, false, Never);
     }
 
     private void Hear(NodeId from, HexId successor, bool isForced)

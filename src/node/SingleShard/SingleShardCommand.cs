@@ -68,8 +68,8 @@ public static class SingleShardCommand
     {
         if (machine.Layout!.Stage != ShardStage.Lasting && machine.Layout.Stage != stage)
             return $"This shard has had {(machine.Layout.HasEnded ? "END" : "CONVERT")} already: restart its nodes as a sharded cluster";
-        return stage == ShardStage.Converting && machine.Nodes.All.FirstOrDefault(static node => node.Services?.Priority is null) is { } old
-            ? $"{old.Address}:{old.Port} does not answer, or is older than version 0.4.0" : null;
+        return stage == ShardStage.Converting && machine.Nodes.All.FirstOrDefault(static node => node.Services is null) is { } silent
+            ? $"{silent.Address}:{silent.Port} does not answer" : null;
     }
 
     private static void Write(ReplyWriter reply, string[] lines)

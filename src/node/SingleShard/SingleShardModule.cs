@@ -120,12 +120,11 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     internal string[] Warnings() => [.. ConversionCheck.Warnings(_node, _serving, _cluster)];
 
     internal string? WhyNoConversion(bool isForced) => !IsServing ? NotPrimary
-        : _node.IsStandby && WhyTooOld() is { } reason ? reason
         : !isForced && Warnings() is [_, ..] warnings ? $"{string.Join(". ", warnings)}. To convert all the same, add FORCE" : null;
 
     internal string? WhyNoCancel() => !IsServing ? NotPrimary
         : _cluster.Machine.Layout!.HasEnded ? "END cannot be called off: restart the nodes as a sharded cluster"
-        : WhyTooOld();
+        : null;
 
     /// <summary>Why the shard cannot become an ordinary cluster now, or null.</summary>
     internal string? WhyNoEnd()
@@ -134,9 +133,6 @@ public sealed class SingleShardModule : IModule, IRelayEnd
         if (_node.Options.PrimaryPortShared) return "A single shard with primary-port-shared, as of hexad create, needs CONVERT";
         return OtherDatabaseWithKeys() is { } index ? $"Database {index} has keys. END keeps only database 0, and CONVERT all" : null;
     }
-
-    private string? WhyTooOld() => _cluster.Machine.Nodes.All.FirstOrDefault(static it => it.Services is { HasVersion07Features: false })
-        is { } old ? $"{old.Address}:{old.Port} is older than version 0.7.0" : null;
 
     // It knows no slots. As a primary, it would take writes for the keys of every shard.
     private void Stop()

@@ -111,7 +111,6 @@ internal sealed class Follower(
         }
         else if (rules.NextPull(served, node.Options.StandbyWindowBytes) is { } pull && pull.Stored < Ceiling && barrier.MayPull)
         {
-            LinkTo(source).FollowsBarriers = !calls.Nodes.Any(static it => it.HasVersion05Features && !it.HasVersion06Features);
             LinkTo(source).Pull(pull.Slots, pull.After, page =>
                 (_arrived, _heard, _logged) = ((pull, page), (page.SourceStamp, page.BytesBehind, node.Now.Monotonic), null));
         }

@@ -14,8 +14,7 @@ namespace Hexad.Standby;
 
 /// <summary>Carries out the orders of the tool that follows a Redis server. Each report leaves when it is committed.</summary>
 internal sealed class Imports(
-    NodeState node, ServingModule serving, StorageModule storage, CallsModule calls, SlotMigrations migrations, ShardStore store,
-    SourceWrites writes)
+    NodeState node, ServingModule serving, StorageModule storage, SlotMigrations migrations, ShardStore store, SourceWrites writes)
 {
     public const string Topic = "standby.import";
 
@@ -44,8 +43,6 @@ internal sealed class Imports(
 
     private ImportReport CarryOut(ImportOrder order, StandbyShard rules) => order.Step switch
     {
-        ImportStep.Read when order is { ExpectedRun: 0, Commands.Count: 0 } =>
-            Describe() with { Mark = Mark with { Position = Mark.Position?.ForVersion06() } },
         ImportStep.Read when IsImporting || order.Commands.Count == 0 => Read(order),
         ImportStep.Open when store.State.Role.AcceptsWrites() => Describe(),
         ImportStep.Claim or ImportStep.Restart when IsImporting && Mark.Run == order.Mark.Run => Describe(),
@@ -69,9 +66,6 @@ internal sealed class Imports(
         string? refusal = IsImporting ? null
             : !store.State.Role.AcceptsWrites() ? "The cluster is a standby, or hands its role to one"
             : node.Databases.KeyCount > 0 || !serving.OpenTransactions!.Needs.IsEmpty ? "The cluster has keys"
-            : calls.Nodes.FirstOrDefault(static it => (it.IsOlderHexad || it.HasVersion05Features) && !it.HasVersion06Features)
-                is { } older
-                ? $"This needs Hexad 0.6.0, so upgrade {older.Address}:{older.Port} first"
             : null;
         if (refusal is null) rules.Import(order.Source!, Mark with { Run = order.Mark.Run, Batches = 0 });
         return Conclude(refusal);

@@ -20,7 +20,7 @@ internal enum OrderKind
     /// <summary>Reset and Follow in one step, with no write between them.</summary>
     Replace,
 
-    /// <summary>Seal that needs no log, and passes over a standby. Version 0.5.0 lacks the kinds from here on.</summary>
+    /// <summary>Seal that needs no log, and passes over a standby.</summary>
     SealToDiscard,
 
     /// <summary>Replace, also for a sealed shard with keys.</summary>

@@ -37,8 +37,6 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
 
     public MonotonicMs NextWake => new(Math.Min(_next?.At.Value ?? long.MaxValue, _link?.NextWake.Value ?? long.MaxValue));
 
-    private ClusterNode? OlderNode => calls.Nodes.FirstOrDefault(static it => it.HasVersion05Features && !it.HasVersion06Features);
-
     public void Tick()
     {
         _link?.Tick();
@@ -72,11 +70,9 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
                 return;
             }
 
-            // Version 0.5.0 begins a new copy only under a new number.
-            long? reader = kind == OrderKind.Replace && OlderNode is not null ? null : view.Source?.Reader;
             var order = new Order(kind, new StandbySource(address.Address, address.Port, it.Identity, new(it.Era), it.MaxAgeMs, it.MaxBytes)
             {
-                Reader = reader ?? 1 + node.SeededRandom.Below(uint.MaxValue),
+                Reader = view.Source?.Reader ?? 1 + node.SeededRandom.Below(uint.MaxValue),
                 IsUndivided = (!it.IsSharded && node.Options.IsSharded) || (goesOn && view.Source is { IsUndivided: true }),
             }, stamp);
             if (kind == OrderKind.Discard) Check(order, checkedView => Dismiss(checkedView, () => SealAndDiscard(order)));
@@ -260,7 +256,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         (ClusterNode Node, RpcResponse? Response)[] answers =
             [.. calls.Nodes.Where(static it => !it.InHandshake).Select(static it => (it, (RpcResponse?)null))];
         int[] asked = [.. Enumerable.Range(0, answers.Length)
-            .Where(i => answers[i].Node is { IsMyself: true } or { IsMissing: false, HasVersion06Features: true })];
+            .Where(i => answers[i].Node is { IsMyself: true } or { IsMissing: false, IsHexad: true })];
         int left = asked.Length;
         foreach (int i in asked)
         {
@@ -275,9 +271,9 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     private string? WhyOtherGroups(SourceDescription it) =>
         it.IsRegrouping || node.KeySlots.Rival is not null ? "TRYAGAIN The key groups are being changed"
         : it.KeyGroups.Equals(node.KeySlots.Groups) ? null
-        : calls.Nodes.FirstOrDefault(static peer => !peer.InHandshake && (peer.IsMissing || !peer.HasVersion06Features)) is { } unfit
+        : calls.Nodes.FirstOrDefault(static peer => !peer.InHandshake && (peer.IsMissing || !peer.IsHexad)) is { } unfit
             ? $"MISMATCH The source has other key groups: '{it.KeyGroups}'. Taking them needs all nodes, but "
-                + $"{unfit.Address}:{unfit.Port} does not answer, or is older than Hexad 0.6.0"
+                + $"{unfit.Address}:{unfit.Port} does not answer, or is another server"
         : null;
 
     private string? WhyUnlike(SourceDescription it) =>
@@ -311,14 +307,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
 
     private void CheckAndSend(Order order, Action<StandbyView> then) => Check(order, _ => Send(order, then));
 
-    // A replica of version 0.5.0 can store what the other new orders write, so only a fence needs all nodes.
-    private void Check(Order order, Action<StandbyView> then)
-    {
-        ClusterNode? older = order.Kind == OrderKind.SetFence ? OlderNode
-            : calls.Nodes.FirstOrDefault(static it => it is { ServesSlots: true, HasVersion05Features: true, HasVersion06Features: false });
-        if (order.Kind <= OrderKind.Replace || older is null) Send(order with { OnlyChecks = true }, then);
-        else Fail($"OLDERNODE This needs Hexad 0.6.0, so upgrade {older.Address}:{older.Port} first");
-    }
+    private void Check(Order order, Action<StandbyView> then) => Send(order with { OnlyChecks = true }, then);
 
     // A caller that has left gives no further order: it may have sent another since.
     private void Send(Order order, Action<StandbyView> then)

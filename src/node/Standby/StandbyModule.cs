@@ -74,7 +74,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _lookup = new SourceLookup(node, serving);
         _store.Sealing += _clients.Begin;
         calls.Handle(Order.Topic, _orders.Serve);
-        calls.Handle(Imports.Topic, new Imports(node, serving, storage, calls, migrations, _store, writes).Serve);
+        calls.Handle(Imports.Topic, new Imports(node, serving, storage, migrations, _store, writes).Serve);
         calls.Handle(NodeChecks.Topic, _checks.Serve);
         calls.Handle(FormerClients.PrepareTopic, rpc => serving.PlannedStops!.PrepareHandOver(() => rpc.RespondAtOnce([])));
         calls.Handle(FormerClients.Topic, rpc =>

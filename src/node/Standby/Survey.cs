@@ -30,7 +30,7 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
     /// <summary>Whether a shard has stopped for lack of memory.</summary>
     public bool HasFullShard { get; private set; }
 
-    /// <summary>Then the stamp of the shard that is furthest ahead, and otherwise 0. Version 0.5.0 goes on, and is left out.</summary>
+    /// <summary>Then the stamp of the shard that is furthest ahead, and otherwise 0.</summary>
     public ChangeStamp GreatestStored { get; private set; }
 
     public bool AreAllStandby => View?.Reports.All(report => report.Role.IsStandby() && report.Source!.HasLogOf(_source)) == true;
@@ -75,9 +75,7 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
         (Promotable, View, _shardCount) = (view.After(View).Promotable, view, reports.Length);
         rules.Learn(View);
         HasFullShard = Array.Exists(reports, static report => report.Progress.Cause == Cause.OutOfMemory);
-        GreatestStored = !HasFullShard ? ChangeStamp.None
-            : reports.Select((report, i) => responses.Parts[i].Node is { HasVersion06Features: true } ? report.Shard.Stored : default)
-                .Max();
+        GreatestStored = HasFullShard ? reports.Max(static report => report.Shard.Stored) : ChangeStamp.None;
         bool isOfOther = !store.Owned.Has(0) && responses.Parts[0].Node is { IsMyself: false };
         if (reports[0] is { Functions: { } sources, Shard.Stored.IsNone: false } && isOfOther && store.MayWrite)
             functions.Replace(sources);

@@ -16,7 +16,7 @@ internal readonly record struct ReportAnswer(string? Json, string Error = "")
     {
         ["NOPERM" or "WRONGPASS" or "NOAUTH" or "DENIED", string text] => new WebResponse("403 Forbidden", text + "\n"),
         ["NOTFOUND", string text] => new WebResponse("404 Not Found", text + "\n"),
-        _ when IsOfOtherServer => new WebResponse("501 Not Implemented", "The node is another server, or an older Hexad.\n"),
+        _ when IsOfOtherServer => new WebResponse("501 Not Implemented", "The node is another server.\n"),
         ["ERR", string text] => new WebResponse("400 Bad Request", text + "\n"),
         string[] parts => new WebResponse("503 Service Unavailable", parts[^1] + "\n"),
     };

@@ -118,26 +118,14 @@ public sealed class ClusterNode
     /// <summary>Whether it is a replica that has yet to store the keys that its primary imports.</summary>
     public bool IsStoringImport => Is(HexadFlags.StoringImport);
 
-    /// <summary>Whether its last packet came from a Hexad that cannot read all that this one may write.</summary>
-    public bool IsOlderHexad => Badge is not null && !(ReadsValueParts && HasVersion05Features);
+    /// <summary>Whether it has been heard, and runs this release of Hexad or the previous one. Redis and Valkey are members too.</summary>
+    public bool IsHexad => IsMyself || Is(HexadFlags.HasVersion08Features);
 
-    /// <summary>Whether it is known to run Hexad 0.5.0 or later.</summary>
-    public bool HasVersion05Features => IsMyself || Is(HexadFlags.HasVersion05Features);
-
-    /// <summary>Whether it is known to have version 0.6.0 or newer.</summary>
-    public bool HasVersion06Features => IsMyself || (HasVersion05Features && Is(HexadFlags.HasVersion06Features));
-
-    /// <inheritdoc cref="HexadFlags.HasVersion08Features"/>
-    public bool JudgesScripts => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
-
-    /// <summary>Whether it is known to have version 0.8.0 or newer.</summary>
-    public bool HasVersion08Features => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
+    /// <summary>Whether its last packet came from the previous release.</summary>
+    public bool IsOlderHexad => IsHexad && !HasVersion09Features;
 
     /// <summary>Whether it is known to be newer than version 0.8.0.</summary>
-    public bool HasVersion09Features => IsMyself || (HasVersion08Features && Is(HexadFlags.HasVersion09Features));
-
-    /// <summary>Whether it can parse the record of a durable shard in which a majority commits.</summary>
-    public bool KnowsMajorityCommits => IsMyself || (HasVersion06Features && Is(HexadFlags.HasVersion08Features));
+    public bool HasVersion09Features => IsMyself || (IsHexad && Is(HexadFlags.HasVersion09Features));
 
     /// <inheritdoc cref="HexadFlags.KeepsFacts"/>
     public bool KeepsFacts => Is(HexadFlags.KeepsFacts);
@@ -146,12 +134,6 @@ public sealed class ClusterNode
     public GroupStatus? KeyGroups { get; internal set; }
 
     internal string KeyGroupsText { get; set; } = "";
-
-    /// <summary>Whether it is known to load values in parts. Redis and Valkey do not.</summary>
-    public bool ReadsValueParts => IsMyself || Is(HexadFlags.ReadsValueParts);
-
-    /// <summary>Whether it reads what version 0.3.0 may write.</summary>
-    public bool HasRedis88Features => Is(HexadFlags.HasRedis88Features);
 
     /// <summary>The version of the list of voters that it has on disk, as far as known (<see cref="VoterList"/>).</summary>
     internal ulong VotersVersion { get; set; }

@@ -226,9 +226,7 @@ internal sealed class PacketBuilder(ClusterState state)
     /// <summary>How this node stands, for its badge.</summary>
     public HexadFlags MyStanding()
     {
-        HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts
-            | HexadFlags.TakesCalls | HexadFlags.HasVersion05Features | HexadFlags.HasVersion06Features | HexadFlags.HasVersion08Features
-            | HexadFlags.HasVersion09Features;
+        HexadFlags standing = HexadStatus.Capabilities;
         if (state.Stopping) standing |= HexadFlags.Stopping;
         if (state.KeepsFacts) standing |= HexadFlags.KeepsFacts;
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;

@@ -76,8 +76,8 @@ internal sealed class ReplicaMigration(ClusterState state, SlotClaims claims)
         List<ClusterNode> candidates = [.. state.Nodes.All
             .Where(node => node.IsPrimary && node.LivingReplicas() == most && !state.DurableSlots.IsDurable(node))
             .SelectMany(static primary => primary.ReplicaList).Where(static replica => !replica.IsFailed)];
-        // Redis, Valkey and releases before 0.4.0 go by the id alone.
-        if (candidates.Exists(static replica => !replica.IsMyself && !replica.ReadsValueParts))
+        // Redis and Valkey go by the id alone.
+        if (candidates.Exists(static replica => !replica.IsHexad))
             return (candidates.MinBy(static replica => replica.Id)!, oldest);
         return state.Nodes.All.Where(IsOrphan).SelectMany(orphan => candidates.Select(replica => (Mover: replica, Target: orphan)))
             .MinBy(static move => (AddedCrowding(move.Mover, move.Target), move.Mover.Id, move.Target.Id));

@@ -73,8 +73,8 @@ public sealed record ShardLayout(int Databases, HexId Id, ShardStage Stage)
 /// <param name="Successor">The replica that this node asks to take over, or none.</param>
 public sealed record ShardServices(int SentinelPort, int PrimaryPort, string RelayToken, HexId Successor)
 {
-    /// <summary>Its <c>replica-priority</c>; null for version 0.3.0, which ignores the fields from here on.</summary>
-    public int? Priority { get; init; }
+    /// <summary>Its <c>replica-priority</c>.</summary>
+    public int Priority { get; init; } = 100;
 
     /// <summary>Its <c>replica-announced</c>.</summary>
     public bool IsAnnounced { get; init; } = true;
@@ -85,30 +85,30 @@ public sealed record ShardServices(int SentinelPort, int PrimaryPort, string Rel
     /// <summary>What speaks against a conversion.</summary>
     public ShardUses Uses { get; init; }
 
-    /// <summary>Whether it can call a conversion off, and be converted as a standby.</summary>
-    public bool HasVersion07Features { get; init; } = true;
-
     /// <summary>Reads what <see cref="ToString"/> writes; null if it is damaged.</summary>
     public static ShardServices? Parse(string text)
     {
         HexId successor = default;
-        if (text.Split(',') is not [string sentinel, string primary, { Length: >= 32 } token, string name, .. string[] more]
+        if (text.Split(',') is not [var sentinel, var primary, { Length: >= 32 } token, var name, var number, var announced, var forced,
+                var bits, ..]
             || !ushort.TryParse(sentinel, NumberStyles.None, CultureInfo.InvariantCulture, out ushort sentinelPort)
             || !ushort.TryParse(primary, NumberStyles.None, CultureInfo.InvariantCulture, out ushort primaryPort)
+            || !int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int priority)
+            || !int.TryParse(bits, NumberStyles.None, CultureInfo.InvariantCulture, out int uses)
             || (name != "-" && !HexId.TryParse(name, out successor)))
             return null;
-        var services = new ShardServices(sentinelPort, primaryPort, token, successor) { HasVersion07Features = more.Length > 4 };
-        if (more.Length > 3 && int.TryParse(more[3], NumberStyles.None, CultureInfo.InvariantCulture, out int uses))
-            services = services with { Uses = (ShardUses)uses };
-        return more is [string number, string announced, string forced, ..]
-            && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int priority)
-            ? services with { Priority = priority, IsAnnounced = announced != "0", IsForced = forced == "1" }
-            : services;
+        return new ShardServices(sentinelPort, primaryPort, token, successor)
+        {
+            Priority = priority,
+            IsAnnounced = announced != "0",
+            IsForced = forced == "1",
+            Uses = (ShardUses)uses,
+        };
     }
 
-    /// <inheritdoc/>
+    /// <summary>Without the last field, release 0.8.0 would neither call a conversion off nor convert a standby.</summary>
     public override string ToString() => $"{SentinelPort},{PrimaryPort},{RelayToken},{(Successor.IsNone ? "-" : Successor.ToString())},"
-        + $"{Priority},{(IsAnnounced ? 1 : 0)},{(IsForced ? 1 : 0)},{(int)Uses}{(HasVersion07Features ? ",1" : "")}";
+        + $"{Priority},{(IsAnnounced ? 1 : 0)},{(IsForced ? 1 : 0)},{(int)Uses},1";
 }
 
 /// <summary>Keeps a single shard single: refuses nodes that differ, a second shard, and options that contradict nodes.conf.</summary>

@@ -10,7 +10,7 @@ namespace Hexad.Cluster;
 /// <param name="SilentMs">For how long that primary had not answered; null if it still answers.</param>
 public sealed record Takeover(int SlotCount, NodeId From, string Address, long? SilentMs)
 {
-    /// <summary>The line for the log. "hexad up" of version 0.4.0 reads it.</summary>
+    /// <summary>The line for the log.</summary>
     public string Describe() => $"Failover completed: took over {SlotCount} slots from {From} ({Address}), " + (SilentMs is { } ms
         ? string.Create(CultureInfo.InvariantCulture, $"{ms / 1000.0:F3} seconds after it stopped answering")
         : "which still answers");

@@ -88,15 +88,14 @@ public sealed class LockSet
     public static LockSet? Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new FieldReader(bytes);
-        LockSet locks = Read(ref fields, PartFormat.KeyLocks);
+        LockSet locks = Read(ref fields);
         return fields.IsComplete ? locks : null;
     }
 
-    internal byte[] Encode() => Write(new FieldWriter((Count + 1) * sizeof(long)), PartFormat.KeyLocks).ToArray();
+    internal byte[] Encode() => Write(new FieldWriter((Count + 1) * sizeof(long))).ToArray();
 
-    internal static LockSet Read(ref FieldReader fields, PartFormat format)
+    internal static LockSet Read(ref FieldReader fields)
     {
-        if (format == PartFormat.SlotLocks) return ReadSlots(ref fields);
         ReadOnlySpan<byte> bytes = fields.Bytes();
         long[] items = MemoryMarshal.Cast<byte, long>(bytes).ToArray();
         bool isValid = bytes.Length % sizeof(long) == 0 && items is [>= 0, ..] && items[^1] >> 1 < Resource.Everything.Id;
@@ -105,12 +104,7 @@ public sealed class LockSet
         return new LockSet(isValid ? items : []);
     }
 
-    internal FieldWriter Write(FieldWriter fields, PartFormat format)
-    {
-        if (format == PartFormat.KeyLocks) return fields.Bytes(MemoryMarshal.AsBytes(_items.AsSpan()));
-        Invariant.That(!Array.Exists(_items, static item => ResourceOf(item).IsKey));
-        return fields.Slots(Slots(isExclusive: false)).Slots(Slots(isExclusive: true));
-    }
+    internal FieldWriter Write(FieldWriter fields) => fields.Bytes(MemoryMarshal.AsBytes(_items.AsSpan()));
 
     private static Resource ResourceOf(long item) => new(item >> 1);
 
@@ -120,7 +114,7 @@ public sealed class LockSet
     private static bool Includes(long earlier, long later) => ResourceOf(earlier) is var outer
         && (outer.IsKey ? outer == ResourceOf(later) : outer.Slot == ResourceOf(later).Slot);
 
-    private static LockSet ReadSlots(ref FieldReader fields)
+    internal static LockSet ReadSlots(ref FieldReader fields)
     {
         (int[] shared, int[] exclusive) = (fields.Slots(), fields.Slots());
         var builder = new Builder();

@@ -89,7 +89,7 @@ public sealed class OpenPart
 
     /// <summary>The time at which it runs if its transaction has this one.</summary>
     internal UnixMs TimeFor(UnixMs ofTransaction, UnixMs now) =>
-        Part is { Format: PartFormat.KeyLocks, IsPipelined: false } && ofTransaction.Value <= now.Value + MaxClockSkewMs
+        Part is { IsPipelined: false } && ofTransaction.Value <= now.Value + MaxClockSkewMs
             ? new UnixMs(Math.Max(ofTransaction.Value, Claim!.Time.Value))
             : Claim!.Time;
 

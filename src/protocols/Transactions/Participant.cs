@@ -222,7 +222,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     {
         (UnixMs own, UnixMs time) = (part.Claim!.Time, part.TimeFor(ofTransaction, data.Now.Wall));
         if (time > own && data.ExpiresBetween(part.Part!, own, time))
-            return Response.Expiring("a key has expired while locks were taken", part.Part!, own);
+            return Response.Expiring("a key has expired while locks were taken", own);
         part.Claim.Time = time;
         return null;
     }
@@ -242,13 +242,13 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         part.MoveTo(Stage.Prepared);
         parts.Keep(part, new Intent(part.Id, part.Claim!.Time, request.FromSlot, part.Part!) { Stamp = data.Stamp });
         data.Store(new RecordChange(part.Id, part.Record));
-        RespondOnceReplicated(request, Response.Yes with { LockTime = LockTimeOf(part) });
+        RespondOnceReplicated(request, Response.Yes with { LockTime = part.Claim.Time });
     }
 
     // What a read has seen counts only when its lock is confirmed, so it need not wait for the commit point.
     private void Read(OpenPart part, Request request)
     {
-        UnixMs lockTime = LockTimeOf(part);
+        UnixMs lockTime = part.Claim!.Time;
         byte[] result = request.SkipsBusyLocks ? part.Part!.Locks.Encode() : data.Run(part.Part!, part.Claim!.Time, null);
         var response = new Response(Verdict.Yes, [result]) { LockTime = lockTime };
         if (request.Verb == Verb.Confirm)
@@ -282,8 +282,6 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         parts.Remove(part);
         if (part.Request is { } request) Refuse(request, refusal);
     }
-
-    private static UnixMs LockTimeOf(OpenPart part) => part.Part!.Format == PartFormat.KeyLocks ? part.Claim!.Time : default;
 
     private Response WhyWaits(OpenPart part) => Response.Later(parts.Locks.LockAgainst(part.Claim!)?.Owner is OpenPart holder
         ? holder.DescribeLock(Advice)

@@ -35,14 +35,14 @@ public enum Verb
     /// <summary>Say, as the coordinator, whether there is a decision.</summary>
     Inquire,
 
-    /// <summary>Send, as the coordinator, the results of the parts that have committed so far. It needs 0.6.0.</summary>
+    /// <summary>Send, as the coordinator, the results of the parts that have committed so far.</summary>
     Report,
 }
 
 /// <summary>A message to the primary of the slot in <paramref name="Id"/>.</summary>
 public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
 {
-    // Is added to the verb of a request that 0.4.0 cannot read: its parts may lock keys, and it ends with a time.
+    // Is added to the verb of a request that ends with a time. Every request with parts does.
     private const int Extended = 16, MaxMs = int.MaxValue / 8;
 
     // How it gets its locks, unless it takes all of them itself.
@@ -54,13 +54,13 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
     /// <summary>Whether an earlier <see cref="Verb.Lock"/> has taken the locks.</summary>
     public bool IsLocked { get; init; }
 
-    /// <summary>With <see cref="Verb.Lock"/>: it takes only the locks that are free, and these are its result. It needs 0.6.0.</summary>
+    /// <summary>With <see cref="Verb.Lock"/>: it takes only the locks that are free, and these are its result.</summary>
     public bool SkipsBusyLocks { get; init; }
 
     /// <summary>With <see cref="SkipsBusyLocks"/>: the response waits for the commit point, to show that the shard can commit.</summary>
     public bool AwaitsCommit { get; init; }
 
-    /// <summary>With <see cref="Verb.Lock"/>: a part that its sender gives up, whose locks it must take over. It needs 0.7.0.</summary>
+    /// <summary>With <see cref="Verb.Lock"/>: a part that its sender gives up, whose locks it must take over.</summary>
     public PartId? Predecessor { get; init; }
 
     /// <summary>How long it may wait for its locks; 0: not at all.</summary>
@@ -94,8 +94,8 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         (PartId id, var parts) = (PartId.Read(ref fields), new Part[fields.Slot()]);
         (int fromSlot, int locking) = (fields.Slot(), fields.UpTo(verb == (int)Verb.Lock ? Succeeding : Locked));
         (int waitMs, int stepTimeoutMs) = (fields.Below(int.MaxValue), fields.Below(int.MaxValue));
-        for (int i = 0; i < parts.Length; i++)
-            parts[i] = Part.Read(ref fields, bytes, extension == 0 ? PartFormat.SlotLocks : PartFormat.KeyLocks);
+        fields.Require(extension != 0 || parts.Length == 0);
+        for (int i = 0; i < parts.Length; i++) parts[i] = Part.Read(ref fields, bytes);
         var request = new Request((Verb)verb, id, parts)
         {
             FromSlot = fromSlot,
@@ -118,7 +118,7 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         const int HeadBytes = 64;
         int capacity = HeadBytes;
         foreach (Part part in Parts) capacity += part.BufferedBytes;
-        bool isExtended = Parts.Length == 0 ? Time != default || Stamp != 0 : Parts[0].Format == PartFormat.KeyLocks;
+        bool isExtended = Parts.Length > 0 || Time != default || Stamp != 0;
         FieldWriter fields = Id.Write(new FieldWriter(capacity).Number((int)Verb + (isExtended ? Extended : 0)));
         int locking = IsLocked ? Locked : AwaitsCommit ? SkippingAndAwaiting : SkipsBusyLocks ? Skipping : 0;
         if (Predecessor is not null) locking = Succeeding;

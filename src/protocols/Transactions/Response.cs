@@ -27,9 +27,6 @@ public enum Verdict
 
     /// <summary>The request may have been carried out. A coordinator adds the results of the parts that have committed.</summary>
     Unknown,
-
-    /// <summary>Nothing has been done: a replica could read the part only as <see cref="PartFormat.SlotLocks"/>.</summary>
-    Unsupported,
 }
 
 /// <summary>The response to a request, with the results of its parts, or with the reason why there are none.</summary>
@@ -40,7 +37,7 @@ public sealed record Response(Verdict Verdict, byte[][] Results, string Reason =
 
     public static Response Yes { get; } = new(Verdict.Yes, []);
 
-    /// <summary>When a part with <see cref="PartFormat.KeyLocks"/> has got its locks; otherwise 0, which is not sent.</summary>
+    /// <summary>When a part has got its locks; otherwise 0, which is not sent.</summary>
     public UnixMs LockTime { get; init; }
 
     /// <summary>Whether it is <see cref="Expiring"/>.</summary>
@@ -49,10 +46,9 @@ public sealed record Response(Verdict Verdict, byte[][] Results, string Reason =
     public static Response Later(string reason) => new(Verdict.Later, [], reason);
 
     /// <summary>
-    /// Later, because a key or a field expires between the times of two locks. Its time marks it, since older nodes know no new verdict.
+    /// Later, because a key or a field expires between the times of two locks. Its time marks it.
     /// </summary>
-    public static Response Expiring(string reason, Part part, UnixMs time) =>
-        Later(reason) with { LockTime = part.Format == PartFormat.KeyLocks ? time : default };
+    public static Response Expiring(string reason, UnixMs time) => Later(reason) with { LockTime = time };
 
     public static Response Refused(string error) => new(Verdict.Refused, [], error);
 
@@ -61,7 +57,7 @@ public sealed record Response(Verdict Verdict, byte[][] Results, string Reason =
     public static Response Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new FieldReader(bytes);
-        (var verdict, byte[][] results) = ((Verdict)fields.Below((int)Verdict.Unsupported + 1), new byte[fields.Count()][]);
+        (var verdict, byte[][] results) = ((Verdict)fields.Below((int)Verdict.Unknown + 1), new byte[fields.Count()][]);
         string reason = fields.Text();
         for (int i = 0; i < results.Length; i++) results[i] = fields.Bytes().ToArray();
         UnixMs lockTime = fields.IsComplete ? default : TransactionRecord.ReadTime(ref fields);

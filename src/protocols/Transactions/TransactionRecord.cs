@@ -20,8 +20,8 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
         (PartId id, UnixMs time) = (PartId.Read(ref fields), ReadTime(ref fields));
         TransactionRecord? record = kind switch
         {
-            TransactionRecordKind.SlotIntent => new Intent(id, time, fields.Slot(), Part.Read(ref fields, bytes, PartFormat.SlotLocks)),
-            TransactionRecordKind.KeyIntent => new Intent(id, time, fields.Slot(), Part.Read(ref fields, bytes, PartFormat.KeyLocks)),
+            TransactionRecordKind.SlotIntent => new Intent(id, time, fields.Slot(), Part.ReadWithSlotsLocked(ref fields, bytes)),
+            TransactionRecordKind.KeyIntent => new Intent(id, time, fields.Slot(), Part.Read(ref fields, bytes)),
             TransactionRecordKind.Decision => new Decision(id, time, fields.Slots()),
             _ => null,
         };
@@ -54,10 +54,8 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
 /// <summary>A prepared part, which runs if its coordinator decides so. It keeps its locks, which it has had since its time.</summary>
 public sealed record Intent(PartId Id, UnixMs Time, int CoordinatorSlot, Part Part) : TransactionRecord(Id, Time)
 {
-    private TransactionRecordKind Kind =>
-        Part.Format == PartFormat.SlotLocks ? TransactionRecordKind.SlotIntent : TransactionRecordKind.KeyIntent;
-
-    public override FieldWriter Write() => End(Part.Write(Begin(Kind, Part.BufferedBytes).Number(CoordinatorSlot)));
+    public override FieldWriter Write() =>
+        End(Part.Write(Begin(TransactionRecordKind.KeyIntent, Part.BufferedBytes).Number(CoordinatorSlot)));
 }
 
 /// <summary>The coordinator has run its part, and the intents at the slots <paramref name="Others"/> must run too, at its time.</summary>

@@ -101,7 +101,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
             state = status.Elements is [var only] ? only.Find("state")?.Text ?? "" : "failed";
             if (state != "failed" || status.Elements is not [var failed]) continue;
             reason = failed.Find("last_error")?.Text ?? "";
-            code = failed.Find("error_code")?.Text ?? ForeignText.MigrationFaultOf(reason);
+            code = failed.Find("error_code")?.Text ?? "";
         }
         while (!IsOver(state));
         if (state != "completed")

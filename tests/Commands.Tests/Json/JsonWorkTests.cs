@@ -107,27 +107,6 @@ public sealed class JsonWorkTests
     }
 
     [Fact]
-    public void A_write_that_an_older_replica_would_refuse_is_propagated_as_its_result()
-    {
-        const string Unblocked = "$.orders[?(@.customer != $.blocked[*])]";
-        SetOrders(20);
-        _node.Sink.Take();
-        _client.Call("JSON.DEL", "k", Unblocked);
-        Assert.Equal($"JSON.DEL k {Unblocked}", _node.Sink.Take());
-        string[][] calls = [["JSON.DEL", "k", Unblocked], ["JSON.MSET", "k", Unblocked, "0", "other", "$", "1"]];
-        foreach (string[] call in calls)
-        {
-            SetOrders(10_000);
-            _node.Sink.Take();
-            Assert.DoesNotContain("ERR", _client.Call(call));
-            string propagated = _node.Sink.Take();
-            Assert.Contains($"JSON.SET k $ {_client.Run("JSON.GET k").Split("\r\n")[1]}", propagated, StringComparison.Ordinal);
-            Assert.Equal(call.Length > 3, propagated.Contains("JSON.SET other $ 1", StringComparison.Ordinal));
-            Assert.DoesNotContain(Unblocked, propagated, StringComparison.Ordinal);
-        }
-    }
-
-    [Fact]
     public void An_object_takes_no_room_for_names_that_its_text_repeats()
     {
         _client.Call("JSON.SET", "k", "$", $"{{{Join(10_000, static i => $"\"n{i % 40}\":1")}}}");

@@ -248,7 +248,7 @@ internal sealed class ChangeWorld
         it.IsAborted = IsLocked(it.OtherPart.Locks) || _move?.Slot == it.OtherPart.Key / 2 || Sealed.Contains(it.Other);
         if (it.IsAborted) return;
         it.Other.Hear(it.Home.Stamp);
-        var part = new Part(it.OtherPart.Locks, new Work(default), Writes: true, PartFormat.KeyLocks);
+        var part = new Part(it.OtherPart.Locks, new Work(default), Writes: true);
         it.Intent = it.Other.Append(new Entry { Record = new Intent(default, default, 0, part) { Stamp = it.Other.Stamp } });
         it.StampOfYes = it.Other.Stamp;
     }

@@ -505,7 +505,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
             {
                 LockSet granted = LockSet.Decode(_read[i])!;
                 if (granted.Covers(parts[i].Locks[0].Resource, parts[i].Writes)) continue;
-                (parts[i], plan[granted.Slot]) = (new Part(granted, new Work(default), Writes: false, PartFormat.KeyLocks), '_');
+                (parts[i], plan[granted.Slot]) = (new Part(granted, new Work(default), Writes: false), '_');
             }
 
             world._plans = [.. world._plans[..index], new string(plan), .. world._plans[(index + 1)..]];
@@ -526,7 +526,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
                 (var locks, bool writes) = (new LockSet.Builder(), world.WriteOf(index, slot) != 0);
                 var key = Resource.OfKey(slot, [(byte)world.KeysOf(index, slot)]);
                 locks.Add(Plan[slot] is 'r' or 'w' ? Resource.OfSlot(slot) : key, writes);
-                return new Part(locks.Build(), work, writes && isLast, PartFormat.KeyLocks);
+                return new Part(locks.Build(), work, writes && isLast);
             });
         }
     }

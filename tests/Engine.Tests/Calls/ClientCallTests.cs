@@ -199,7 +199,7 @@ public sealed class ClientCallTests
     }
 
     [Fact]
-    public void An_older_node_is_named_at_once()
+    public void A_node_that_takes_no_calls_is_named_at_once()
     {
         var cluster = new ShardedCluster();
         NetScene.RefuseCalls(cluster.Net, cluster[2]);

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Hexad.Engine.Tests.Calls;
 
-/// <summary>The bytes that 0.4.0 sends and expects.</summary>
+/// <summary>The bytes that the previous release sends and expects.</summary>
 public sealed class MessageFormatTests
 {
     private const string Rpc = "02000000" + "7470" + "0d000000" + "0201000000000000" + "581b" + "3a3a31"

@@ -69,20 +69,12 @@ internal static class NetScene
         return reply;
     }
 
-    /// <summary>Makes a node announce, as releases before 0.4.0 do, that it takes no calls.</summary>
+    /// <summary>Makes a node announce that it takes no calls, like another server.</summary>
     public static void RefuseCalls(NodeNet net, NetHost host) => Hide(net, host, HexadFlags.TakesCalls, static node => node.RefusesCalls);
 
-    /// <summary>Makes a node announce the flags of 0.4.0.</summary>
-    public static void AnnounceVersion04(NodeNet net, NetHost host) =>
-        Hide(net, host, HexadFlags.HasVersion05Features, static node => node.IsOlderHexad);
-
-    /// <summary>Makes a node announce the flags of 0.5.0.</summary>
-    public static void AnnounceVersion05(NodeNet net, NetHost host) =>
-        Hide(net, host, HexadFlags.HasVersion06Features, static node => !node.HasVersion06Features);
-
-    /// <summary>Makes a node announce the flags of 0.7.0.</summary>
-    public static void AnnounceVersion07(NodeNet net, NetHost host) =>
-        Hide(net, host, HexadFlags.HasVersion08Features, static node => !node.JudgesScripts);
+    /// <summary>Makes a node announce the flags of the previous release.</summary>
+    public static void AnnounceLastRelease(NodeNet net, NetHost host) =>
+        Hide(net, host, HexadFlags.HasVersion09Features, static node => node.IsOlderHexad);
 
     private static void Hide(NodeNet net, NetHost host, HexadFlags hidden, Predicate<ClusterNode> isKnown)
     {

@@ -7,6 +7,7 @@ using Hexad.CrossShard;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.OneServer;
 using Hexad.TransactionRules;
+using Hexad.Wire;
 using Xunit;
 using static Hexad.Engine.Tests.CrossShard.TransactionScene;
 
@@ -275,17 +276,31 @@ public sealed class CrossShardTests
     }
 
     [Fact]
+    public void A_stored_intent_that_locks_slots_keeps_its_locks_and_its_own_time_when_it_is_stored_again()
+    {
+        var id = new PartId(new TransactionId(1, 2), 9);
+        byte[] stored = id.Write(new FieldWriter().Byte((byte)TransactionRecordKind.SlotIntent)).Number(1_000).Number(3)
+            .Slots([7]).Slots([9]).Bytes("work"u8).Flag(true).ToArray();
+        byte[] converted = TransactionRecord.Decode(stored)!.Write().ToArray();
+        Assert.Equal((byte)TransactionRecordKind.KeyIntent, converted[0]);
+        Intent intent = Assert.IsType<Intent>(TransactionRecord.Decode(converted));
+        Assert.Equal((id, new UnixMs(1_000), 3), (intent.Id, intent.Time, intent.CoordinatorSlot));
+        Assert.Equal(((Resource.OfSlot(7), false), (Resource.OfSlot(9), true)), (intent.Part.Locks[0], intent.Part.Locks[1]));
+        Assert.Equal("work"u8, intent.Part.Work.Bytes.Span);
+        Assert.True(intent.Part is { Writes: true, IsPipelined: true });
+    }
+
+    [Fact]
     public void A_damaged_message_gets_an_answer_and_leaves_no_lock()
     {
         var scene = new TransactionScene();
         var random = new SeededRandom(1);
         var caller = new Caller(scene[2].Node.Calls!.Myself.Id, 1, null, false, false, 99);
-        Part[][] parts = [.. Enum.GetValues<PartFormat>().Select(format =>
-            new ShardParts(scene[2].Node.State, scene[2].Node.Calls!, format, PlanOf("INCR {c}"), []).ForLocking(caller, true))];
+        Part[] parts = new ShardParts(scene[2].Node.State, scene[2].Node.Calls!, PlanOf("INCR {c}"), []).ForLocking(caller, true);
         List<Hexad.Calls.RpcResponse> responses = [];
         for (int i = 0; i < 1000; i++)
         {
-            var request = new Request((Verb)(i % 9), new PartId(new TransactionId(1, i / 9), SlotC), parts[i / 9 % 2]);
+            var request = new Request((Verb)(i % 9), new PartId(new TransactionId(1, i / 9), SlotC), parts);
             byte[] bytes = request.Write().ToArray();
             bytes[random.Below(bytes.Length)] = (byte)random.Below(i % 2 == 0 ? 4 : 256);
             scene[2].Step(() =>

@@ -49,22 +49,6 @@ public sealed class SlotLockTests
         _scene.Await(transaction);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void With_a_node_or_a_replica_of_the_last_release_transactions_lock_slots(bool isNode)
-    {
-        if (isNode) NetScene.AnnounceVersion04(_scene.Net, _scene[0]);
-        NetClient replica = _scene[1].Connect();
-        if (!isNode) replica.Run("REPLCONF capa hexad capa features=" + Features.OfVersion04.ToString()!.Replace(' ', ','));
-        if (!isNode) replica.Run("PSYNC ? -1");
-        Result result = _scene.Begin("INCR {b}", "INCR {c}");
-        _scene.Cluster.Until(() => Has(_scene[1], Stage.Prepared));
-        Assert.Equal(PartFormat.SlotLocks, _scene[1].Node.CrossShard!.Shard.Parts.All.Single().Part!.Format);
-        NetClient writer = _scene.Waiting(1, "INCR", "{c}other");
-        Assert.Equal((":1 :1", ":1\r\n"), (_scene.Await(result), _scene.Cluster.Read(writer)));
-    }
-
     [Fact]
     public void A_shared_lock_holds_only_writes()
     {

@@ -138,8 +138,6 @@ public sealed class SharedSettingsTests
         Assert.Contains("4321", Ask(2, "CONFIG GET search-timeout"));
         Assert.Equal(Ok, Ask(1, "CONFIG SET maxmemory 1 min-replicas-to-write 3"));
         Assert.Equal(Ok, Ask(1, "CONFIG SET maxmemory 0 min-replicas-to-write 0"));
-        NetScene.AnnounceVersion05(_region.Net, _region[0]);
-        Assert.Contains("older than version 0.6.0", Ask(1, "ACL DELUSER shop"));
     }
 
     [Fact]

@@ -174,7 +174,7 @@ public sealed class MigrateInPartsTests
     [Theory]
     [InlineData("capa psync2")]
     [InlineData("capa hexad capa features=functions,slot-migration,newer-payloads,streams-8.8,json,sketches,vector-sets,arrays")]
-    public void A_target_with_Redis_or_an_older_release_as_its_replica_gets_one_RESTORE(string capabilities)
+    public void A_target_with_a_replica_that_reads_no_parts_gets_one_RESTORE(string capabilities)
     {
         NetClient replica = _target.Connect();
         replica.Run("REPLCONF " + capabilities);

@@ -17,7 +17,7 @@ public sealed class SlotInPartsTests
     // More than the source sends before it waits for the target.
     private const long LargeBytes = 6 << 20;
 
-    private const string ThirdBuild =
+    private const string WithoutParts =
         "capa hexad capa features=functions,slot-migration,newer-payloads,streams-8.8,json,sketches,vector-sets,arrays";
 
     private readonly NodeNet _net = NetScene.Three(Configure);
@@ -185,23 +185,18 @@ public sealed class SlotInPartsTests
         Digest(_target);
     }
 
-    [Theory]
-    [InlineData("an older target")]
-    [InlineData("an older replica")]
-    [InlineData("Redis")]
-    public void A_shard_with_an_older_member_gets_the_commands_that_it_knows(string member)
+    [Fact]
+    public void A_shard_with_Redis_as_a_member_gets_the_commands_that_it_knows()
     {
         NetHost replica = NetScene.AddReplica(_net, _target, 7004, Configure);
-        if (member == "Redis") AnnounceRedis(replica);
-        else AnnounceThirdBuild(member == "an older target" ? _target : replica);
+        AnnounceRedis(replica);
         _source.Node.Migrations.PartSizes = new PartSizes(WholeBytes: 1000);
-        string[] keys = [.. DataTypes.All.Where(type => member == "Redis" || IsInThirdBuild(type))
-            .Select(static type => $"{{{Key}}}{Encoding.ASCII.GetString(type.Name)}")];
+        string[] keys = [.. DataTypes.All.Select(static type => $"{{{Key}}}{Encoding.ASCII.GetString(type.Name)}")];
         foreach (string key in keys) Build(_source, key[3..], key[3..] is "string" or "MBbloom--" ? 1_200_000 : 140_000, key);
         string[] digests = [.. keys.Select(key => Digest(_source, key))];
 
         // Redis does not report its offset on the bus.
-        _target.Connect().Run($"CLUSTER MIGRATION IMPORT {Slot} {Slot}{(member == "Redis" ? " FORCE" : "")}");
+        _target.Connect().Run($"CLUSTER MIGRATION IMPORT {Slot} {Slot} FORCE");
         Finish();
         Assert.Equal(0, CallsOf(_target, "restore-part"));
         Assert.NotEqual(0, CallsOf(_target, "sadd"));
@@ -210,8 +205,8 @@ public sealed class SlotInPartsTests
 
     [Theory]
     [InlineData("capa psync2", false)]
-    [InlineData(ThirdBuild, false)]
-    [InlineData(ThirdBuild, true)]
+    [InlineData(WithoutParts, false)]
+    [InlineData(WithoutParts, true)]
     public void A_slot_moves_to_a_node_whose_replica_outside_the_cluster_reads_no_parts(string capabilities, bool joinsInTheMiddle)
     {
         string digest = joinsInTheMiddle ? StopInTheMiddle() : BuildStream(2 << 20);
@@ -232,7 +227,7 @@ public sealed class SlotInPartsTests
         Assert.Equal((digest, 1), (Digest(_target), CallsOf(_target, "restore")));
 
         // Redis cannot follow an import, and takes a full copy after it.
-        Assert.Equal(capabilities != ThirdBuild, replica.IsClosed);
+        Assert.Equal(capabilities != WithoutParts, replica.IsClosed);
         Assert.DoesNotContain("RESTORE-PART", replica.ReadAll(), StringComparison.Ordinal);
 
         NetClient Follow()
@@ -273,38 +268,40 @@ public sealed class SlotInPartsTests
     }
 
     [Fact]
-    public void A_value_that_is_too_large_for_an_older_target_stays_and_moves_after_the_upgrade()
+    public void A_value_that_is_too_large_for_a_shard_with_Redis_stays_and_moves_after_the_upgrade()
     {
-        AnnounceThirdBuild(_target);
+        NetHost replica = NetScene.AddReplica(_net, _target, 7004, Configure);
+        AnnounceRedis(replica);
         _source.Connect().Call("CONFIG", "SET", "client-output-buffer-limit", "replica 1mb 0 0");
         Build(_source, "stream", 58 << 20);
+        _target.Connect().Run($"CLUSTER MIGRATION IMPORT {Slot} {Slot} FORCE");
+        SlotTask task = _target.Node.SlotMigrations!.Tasks[^1];
+        _net.Await(() => task.IsOver);
+        Assert.Matches("the value of 'k' has more than 56 MB.* another server, without the feature 'value-parts'. Upgrade it",
+            _source.Node.SlotMigrations!.Tasks[^1].Message);
+        replica.ChangesOutput = null;
+        _net.Await(() => NetScene.Machine(_source).Nodes.Find(NetScene.Machine(replica).Myself.Id)!.IsHexad);
+        Import();
+        Finish();
+        Assert.Equal(":1\r\n", _target.Connect().Run("DBSIZE"));
+    }
+
+    [Fact]
+    public void A_slot_stays_while_its_target_has_the_previous_release_and_cannot_read_it()
+    {
+        _source.Node.Cluster!.OlderNodes.Features = Features.Own.Without(FeatureSet.Parse("sketches"));
+        NetScene.AnnounceLastRelease(_net, _target);
+        _source.Connect().Run($"BF.ADD {Key} a");
         Import();
         SlotTask task = _target.Node.SlotMigrations!.Tasks[^1];
         _net.Await(() => task.IsOver);
-        Assert.Matches("the value of 'k' has more than 56 MB.* an older Hexad without the feature 'value-parts'. Upgrade it first",
-            _source.Node.SlotMigrations!.Tasks[^1].Message);
+        Assert.Contains("an older Hexad without the feature 'sketches'", _source.Node.SlotMigrations!.Tasks[^1].Message);
         _target.ChangesOutput = null;
         _net.Await(() => !NetScene.Machine(_source).Nodes.Find(NetScene.Machine(_target).Myself.Id)!.IsOlderHexad);
         Import();
         Finish();
         Assert.Equal(":1\r\n", _target.Connect().Run("DBSIZE"));
     }
-
-    private void AnnounceThirdBuild(NetHost host)
-    {
-        host.ChangesOutput = static bytes =>
-        {
-            for (Span<byte> rest = bytes; rest.IndexOf("Hexad\x01"u8) is >= 0 and var at; rest = rest[(at + 1)..])
-            {
-                HexadStatus status = HexadStatus.Read(rest[at..])!.Value;
-                (status with { HexadFlags = status.HexadFlags & ~HexadFlags.ReadsValueParts }).Write(rest[at..]);
-            }
-        };
-        _net.Await(() => NetScene.Machine(_source).Nodes.Find(NetScene.Machine(host).Myself.Id) is { IsOlderHexad: true });
-    }
-
-    private static bool IsInThirdBuild(DataType type) =>
-        type.Feature is null || FeatureSet.Parse(type.Feature).Without(Features.OfVersion03).IsEmpty;
 
     // Redis sends no status of Hexad.
     private void AnnounceRedis(NetHost host)
@@ -315,8 +312,7 @@ public sealed class SlotInPartsTests
         };
         Restart(_source);
         _net.Await(() => NetScene.Machine(_source).IsHealthy);
-        Assert.True(NetScene.Machine(_source).Nodes.Find(NetScene.Machine(host).Myself.Id)
-            is { IsOlderHexad: false, ReadsValueParts: false });
+        Assert.True(NetScene.Machine(_source).Nodes.Find(NetScene.Machine(host).Myself.Id) is { IsHexad: false });
     }
 
     private string BuildStream(long bytes)

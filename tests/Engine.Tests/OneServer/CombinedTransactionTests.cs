@@ -109,17 +109,6 @@ public sealed class CombinedTransactionTests
         Assert.Equal(":1", _cluster.Hear(clients[1]));
     }
 
-    [Fact]
-    public void An_older_replica_gets_no_intent_of_several_clients_or_of_a_run()
-    {
-        NetClient replica = _cluster[1].Connect();
-        replica.Run("REPLCONF capa hexad capa features=" + Features.OfVersion04.ToString()!.Replace(' ', ','));
-        replica.Run("PSYNC ? -1");
-        Assert.Equal(["+OK", "+OK"], Together("MSET a 1 b 1 c 1", "MSET d 1 f 1 g 1"));
-        Assert.Equal(":2 :2 :2 :2 :2 :2", _cluster.Talk("INCR a; INCR b; INCR c; INCR d; INCR f; INCR g"));
-        Assert.Equal((0, 2), (Counts.Combined, Counts.Committed));
-    }
-
     // Their next pipelines are collected whole.
     private NetClient[] WithRuns(int count, string run)
     {

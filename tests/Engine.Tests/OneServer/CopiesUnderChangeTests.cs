@@ -8,37 +8,6 @@ namespace Hexad.Engine.Tests.OneServer;
 /// <summary>What may change between the call of a script and its run on copies. In these scripts, a tab stands for a space.</summary>
 public sealed class CopiesUnderChangeTests
 {
-    private const string Pop = "EVAL redis.call('LPOP',KEYS[1])return(redis.call('LPOP',KEYS[2])) 2 a c";
-
-    [Fact]
-    public void A_node_that_has_just_started_sends_an_older_one_no_new_command()
-    {
-        ShardedCluster cluster = PortScene.Start(replicas: 1);
-        cluster.Talk("RPUSH a 1 2; RPUSH c 3 4");
-        NetScene.AnnounceVersion04(cluster.Net, cluster[1]);
-        cluster[3].Kill();
-        cluster[3].Boot();
-        cluster.Until(() => cluster[3].ListensOn(cluster[3].Port + ShardedCluster.PrimaryOffset) && !cluster[3].Node.State.IsLoading);
-        Assert.Equal("$1 3", cluster.Talk(cluster.Port(3), Pop));
-        Assert.DoesNotMatch("dump-source|allow-oom", cluster.Ask(cluster[1], "INFO commandstats"));
-    }
-
-    [Fact]
-    public void An_older_replica_that_only_its_primary_knows_gets_no_intent_with_a_new_command()
-    {
-        ShardedCluster cluster = PortScene.Start();
-        cluster.Talk("RPUSH a 1 2; RPUSH c 3 4");
-        foreach (int primary in (int[])[1, 2])
-        {
-            NetClient replica = cluster[primary].Connect();
-            replica.Run("REPLCONF capa hexad capa features=" + Features.OfVersion04.ToString()!.Replace(' ', ','));
-            replica.Run("PSYNC ? -1");
-        }
-
-        Assert.Equal("$1 3 :1 :1", cluster.Talk($"{Pop}; LLEN a; LLEN c"));
-        Assert.All(cluster.Net.Hosts, host => Assert.DoesNotMatch("allow-oom", cluster.Ask(host, "INFO commandstats")));
-    }
-
     [Theory]
     [InlineData("ACL DELUSER u")]
     [InlineData("CLIENT KILL USER u")]

@@ -117,9 +117,8 @@ public sealed partial class ExecOrderTests
     }
 
     [Fact]
-    public void Beside_an_older_node_a_transaction_may_still_change_its_user()
+    public void A_transaction_with_scripts_may_change_its_user()
     {
-        NetScene.AnnounceVersion05(_cluster.Net, _cluster[2]);
         AssertAsStandalone(0,
         [
             "EVAL redis.call('DEL','c') 1 c; AUTH lua x; EVAL return(1) 1 a", "DEL c; AUTH lua x; EVAL redis.call('DEL','a') 1 a",

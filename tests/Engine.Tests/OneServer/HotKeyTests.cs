@@ -1,7 +1,5 @@
 using System;
-using System.Collections;
 using System.Linq;
-using System.Reflection;
 using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.CrossShard;
@@ -127,22 +125,13 @@ public sealed class HotKeyTests
     }
 
     [Fact]
-    public void An_older_replica_gets_no_intent_of_several_clients()
+    public void A_primary_answers_the_question_of_the_previous_release_about_turns()
     {
-        NetClient replica = Cluster[2].Connect();
-        replica.Run("REPLCONF capa hexad capa features=" + Features.OfVersion04.ToString()!.Replace(' ', ','));
-        replica.Run("PSYNC ? -1");
-        Assert.Equal(["*2 :1 :1", "*2 :2 :2", "*2 :3 :3"], Exec(Queued(Count, Count, Count)).Order());
-        Assert.Equal(0, Counts.Combined);
-    }
-
-    [Fact]
-    public void A_primary_that_would_overlook_blocked_clients_gets_transactions_one_by_one()
-    {
-        FieldInfo handlers = typeof(CallsModule).GetField("_handlers", BindingFlags.Instance | BindingFlags.NonPublic)!;
-        ((IDictionary)handlers.GetValue(Cluster[2].Node.Calls)!).Remove(TurnSupport.Topic);
-        Assert.Equal(["*2 :1 :1", "*2 :2 :2", "*2 :3 :3"], Exec(Queued(Count, Count, Count)).Order());
-        Assert.Equal((0, 0), (Counts.Combined, Counts.Refused));
+        RpcResponse? answer = null;
+        Cluster[0].Step(() => Cluster[0].Node.Calls!.RequestFromSlot(
+            ShardedCluster.SlotOf("a"), new RpcRequest("txn.turns", Body: []), response => answer = response));
+        Cluster.Until(() => answer is not null);
+        Assert.Equal(CallFault.None, answer!.Fault);
     }
 
     // Node 2 coordinates, and node 1 takes part.

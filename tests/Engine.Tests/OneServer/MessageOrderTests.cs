@@ -75,18 +75,6 @@ public sealed class MessageOrderTests
         Assert.Matches("(?s)first.*second", subscribers[1].ReadAll());
     }
 
-    [Fact]
-    public void Beside_an_older_node_each_message_arrives_and_none_waits_for_that_node()
-    {
-        ShardedCluster cluster = PortScene.Start();
-        NetScene.AnnounceVersion05(cluster.Net, cluster[1]);
-        NetClient subscriber = cluster.Blocked("SUBSCRIBE x", node: 1);
-        cluster.Talk($"MULTI; PUBLISH x 1; {Script(2, "a")}; {Script(3, "c")}; EXEC");
-        cluster[1].ReceivesAtMs = cluster.Net.NowMs + 150;
-        Assert.Equal(":1\r\n", cluster.Blocked(Script(4, "a")).ReadAll());
-        Assert.Equal("1234", string.Concat(cluster.Hear(subscriber, 5).Split(' ').Where(word => char.IsDigit(word[0])).Order()));
-    }
-
     private static string Script(int number, params string[] keys) =>
         $"EVAL redis.call('INCR',KEYS[1])return(redis.call('PUBLISH','x',{number})) {keys.Length} {string.Join(' ', keys)}";
 }

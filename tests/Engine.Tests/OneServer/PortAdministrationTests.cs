@@ -226,22 +226,13 @@ public sealed class PortAdministrationTests
     }
 
     [Fact]
-    public void With_older_nodes_and_other_servers_each_command_has_an_answer()
+    public void With_other_servers_each_command_has_an_answer()
     {
         _cluster = PortScene.Start(replicas: 1);
         NetScene.RefuseCalls(_cluster.Net, _cluster[5]);
-        _cluster[1].ChangesOutput = static bytes =>
-        {
-            for (Span<byte> rest = bytes; rest.IndexOf("Hexad\x01"u8) is >= 0 and var at; rest = rest[(at + 1)..])
-            {
-                HexadStatus status = HexadStatus.Read(rest[at..])!.Value;
-                (status with { HexadFlags = status.HexadFlags & ~HexadFlags.HasVersion05Features }).Write(rest[at..]);
-            }
-        };
-        _cluster.Until(() => _cluster[0].Node.Calls!.Nodes.Any(static node => !node.HasVersion05Features));
-        _cluster.Talk(_cluster.Port(1), "CLIENT SETNAME old; SUBSCRIBE news; PSUBSCRIBE n*");
-        Assert.Equal("*2 $4 news :1 :1 :0", _cluster.Talk("PUBSUB NUMSUB news; PUBSUB NUMPAT; CLIENT KILL TYPE pubsub"));
-        Assert.Contains("old", Field(_cluster.Talk("CLIENT LIST"), "name"));
+        _cluster.Talk(_cluster.Port(1), "CLIENT SETNAME other; SUBSCRIBE news; PSUBSCRIBE n*");
+        Assert.Contains("other", Field(_cluster.Talk("CLIENT LIST"), "name"));
+        Assert.Equal("*2 $4 news :1 :1 :1", _cluster.Talk("PUBSUB NUMSUB news; PUBSUB NUMPAT; CLIENT KILL TYPE pubsub"));
         Assert.Equal("+OK +OK :0 +OK", _cluster.Talk("CLIENT PAUSE 1000 WRITE; CLIENT UNPAUSE; CLIENT UNBLOCK 1; SLOWLOG RESET"));
     }
 

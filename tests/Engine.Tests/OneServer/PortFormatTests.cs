@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Hexad.Engine.Tests.OneServer;
 
-/// <summary>The bytes of the port's messages between nodes, which version 0.4.0 must understand.</summary>
+/// <summary>The bytes of the port's messages between nodes, which the previous release must understand.</summary>
 public sealed class PortFormatTests
 {
     private const string Zero = "0000000000000000", One = "0100000000000000";

@@ -115,8 +115,6 @@ public sealed class PortObservationTests
         _cluster.Talk(client, $"CONFIG SET slowlog-log-slower-than 0; {call}");
         Assert.EndsWith(" $5 first", LoggedAs("first"), StringComparison.Ordinal);
         Assert.Contains(" $1024 x", LoggedAs(new string('x', 1024)), StringComparison.Ordinal);
-        NetScene.AnnounceVersion05(_cluster.Net, _cluster[2]);
-        Assert.Matches(@"\$1 a .* \$0$", LoggedAs("third"));
 
         string LoggedAs(string name)
         {

@@ -185,15 +185,6 @@ public sealed class RareBranchTests
         for (int call = 0; call < 4; call++) Assert.Equal("$-1", _cluster.Talk(Call));
     }
 
-    [Fact]
-    public void A_transaction_begins_on_copies_while_a_node_has_an_older_release()
-    {
-        string calls = Prepare($"MULTI; INCR b; {Log} ?; EXEC", largeElements: 1);
-        NetScene.AnnounceVersion07(_cluster.Net, _cluster[1]);
-        Assert.EndsWith(":7", Talk(0, calls, "usual"));
-        Assert.Equal(1, CopyCount());
-    }
-
     private void AssertEachSecondFails(string calls)
     {
         for (int node = 0; node < 3; node++)

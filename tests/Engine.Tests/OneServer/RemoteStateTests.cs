@@ -12,12 +12,10 @@ public sealed class RemoteStateTests
     private readonly ShardedCluster _cluster = PortScene.Start();
 
     [Theory]
-    [InlineData(true, false)]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    public void A_script_of_the_clients_node_runs_in_order_at_an_owner_that_has_lost_it(bool restarts, bool isOlder)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_script_of_the_clients_node_runs_in_order_at_an_owner_that_has_lost_it(bool restarts)
     {
-        if (isOlder) NetScene.AnnounceVersion05(_cluster.Net, _cluster[2]);
         string call = $"EVALSHA {_cluster.Talk("SCRIPT LOAD return(redis.call('INCR',KEYS[1]))")[4..]} 1 a";
         Assert.Equal(":1 :1", _cluster.Talk($"{call}; DEL a"));
         if (restarts)

@@ -87,15 +87,13 @@ public sealed class RepeatedFailureTests
         Assert.Equal("+OK +QUEUED *1 *2 :2 :0", _cluster.Talk(Calls));
     }
 
-    // With an older node, it begins on copies.
+    // With a script that declares no keys, it begins on copies.
     [Fact]
     public void A_call_that_has_waited_in_vain_for_its_own_shard_does_not_run_after_the_outage()
     {
-        const string Calls = $"MULTI; {Take} INCR c; EXEC";
-        FailHalfway(Calls);
-        NetScene.AnnounceVersion07(_cluster.Net, _cluster[1]);
+        FailHalfway($"MULTI; {Take} INCR c; EXEC");
         _cluster.Ask(_cluster[1], "CLIENT PAUSE 800 ALL");
-        Assert.Contains("TRYAGAIN", _cluster.Talk(Calls), StringComparison.Ordinal);
+        Assert.Contains("TRYAGAIN", _cluster.Talk($"MULTI; EVAL return(1) 0; {Take} INCR c; EXEC"), StringComparison.Ordinal);
         _cluster.Net.Run(500);
         Assert.Equal("$1 1", _cluster.Talk("GET c"));
     }

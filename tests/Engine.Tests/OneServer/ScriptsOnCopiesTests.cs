@@ -265,17 +265,6 @@ public sealed class ScriptsOnCopiesTests
     }
 
     [Fact]
-    public void Nodes_of_version_0_4_get_only_commands_that_they_know()
-    {
-        ShardedCluster cluster = PortScene.Start();
-        NetScene.AnnounceVersion04(cluster.Net, cluster[2]);
-        Assert.Equal("+OK :5 :1 $1 4",
-            cluster.Talk($"SET a 9 EX 100; {Transfer} 2 a b 5; EVAL return(redis.call('DEL',KEYS[2])) 2 a b; GET a"));
-        Assert.Matches("^:(99|100)$", cluster.Talk("TTL a"));
-        Assert.All(cluster.Net.Hosts, host => Assert.DoesNotMatch("dump-source|allow-oom", cluster.Ask(host, "INFO commandstats")));
-    }
-
-    [Fact]
     public void Info_and_the_log_name_the_scripts_that_copy_most()
     {
         ShardedCluster cluster = PortScene.Start();

@@ -11,30 +11,6 @@ namespace Hexad.Engine.Tests.OneServer;
 /// <summary>What the client's node must know, and must check, before it sends the parts of a transaction.</summary>
 public sealed class TransactionAttemptTests
 {
-    [Theory]
-    [InlineData("MSET c 1 a 1")]
-    [InlineData("MSET c 1 g 1")]
-    public void A_node_that_has_just_started_sends_no_key_locks_to_an_older_one(string call)
-    {
-        ShardedCluster cluster = PortScene.Start(replicas: 1);
-        NetScene.AnnounceVersion04(cluster.Net, cluster[1]);
-        cluster[3].Kill();
-        cluster[3].Boot();
-        cluster.Until(() => cluster[3].ListensOn(cluster[3].Port + ShardedCluster.PrimaryOffset) && !cluster[3].Node.State.IsLoading);
-        Assert.False(SendsKeyLock(cluster, 3, call));
-        Assert.True(SendsKeyLock(PortScene.Start(), 0, call));
-
-        // A part with key locks has the hash of each key.
-        static bool SendsKeyLock(ShardedCluster cluster, int node, string call)
-        {
-            var sent = new List<byte>();
-            cluster[node].ChangesOutput = sent.AddRange;
-            Assert.Equal("+OK", cluster.Talk(cluster.Port(node), call));
-            byte[] keyLock = BitConverter.GetBytes(Resource.OfKey(ShardedCluster.SlotOf("c"), "c"u8).Id << 1 | 1);
-            return sent.ToArray().AsSpan().IndexOf(keyLock) >= 0;
-        }
-    }
-
     [Fact]
     public void The_key_groups_may_change_between_its_phases()
     {

@@ -38,7 +38,7 @@ public sealed class TransactionBatchTests
         Start();
         LockSet.Builder locks = new();
         locks.Add(Resource.OfKey(ShardedCluster.SlotOf(key), [(byte)key[0]]), isExclusive: true);
-        var part = new Part(locks.Build(), new Work(default), Writes: false, PartFormat.KeyLocks);
+        var part = new Part(locks.Build(), new Work(default), Writes: false);
         var request = new Request(Verb.Lock, new PartId(new TransactionId(1, 1), part.Slot), [part]) { StepTimeoutMs = 500 };
         _cluster[1].Step(() => _cluster[1].Node.CrossShard!.Transport.Send(request, isFromCoordinator: false, static _ => { }));
         _cluster.Until(() => TransactionScene.Has(_cluster[2], Stage.Locked));
@@ -164,15 +164,6 @@ public sealed class TransactionBatchTests
         _cluster[2].IsFrozen = true;
         _cluster.Ask(_cluster[0], "CONFIG SET min-replicas-to-write 2");
         Assert.All(Replies(clients), static reply => Assert.StartsWith("-UNCOMMITTED", reply, StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public void An_older_node_is_in_no_batch()
-    {
-        Start();
-        NetScene.AnnounceVersion05(_cluster.Net, _cluster[2]);
-        Assert.Equal([":2", ":3", ":1"], Replies(Post(Writes)));
-        Assert.Equal(0, Statistics.Transactions.Combined);
     }
 
     [Theory]

@@ -270,14 +270,6 @@ public sealed class UndeclaredKeyTests
     }
 
     [Fact]
-    public void A_shard_of_version_0_5_serves_copies_and_gets_no_script_for_another_slot()
-    {
-        ShardedCluster cluster = PortScene.Start();
-        NetScene.AnnounceVersion05(cluster.Net, cluster[2]);
-        Assert.Matches("^:2 -CROSSSLOT .*0.6.0. Nothing has run :2$", cluster.Talk($"{Count} 0 a b; {Count} 0 {{a}}1; DBSIZE"));
-    }
-
-    [Fact]
     public void A_queue_beside_a_number_is_not_copied_again_and_has_no_limit()
     {
         const string Receive = "EVAL redis.call('APPEND',KEYS[1],'x')return(redis.call('INCR','rq:n')) 2 rq:q 1700";

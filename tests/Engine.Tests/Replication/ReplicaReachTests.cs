@@ -9,7 +9,7 @@ namespace Hexad.Engine.Tests.Replication;
 /// <summary>What replicas can read and know decides what they are sent.</summary>
 public sealed class ReplicaReachTests
 {
-    private const string SecondBuild = " capa hexad version 9.0.0";
+    private const string FewFeatures = " capa hexad capa features=functions,slot-migration,newer-payloads";
 
     private readonly Family _family = new();
     private readonly NetHost _primary;
@@ -170,9 +170,9 @@ public sealed class ReplicaReachTests
     [InlineData("ARSET k 0 a", "arrays")]
     [InlineData("XADD k NOMKSTREAM MAXLEN ~ 5 LIMIT 1 IDMP p 1 * f v", "streams-8.8")]
     [InlineData("XCFGSET k IDMP-MAXSIZE 5", "streams-8.8")]
-    [InlineData("FUNCTION LOAD source", "functions", " capa hexad version 7.2.0")]
+    [InlineData("FUNCTION LOAD source", "functions", " capa hexad capa features=json")]
     [InlineData("BF.ADD k a", "sketches", " capa hexad capa features=json,future")]
-    public void A_write_that_an_older_Hexad_cannot_read_is_refused_with_its_name(string call, string feature, string says = SecondBuild)
+    public void A_write_that_an_older_Hexad_cannot_read_is_refused_with_its_name(string call, string feature, string says = FewFeatures)
     {
         NetClient replica = Online(says);
         string refusal = $"replica 127.0.0.1:{_lastPort} runs an older Hexad without the feature '{feature}'";
@@ -196,7 +196,7 @@ public sealed class ReplicaReachTests
     [InlineData("BF.EXISTS k a")]
     public void What_an_older_Hexad_can_read_goes_on(string call)
     {
-        NetClient replica = Online(" capa hexad version 7.2.0");
+        NetClient replica = Online(" capa hexad capa features=json");
         Assert.DoesNotMatch("^-", _family.Run(_primary, call));
         _family.Net.Run(10);
         Assert.False(replica.IsClosed);
@@ -212,7 +212,7 @@ public sealed class ReplicaReachTests
         _family.Run(_primary, $"XNACK s g FAIL IDS 1 {id}");
         string released = _family.Run(_primary, "DUMP s").Split("\r\n", 2)[1][..^2];
         _family.Run(_primary, "FLUSHALL");
-        Online(SecondBuild);
+        Online(FewFeatures);
         Assert.Contains("'streams-8.8'", _family.Client(_primary).Call("RESTORE", "k", "0", released), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", _family.Client(_primary).Call("RESTORE", "k", "0", owned));
     }
@@ -229,20 +229,20 @@ public sealed class ReplicaReachTests
         string filter = _family.Run(_primary, "DUMP b").Split("\r\n", 2)[1][..^2];
         string hash = _family.Run(_primary, "DUMP h").Split("\r\n", 2)[1][..^2];
         _family.Run(_primary, "DEL b");
-        Online(SecondBuild);
+        Online(FewFeatures);
         Assert.Contains("'sketches'", _family.Client(_primary).Call("RESTORE", "k", "0", filter), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", _family.Client(_primary).Call("RESTORE", "k", "0", hash));
     }
 
     [Theory]
-    [InlineData("BF.ADD k a", SecondBuild, "", false)]
+    [InlineData("BF.ADD k a", FewFeatures, "", false)]
     [InlineData("BF.ADD k a", " version 9.1.0", "", false)]
     [InlineData("BF.ADD k a", "", "repl-assumed-version 7.4", false)]
     [InlineData("BF.ADD k a", "", "repl-assumed-features json,sketches", true)]
     [InlineData("BF.ADD k a", " capa rdb-channel-repl", "", true)]
     [InlineData("ARSET k 0 a", " capa rdb-channel-repl", "", false)]
     [InlineData("ARSET k 0 a", " capa rdb-channel-repl", "repl-assumed-version 8.8", true)]
-    [InlineData("XADD k IDMP p 1 * f v", SecondBuild, "", false)]
+    [InlineData("XADD k IDMP p 1 * f v", FewFeatures, "", false)]
     public void A_full_copy_goes_only_to_a_replica_with_the_features_of_the_data(string call, string says, string option, bool gets)
     {
         if (option.Length > 0) _family.Run(_primary, $"CONFIG SET {option}");

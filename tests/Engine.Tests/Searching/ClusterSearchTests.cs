@@ -39,7 +39,7 @@ public sealed class ClusterSearchTests
     [InlineData("FT.SEARCH i word1|walking WITHSCORES EXPLAINSCORE NOCONTENT{0}")]
     [InlineData("FT.AGGREGATE i walking ADDSCORES{0} SORTBY 2 @__score DESC")]
     [InlineData("FT.HYBRID i SEARCH walking{0} VSIM @v $v COMBINE LINEAR 4 ALPHA 1 BETA 0 PARAMS 2 v AAAA")]
-    public void The_scorer_of_forms_is_that_of_the_coordinator_and_needs_current_nodes(string query)
+    public void The_scorer_of_forms_is_that_of_the_coordinator(string query)
     {
         Start();
         var family = new Family();
@@ -63,11 +63,6 @@ public sealed class ClusterSearchTests
         Assert.Equal(expected, Results(Ask(1, named)));
         Assert.Equal("OK", Ask(0, "CONFIG SET search-default-scorer BM25STD.FORMS"));
         Assert.Equal(expected, Results(Ask(0, query.Replace("{0}", ""))));
-
-        NetScene.AnnounceVersion04(_cluster.Net, _cluster[2]);
-        foreach (string line in (string[])[named, query.Replace("{0}", "")])
-            Assert.Equal("-ERR BM25STD.FORMS is refused: a node of the cluster runs a Hexad before 0.5.0", Ask(0, line));
-        Assert.Equal(Results(Flat(family.Run(single, usual))), Results(Ask(0, usual)));
     }
 
     [Fact]

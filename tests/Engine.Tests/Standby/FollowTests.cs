@@ -419,7 +419,5 @@ public sealed class FollowTests
         Assert.Equal(Ok, standby.Run("CLUSTER STANDBY RESET"));
         Assert.Equal(("none", "none", ":1\r\n"), (source.Status("state"), standby.Status("state"), standby.Run("DEL a")));
         Assert.Contains("__changes__:7", standby.Run($"CLUSTER STANDBY DESCRIBE {source.Address}"), StringComparison.Ordinal);
-        NetScene.AnnounceVersion04(scene.Net, standby[1]);
-        Assert.Contains("older than version 0.5.0", standby.Run(follow), StringComparison.Ordinal);
     }
 }

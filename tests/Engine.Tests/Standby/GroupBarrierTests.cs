@@ -117,9 +117,9 @@ public sealed class GroupBarrierTests
     }
 
     [Theory]
-    [InlineData("XCHANGES LINK 1 PULL 7 0-16383/1 NOW 0 hexad-standby:1")]
-    [InlineData("XREAD STREAMS __changes__:7:arguments NOW-0")]
-    public void A_backup_or_standby_that_reads_like_the_last_release_prevents_a_change(string read)
+    [InlineData("XCHANGES LINK 1 PULL 7 0-16383/1 NOW 0 hexad-standby:1", "has not finished its first copy")]
+    [InlineData("XREAD STREAMS __changes__:7:arguments NOW-0", "has not registered")]
+    public void A_backup_or_standby_that_could_miss_a_barrier_prevents_a_change(string read, string reason)
     {
         var source = new Region(new NodeNet(), 7001, shards: 1);
         source.SwitchLogOn();
@@ -128,7 +128,7 @@ public sealed class GroupBarrierTests
         source.Call(reader, "CLIENT", "SETNAME", "hexad-backup:old");
         string now = $"{source.Net.Time.Wall.Value - 10}";
         Assert.DoesNotMatch("^-", source.Call(reader, read.Replace("NOW", now, StringComparison.Ordinal).Split(' ')));
-        Assert.Contains("Hexad 0.6.0", source.Ask(source[0], "CLUSTER KEY-GROUPS ADD q=q:"), StringComparison.Ordinal);
+        Assert.Contains(reason, source.Ask(source[0], "CLUSTER KEY-GROUPS ADD q=q:"), StringComparison.Ordinal);
     }
 
     private static void Change(Region region, string change)

@@ -182,15 +182,6 @@ public sealed class StatusReportTests
     public void An_effect_comes_after_its_cause(FindingCode cause, FindingCode effect, string subject) => Assert.Equal(cause,
         Assert.Single(Causes.Fold([Finding.Fault(effect, subject, "", "", ""), Finding.Risk(cause, "m1", "", "", "")])).Cause.Code);
 
-    [Fact]
-    public void An_older_node_that_has_missed_the_call_off_of_key_groups_is_told_to_upgrade()
-    {
-        string[] behind = ["12345 cluster_key_groups_version:1", "6 cluster_key_groups_version:0", "6 cluster_key_groups:q=q",
-            "6 cluster_key_groups_changing:1", "6 cluster_key_groups_stage:switched"];
-        Assert.Contains("Upgrade ", Risks(Report(behind)));
-        Assert.DoesNotContain("Upgrade ", Risks(Report([.. behind, "6 cluster_key_groups_settling:0"])));
-    }
-
     private static string Risks(StatusReport report) =>
         string.Join('\n', report.Problems().Where(static it => it.Severity > Severity.Note));
 

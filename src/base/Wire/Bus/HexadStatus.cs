@@ -83,29 +83,17 @@ public enum HexadFlags : uint
     /// <summary>It can parse the record of a durable shard that has a floor.</summary>
     HasVersion09Features = 1 << 21,
 
-    /// <summary>It reads the data and the writes of Redis 8.8. Without this, a node has the features of 8b1ad4b1 at most.</summary>
-    HasRedis88Features = 1 << 22,
-
     /// <summary>It reads short PINGs and PONGs (<see cref="SelfDescription"/>), and needs them only as often as its peers do.</summary>
     ReadsShortPackets = 1 << 24,
 
     /// <summary>In PONG: the receiver has asked for a vote in an epoch that another request has taken or overtaken.</summary>
     EpochTaken = 1 << 25,
 
-    /// <summary>It reads values in parts. Without this, a node has the features of version 0.3.0 at most.</summary>
-    ReadsValueParts = 1 << 26,
-
-    /// <summary>It reads the signs of life of busy nodes, and makes dry runs of scripts that may fail halfway.</summary>
+    /// <summary>It runs release 0.8.0 or later.</summary>
     HasVersion08Features = 1 << 27,
 
     /// <summary>It takes calls from other nodes (CLUSTER CALLS).</summary>
     TakesCalls = 1 << 28,
-
-    /// <summary>It knows the records and the requests of version 0.5.0. Without this, a node has the features of 0.4.0 at most.</summary>
-    HasVersion05Features = 1 << 29,
-
-    /// <summary>It knows the calls between nodes of version 0.6.0.</summary>
-    HasVersion06Features = 1 << 30,
 
     /// <summary>It has the log of changes, the role of a standby, or the shared document.</summary>
     KeepsFacts = 1u << 31,
@@ -125,6 +113,10 @@ public enum HexadFlags : uint
 /// </summary>
 public readonly record struct HexadStatus(HexadFlags HexadFlags, ulong History, uint Incarnation, ulong Sequence)
 {
+    /// <summary>What every node announces. The bits without a name are reserved: 0.8.0 refuses writes beside a node without them.</summary>
+    public const HexadFlags Capabilities = HexadFlags.ReadsShortPackets | HexadFlags.TakesCalls | HexadFlags.HasVersion08Features
+        | HexadFlags.HasVersion09Features | (HexadFlags)(1 << 22 | 1 << 26 | 1 << 29 | 1 << 30);
+
     private static ReadOnlySpan<byte> Magic => "Hexad\x01"u8;
 
     /// <summary>Reads the reserved bytes; null if they have no status.</summary>

@@ -1,8 +1,5 @@
-// What a node may store or propagate, and an older one cannot read. A replica announces the names of its features; the two first builds
-// announce none, and are known by what they have:
-//
-//   db820ee      none of them
-//   0.1.0        functions, slot-migration, newer-payloads
+// What a node may store or propagate, and another server or the previous release may not read. A replica announces the names of its
+// features. The previous release refuses writes beside one that leaves a name out, so no name is ever removed.
 //
 // A new data type has its feature in its row. A new write command of an older type names one in its declaration.
 using System;
@@ -42,24 +39,15 @@ public static class Features
     /// <summary>What this release has.</summary>
     public static FeatureSet Own { get; } = FeatureSet.Where(static _ => true);
 
-    /// <summary>What version 0.1.0 has.</summary>
-    public static FeatureSet OfVersion01 { get; } = FeatureSet.Parse("functions slot-migration newer-payloads");
-
-    /// <summary>What version 0.3.0 has.</summary>
-    public static FeatureSet OfVersion03 { get; } = OfVersion01.With(FeatureSet.Parse("streams-8.8 json sketches vector-sets arrays"));
-
-    /// <summary>What version 0.4.0 has.</summary>
-    public static FeatureSet OfVersion04 { get; } =
-        OfVersion03.With(FeatureSet.Parse("value-parts transactions search-catalog search time-series"));
+    /// <summary>What the previous release has.</summary>
+    public static FeatureSet OfLastRelease { get; } = FeatureSet.Parse("functions slot-migration newer-payloads streams-8.8 value-parts "
+        + "transactions search-catalog key-locks json sketches vector-sets arrays search time-series unicode-words changes");
 
     /// <summary>RESTORE-PART.</summary>
     public static FeatureSet ValueParts { get; } = FeatureSet.Parse("value-parts");
 
     /// <summary>The intents and decisions of transactions across shards.</summary>
     public static FeatureSet Transactions { get; } = FeatureSet.Parse("transactions");
-
-    /// <summary>Intents that lock keys, and whose calls have keys of several slots.</summary>
-    public static FeatureSet KeyLocks { get; } = FeatureSet.Parse("key-locks");
 
     /// <summary>The hidden databases of an atomic slot migration, and the commands that end it.</summary>
     public static FeatureSet SlotMigration { get; } = FeatureSet.Parse("slot-migration");
@@ -108,8 +96,6 @@ public static class Features
             if (row.Feature is null && type.HasCommand(row)) return needs;
         }
 
-        if (row.Has(Traits.StoresRecord) && Is(call[2], "STORE"u8) && call[3] is [(byte)TransactionRecordKind.KeyIntent, ..])
-            return Transactions.With(KeyLocks);
         if (row.Has(Traits.TakesPayload)) return OfPayload(call[3]);
         if (row.Has(Traits.MayNameProducer) && HasProducer(call)) return NewerStreams;
         return row.Feature is { } name ? ByName[name] : default;
@@ -131,7 +117,7 @@ public static class Features
         int version = BinaryPrimitives.ReadUInt16LittleEndian(payload[^PayloadFooterBytes..]);
         RdbFlavour flavour = version >= RdbVersion.OldestValkey ? RdbFlavour.Valkey : RdbFlavour.Redis;
         FeatureSet needs = version > NewestOfFirstBuild && version != RdbVersion.OldestValkey ? NewerPayloads : default;
-        // 0.1.0 reads the newest form of streams, except for what XNACK leaves.
+        // Of the newest form of streams, only what XNACK leaves needs the feature.
         if (flavour == RdbFlavour.Redis && payload[0] == RdbType.StreamListpacks5 && RdbStreamReader.HasReleased(new(payload[1..])))
             needs = needs.With(NewerStreams);
         return RdbCodecs.TypeOf(payload[0], flavour, new RdbCursor(payload[1..])) is { } type ? needs.With(OfType(type)) : needs;

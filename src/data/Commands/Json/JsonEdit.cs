@@ -44,7 +44,7 @@ internal ref struct JsonEdit
         EntryRef entry = _entry;
         _edit.Commit(ref entry);
         if (!hasChanged) return entry;
-        if (call.Services.Json.Search.Budget.DiffersInOlder) JsonEffects.PropagateKey(call, key);
+        if (call.Services.Json.Search.Budget.DiffersIfRepeated) JsonEffects.PropagateKey(call, key);
         call.Wrote(key, EventClass.Module, eventName);
         return entry;
     }

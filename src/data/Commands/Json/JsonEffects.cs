@@ -5,8 +5,8 @@ using Hexad.Structures;
 namespace Hexad.Commands;
 
 /// <summary>
-/// Propagates the result of a write instead of its text, where a replica with 0.3.0 would refuse the text or come to another result: see
-/// <see cref="PathBudget.DiffersInOlder"/>.
+/// Propagates the result of a write instead of its text, where a replica or a file would come to another result: see
+/// <see cref="PathBudget.DiffersIfRepeated"/>.
 /// </summary>
 internal static class JsonEffects
 {

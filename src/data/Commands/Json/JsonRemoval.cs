@@ -41,7 +41,7 @@ internal sealed class JsonRemoval
         if (isKeyGone)
         {
             call.Db.Delete(entry);
-            if (!JsonPath.IsRoot(path) && json.Search.Budget.DiffersInOlder) JsonEffects.PropagateKey(call, key);
+            if (!JsonPath.IsRoot(path) && json.Search.Budget.DiffersIfRepeated) JsonEffects.PropagateKey(call, key);
             call.Wrote(key, EventClass.Module, "json.del");
         }
 

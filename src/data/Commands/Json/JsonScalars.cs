@@ -139,7 +139,7 @@ internal static class JsonScalars
         for (int i = done - 1; !isDone && i >= 0; i--)
             if (results[i].Kind != JsonKind.Null) edit.Document.Replace(json.Matches[i], before[i].ToItem(json.Tree.Heap));
         if (isDone && isUnsigned && json.Path.IsDefinite) JsonEffects.PropagateValue(call, call[1], call[2], json.Matches[0].Value);
-        else if (isUnsigned) json.Search.Budget.NoteDifferenceInOlder();
+        else if (isUnsigned) json.Search.Budget.NoteDifferenceIfRepeated();
         edit.Finish(call, call[1], eventName, hasChanged: isDone);
         return isDone;
     }

@@ -53,11 +53,11 @@ internal static class JsonWrites
         }
 
         long addedSize = 0;
-        bool differsInOlder = false;
+        bool differsIfRepeated = false;
         for (int at = 1; at < call.Count; at += 3)
         {
             if (!CanWrite(call, at, ref addedSize)) return;
-            differsInOlder |= !JsonPath.IsRoot(call[at + 1]) && call.Services.Json.Search.Budget.DiffersInOlder;
+            differsIfRepeated |= !JsonPath.IsRoot(call[at + 1]) && call.Services.Json.Search.Budget.DiffersIfRepeated;
         }
 
         // If a key is named twice, its second path may have become wrong. That is then the reply, and the writes before it stay.
@@ -66,7 +66,7 @@ internal static class JsonWrites
         while (end < call.Count && Write(call, end, Mode.Always, JsonPrecision.None, "json.mset") != Target.Refused) end += 3;
         if (end == call.Count) call.Reply.Ok();
         if (call.Services.Changes == changesBefore) return;
-        if (differsInOlder || call.Propagation.InsteadOfCall)
+        if (differsIfRepeated || call.Propagation.InsteadOfCall)
         {
             for (int at = 1; at < end; at += 3) JsonEffects.PropagateKey(call, call[at]);
         }

@@ -42,7 +42,7 @@ internal sealed class Channel : IExchange
         if (!ReferenceEquals(call.Settings, _settings))
         {
             _settings = call.Settings;
-            _connection.Write(new Frame(FrameKind.Settings, _id), _settings.For(Node).Write(_connection.NewPayload()).Written);
+            _connection.Write(new Frame(FrameKind.Settings, _id), _settings.Write(_connection.NewPayload()).Written);
         }
 
         _flags = (_sent.Count == 0 ? FrameFlags.Resumes : 0) | (isAsking ? FrameFlags.Asking : 0);

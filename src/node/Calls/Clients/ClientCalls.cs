@@ -253,7 +253,7 @@ public sealed class ClientCalls : ScheduledTask
         bool lacksScript = call.Script is not null && RefusalDecoder.KindOf(error) == RefusalKind.NoScript;
         if (lacksScript) IncludeScript(call);
         if (lacksScript || call.Importer is not null) return;
-        if (RefusalDecoder.FaultOf(frame, error, call.Channel!.Node) == CallFault.LockTimeout) Fail(call, CallFault.LockTimeout, error);
+        if (frame.Has(FrameFlags.LockTimeout)) Fail(call, CallFault.LockTimeout, error);
         else Refused(call, error);
     }
 
@@ -343,19 +343,11 @@ public sealed class ClientCalls : ScheduledTask
         if (!ReferenceEquals(call.Groups, _node.KeySlots.Groups) && !TryRegroup(call)) return;
         if (ChannelFor(call) is not { } channel) return;
         if (channel.Count < _sentCount && (isOrdered || _orderedCount > 0)) return;
-        if ((call.Traits & CallTraits.IgnoresDeclaredKeys) != 0 && !channel.Node.HasVersion06Features)
-        {
-            Fail(call, CallFault.Error, CallErrors.OlderOwner);
-            return;
-        }
-
         if (isAsking) (_maxSentCount, call.Importer) = (1, null);
         _mapVersion = _calls.Map.Version;
         _sentCount++;
         if (isOrdered) _orderedCount++;
         _node.Statistics.CallsSent++;
-        // An older node would reply NOSCRIPT, and run the calls behind this one.
-        if (call.Script is not null && !channel.Node.HasVersion06Features) IncludeScript(call);
         channel.Begin(call, isAsking);
         if (!channel.TryWrite(call)) _partlySent = call;
     }

@@ -27,7 +27,7 @@ public enum CallTraits
     /// <summary>That may also happen because a lock in its slot is stuck.</summary>
     AvoidsLocks = 16,
 
-    /// <summary>It is a script that runs in the slot to which it is sent. That needs 0.6.0 at the owner.</summary>
+    /// <summary>It is a script that runs in the slot to which it is sent.</summary>
     IgnoresDeclaredKeys = 32,
 
     /// <summary>It is redirected with <see cref="ClientCalls.KeysSplit"/> if new key groups give its keys several slots.</summary>

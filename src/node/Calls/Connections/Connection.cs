@@ -188,7 +188,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     private void WriteStamp(long stamp)
     {
         _sentStamp = stamp;
-        if (link is null || peer.IsOlderHexad) return;
+        if (link is null) return;
         Span<byte> payload = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(payload, stamp);
         Write(new Frame(FrameKind.Stamp, 0), payload);

@@ -68,9 +68,7 @@ internal enum FrameKind : byte
     /// <summary>Both ways, and only while the log of changes is on: the sender's stamp, for all frames that follow.</summary>
     Stamp,
 
-    /// <summary>
-    /// The node that is called exits. No call without an outcome has run, or will. Nodes before 0.6.0 ignore it, since its id is 0.
-    /// </summary>
+    /// <summary>The node that is called exits. No call without an outcome has run, or will. Its id is 0.</summary>
     GoAway,
 }
 
@@ -98,15 +96,13 @@ internal enum FrameFlags : byte
     /// <summary>An RPC request: the node may answer for those of the slots that it serves.</summary>
     AllowsPart = 64,
 
-    /// <summary>A refusal: see <see cref="CallFault.LockTimeout"/>. Nodes before 0.5.0 neither set nor read it.</summary>
+    /// <summary>A refusal: see <see cref="CallFault.LockTimeout"/>.</summary>
     LockTimeout = 128,
 
     /// <summary>A request, which has no other use for this bit: the caller sends its script if it is refused with NOSCRIPT.</summary>
     OffersScript = LockTimeout,
 
-    /// <summary>
-    /// A request: see <see cref="CallTraits.FollowsRedirect"/>. A refusal: its payload is the redirect. Nodes before 0.6.0 ignore it.
-    /// </summary>
+    /// <summary>A request: see <see cref="CallTraits.FollowsRedirect"/>. A refusal: its payload is the redirect.</summary>
     Redirect = AllowsMoving,
 
     /// <summary>A request: see <see cref="CallTraits.AvoidsLocks"/>.</summary>

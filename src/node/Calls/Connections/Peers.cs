@@ -17,7 +17,7 @@ internal enum Obstacle
     Connecting,
     Down,
 
-    /// <summary>It is another server, or an older Hexad, or it refuses the login of this node.</summary>
+    /// <summary>It is another server, or it refuses the login of this node.</summary>
     TakesNoCalls,
 }
 

@@ -189,7 +189,7 @@ public sealed class PendingRpc : ScheduledTask
         FrameFlags flags = (_request.AllowsMoving ? FrameFlags.AllowsMoving : 0)
             | (_request.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
         var frame = new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot);
-        RpcMessage message = _message with { Slots = slots, Settings = _message.Settings.For(owner) };
+        RpcMessage message = _message with { Slots = slots };
         if (owner.IsMyself && _request.Message is { } own) _calls.Peers.From(owner)!.TakeOwn(frame, message, own);
         else if (encoded is null) connection.WriteRequest(frame, message, message.Body);
         else connection.WriteRequest(frame, message, encoded.ToPieces());
@@ -240,7 +240,7 @@ public sealed class PendingRpc : ScheduledTask
         {
             if (Unsent is not null) SlotSets.Toggle(Unsent, attempt.Slots!);
             _node.Statistics.CallsRefused++;
-            Refused(error, RefusalDecoder.FaultOf(frame, error, attempt.Connection.Peer));
+            Refused(error, frame.Has(FrameFlags.LockTimeout) ? CallFault.LockTimeout : CallFault.Refused);
         }
 
         ScheduleNextStep();

@@ -42,15 +42,6 @@ public sealed record SourceDescription(
     /// <summary>The share of <c>maxmemory</c> of the slots that were named; 0 without a limit. This line may be absent.</summary>
     public long MaxMemoryBytes { get; init; }
 
-    /// <summary>Whether this node takes the standby's name as the last argument of COPY. This line may be absent.</summary>
-    internal bool RegistersCopies { get; init; } = true;
-
-    /// <summary>Whether this node takes <see cref="Barriers"/>. This line may be absent.</summary>
-    internal bool HasBarriers { get; init; } = true;
-
-    /// <summary>Whether this node takes GRANTS. This line may be absent.</summary>
-    internal bool TakesGrants { get; init; } = true;
-
     /// <summary>Whether its key groups are being changed. This line may be absent.</summary>
     public bool IsRegrouping { get; init; }
 
@@ -76,9 +67,6 @@ public sealed record SourceDescription(
             Number("max_age_ms"), Number("max_bytes"), Number("keys"), Number("bytes"))
         {
             Version = Number("version"),
-            RegistersCopies = lines.ContainsKey("registers_copies"),
-            TakesGrants = lines.ContainsKey("takes_grants"),
-            HasBarriers = lines.ContainsKey("regrouping"),
             IsRegrouping = lines.GetValueOrDefault("regrouping") == "1",
             Referral = Referral.Decode(lines.GetValueOrDefault("referral")),
             FencingPromotion = lines.TryGetValue("fencing", out string? record) && Base64.IsValid(record)
@@ -102,6 +90,6 @@ public sealed record SourceDescription(
         $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\n")
         + (Referral is null ? "" : $"referral:{Referral.Encode()}\r\n")
         + (FencingPromotion is null ? "" : $"fencing:{Convert.ToBase64String(FencingPromotion.Encode().ToArray())}\r\n")
-        + (TakesGrants ? "takes_grants:1\r\n" : "")
-        + (HasBarriers ? $"regrouping:{(IsRegrouping ? 1 : 0)}\r\n" : "") + (RegistersCopies ? "registers_copies:1\r\n" : ""));
+        // A standby of 0.8.0 uses GRANTS, barriers and named copies only if it sees these lines.
+        + $"takes_grants:1\r\nregrouping:{(IsRegrouping ? 1 : 0)}\r\nregisters_copies:1\r\n");
 }

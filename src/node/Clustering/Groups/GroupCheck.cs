@@ -57,8 +57,8 @@ internal sealed class GroupCheck(NodeState node, ServingModule serving, StorageM
         if (cluster.Routing.Obstacle?.Invoke() is not null || machine.IsDecidingSlots || cluster.View.HasOpenMoves)
             return "hash slots are being moved";
         if (machine.Myself.IsReplica && !cluster.IsInTouchWithPrimary) return "a replica does not follow its primary";
-        return machine.Nodes.All.FirstOrDefault(static other => !other.InHandshake && (other.IsMissing || !other.HasVersion05Features))
-            is { } unfit ? $"{unfit.Address}:{unfit.Port} does not answer, or is older than version 0.5.0" : null;
+        return machine.Nodes.All.FirstOrDefault(static other => !other.InHandshake && (other.IsMissing || !other.IsHexad))
+            is { } unfit ? $"{unfit.Address}:{unfit.Port} does not answer, or is another server" : null;
     }
 
     /// <param name="areClosed">Whether all nodes have closed.</param>

@@ -92,7 +92,7 @@ public sealed class KeyGroupsModule : IModule
         }
 
         if (own == GroupStatus.Initial && !IsChanging) return;
-        // The tools of 0.5.0 read only the usual text, from INFO cluster. Its commas can break a client's parser of plain INFO.
+        // The commas of the usual text can break a client's parser of plain INFO.
         string usual = own.InUse.ToString();
         if (text.HasOneSection || InfoText.IsParseable(usual)) text.VerbatimLine("cluster_key_groups", usual);
         else text.Line("cluster_key_groups", KeyGroupsField.WithoutCommas(own.InUse));

@@ -138,8 +138,8 @@ internal sealed class StepActions(
     public void Release(NodeId id, int copies)
     {
         if (IsMoving) Refuse("STALE Slots of this shard are moving");
-        else if (cluster.Machine.Nodes.Find(id) is { IsMissing: false, HasVersion06Features: false })
-            Refuse($"ERR Node {id} is older than version 0.6.0. Upgrade it first");
+        else if (cluster.Machine.Nodes.Find(id) is { IsMissing: false, IsHexad: false })
+            Refuse($"ERR Node {id} is another server");
         else if (shard.Release(id, copies, error => End("TRYAGAIN", error)) is { } refusal) Refuse("STALE " + refusal);
     }
 

@@ -10,10 +10,7 @@ using Hexad.Serving.Seam;
 
 namespace Hexad.OneServer;
 
-/// <summary>
-/// CLIENT on the port. Each node runs the command for its own clients, with their ids in the cluster. A node before 0.5.0 has no such
-/// ids and would not spare its links, so its clients are only listed and paused.
-/// </summary>
+/// <summary>CLIENT on the port. Each node runs the command for its own clients, with their ids in the cluster.</summary>
 internal sealed class AllClients
 {
     private const long MaxListBytes = 1L << 29;
@@ -38,25 +35,17 @@ internal sealed class AllClients
     public static long IdBaseOf(string id) =>
         (1L << 48) + long.Parse(id.AsSpan(0, 13), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
 
-    public void List(BroadcastCommand command)
+    public void List(BroadcastCommand command) => _survey.AskAll(command, responses =>
     {
-        bool namesIds = Enumerable.Range(2, command.Words.Length - 2).Any(i => i % 2 == 0 && command.Word(i) == "id");
-        _survey.AskAll(command, includes: node => node.HasVersion05Features || !namesIds, done: responses =>
-        {
-            if (responses.Sum(static response => (long)response.Body.Length) > MaxListBytes)
-            {
-                command.Fail("ERR the description of these clients would be larger than 512 MB");
-                return;
-            }
-
-            command.DoneWithText(string.Concat(responses.Select(LinesOf)));
-        });
-    }
+        if (responses.Sum(static response => (long)response.Body.Length) > MaxListBytes)
+            command.Fail("ERR the description of these clients would be larger than 512 MB");
+        else command.DoneWithText(string.Concat(responses.Select(LinesOf)));
+    });
 
     public void Kill(BroadcastCommand command)
     {
         if (command.Words.Length == AddressFormWords) AskEach(command, static reply => reply[0] == '+', () => Killed(command));
-        else _survey.Ask(command, static node => node.HasVersion05Features, Count);
+        else _survey.Ask(command, Count);
 
         void Count(RpcResponse[] responses)
         {
@@ -68,8 +57,7 @@ internal sealed class AllClients
 
     public void Unblock(BroadcastCommand command) => AskEach(command, static reply => new RespReader(reply).Number() == 1);
 
-    /// <summary>A replica before 0.5.0 would stop following its primary.</summary>
-    public void Pause(BroadcastCommand command) => _survey.Change(command, static node => node.HasVersion05Features || node.IsPrimary);
+    public void Pause(BroadcastCommand command) => _survey.Change(command);
 
     /// <summary>Within a transaction, the reply comes with that of EXEC.</summary>
     public void CloseKilled()
@@ -84,25 +72,15 @@ internal sealed class AllClients
 
     private static bool HasFailed(RpcResponse response) => response.Error is not null || BroadcastCommand.IsError(response.Body);
 
-    // The ids of an older node are also those of clients of this node, so they are shown as ids that name nobody.
-    private static string LinesOf(RpcResponse response)
-    {
-        string text = Encoding.Latin1.GetString(new RespReader(response.Body).Text());
-        if (response.Node is not { HasVersion05Features: false } older) return text;
-        long first = IdBaseOf(older.Id.ToString());
-        return string.Concat(text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line =>
-            line.Split(['=', ' '], 3) is [_, string id, string rest] && long.TryParse(id, CultureInfo.InvariantCulture, out long number)
-                ? $"id={first + number} {rest}\n" : line + "\n"));
-    }
+    private static string LinesOf(RpcResponse response) => Encoding.Latin1.GetString(new RespReader(response.Body).Text());
 
     // For a command about one client: the node that has it decides. If none is known to have it, all must have answered.
     private void AskEach(BroadcastCommand command, Predicate<byte[]> hasFound, Action? then = null) => _survey.AskOwn(command, own =>
     {
         if (own.Error is not null || hasFound(own.Body)) End(own);
-        else _survey.AskOthers(RequestFor, others => End(Array.Find(others, other => other.Error is null && hasFound(other.Body))
+        else _survey.AskOthers(NodeSurvey.RequestOf(command), others => End(
+            Array.Find(others, other => other.Error is null && hasFound(other.Body))
             ?? Array.Find(others, static other => other.Error is not null) ?? own));
-
-        RpcRequest? RequestFor(ClusterNode node) => node.HasVersion05Features ? NodeSurvey.RequestOf(command) : null;
 
         void End(RpcResponse response)
         {

@@ -58,16 +58,14 @@ internal sealed class AllSubscribers
         command.Done(reply.Bytes.ToArray());
     });
 
-    /// <summary>A pattern with subscribers on several nodes counts once. A node before 0.5.0 returns only its number of patterns.</summary>
+    /// <summary>A pattern with subscribers on several nodes counts once.</summary>
     public void CountPatterns(BroadcastCommand command) => _survey.AskOwn(command, own =>
     {
         if (command.FailsWith(own)) return;
-        _survey.AskOthers(node => node.HasVersion05Features ? new RpcRequest(PatternsTopic, []) : NodeSurvey.RequestOf(command), others =>
+        _survey.AskOthers(new RpcRequest(PatternsTopic, []), others =>
         {
             if (others.Any(command.FailsWith)) return;
-            ILookup<bool, RpcResponse> byNames = others.ToLookup(static other => other.Body is [(byte)'*', ..]);
-            long named = Union(byNames[true].Select(static other => other.Body).Append(OwnPatterns())).Count;
-            command.Done(NodeSurvey.Integer(named + byNames[false].Sum(NodeSurvey.NumberOf)));
+            command.Done(NodeSurvey.Integer(Union(others.Select(static other => other.Body).Append(OwnPatterns())).Count));
         });
     });
 

@@ -14,31 +14,27 @@ internal sealed class NodeSurvey(BroadcastRunner runner)
     private const int PatienceMs = 5_000;
 
     /// <summary>Delivers the responses, that of this node first, unless one is an error.</summary>
-    public void AskAll(BroadcastCommand command, Action<RpcResponse[]> done, Func<ClusterNode, bool>? includes = null) =>
-        Ask(command, includes, responses =>
-        {
-            if (!responses.Any(command.FailsWith)) done(responses);
-        });
+    public void AskAll(BroadcastCommand command, Action<RpcResponse[]> done) => Ask(command, responses =>
+    {
+        if (!responses.Any(command.FailsWith)) done(responses);
+    });
 
     /// <summary>The same, with the errors of other nodes among the responses.</summary>
-    public void Ask(BroadcastCommand command, Func<ClusterNode, bool>? includes, Action<RpcResponse[]> done) => AskOwn(command, own =>
+    public void Ask(BroadcastCommand command, Action<RpcResponse[]> done) => AskOwn(command, own =>
     {
-        if (!command.FailsWith(own)) AskOthers(node => includes?.Invoke(node) == false ? null : RequestOf(command), o => done([own, .. o]));
+        if (!command.FailsWith(own)) AskOthers(RequestOf(command), others => done([own, .. others]));
     });
 
     public void AskOwn(BroadcastCommand command, Action<RpcResponse> done) =>
         runner.Calls.RequestFromNode(runner.Calls.Myself, RequestOf(command) with { TimeoutMs = int.MaxValue }, done);
 
-    /// <summary>A node for which there is no request is not asked.</summary>
-    public void AskOthers(Func<ClusterNode, RpcRequest?> requestFor, Action<RpcResponse[]> done) => BroadcastRunner.Gather(
-        [.. runner.Members.Where(static node => node is { IsMyself: false, IsFailed: false, RefusesCalls: false })
-            .Select(node => (Node: node, Request: requestFor(node))).Where(static asked => asked.Request is not null)],
-        (asked, answered) => runner.Calls.RequestFromNode(asked.Node, asked.Request! with { TimeoutMs = PatienceMs }, answered),
+    public void AskOthers(RpcRequest request, Action<RpcResponse[]> done) => BroadcastRunner.Gather(
+        [.. runner.Members.Where(static node => node is { IsMyself: false, IsFailed: false, RefusesCalls: false })],
+        (node, answered) => runner.Calls.RequestFromNode(node, request with { TimeoutMs = PatienceMs }, answered),
         responses => done(Array.FindAll(responses, static response => response.Error is null || !response.Node!.IsFailed)));
 
     /// <summary>For a command that changes something on each node, and has the same reply on all.</summary>
-    public void Change(BroadcastCommand command, Func<ClusterNode, bool>? includes = null) =>
-        Ask(command, includes, responses => AllNodes.Conclude(command, responses));
+    public void Change(BroadcastCommand command) => Ask(command, responses => AllNodes.Conclude(command, responses));
 
     public void Sum(BroadcastCommand command) => AskAll(command, responses => command.Done(Integer(responses.Sum(NumberOf))));
 

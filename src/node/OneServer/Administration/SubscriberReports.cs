@@ -68,7 +68,7 @@ internal sealed class SubscriberReports
     }
 
     private bool Listens(ClusterNode peer) =>
-        peer is { IsMyself: false, IsFailed: false, HasVersion05Features: true } && _runner.Calls.Find(peer.Id) == peer;
+        peer is { IsMyself: false, IsFailed: false, IsHexad: true } && _runner.Calls.Find(peer.Id) == peer;
 
     private void Changed(ChannelKind kind, ReadOnlySpan<byte> name)
     {

@@ -38,7 +38,7 @@ internal sealed class AllKeysScan
 
     private ulong Process => 1 + (_runHash + (uint)_slots.EndedMoveCount) % ProcessMask;
 
-    // It is 0 while the nodes may disagree, and in the cursors of version 0.5.0.
+    // It is 0 while the nodes may disagree.
     private ulong GroupsDigest => _slots.Rival is not null ? 0
         : 1 + Crc64.Continue(0, Encoding.ASCII.GetBytes(_slots.Groups.ToString())) % ((1 << PositionBits) - 1);
 

@@ -41,9 +41,9 @@ internal sealed class AllShards
     /// <summary>No slot may swap twice: none is asked until all are ready, and only a shard that has refused is asked again.</summary>
     public void Swap(BroadcastCommand broadcast)
     {
-        if (_runner.Members.FirstOrDefault(static node => node.RefusesCalls) is { } older)
+        if (_runner.Members.FirstOrDefault(static node => node.RefusesCalls) is { } other)
         {
-            broadcast.Fail($"ERR SWAPDB is refused: {CallErrors.NameOf(older)} is another server, or a Hexad before 0.4.0");
+            broadcast.Fail($"ERR SWAPDB is refused: {CallErrors.NameOf(other)} is another server");
             return;
         }
 

@@ -13,10 +13,10 @@ internal enum EventKinds : byte
     ShardMessages = 2,
     Invalidations = 4,
 
-    /// <summary>The lines of MONITOR. A node before 0.5.0 sends none.</summary>
+    /// <summary>The lines of MONITOR.</summary>
     Commands = 8,
 
-    /// <summary>The keys that scripts read. A node before 0.6.0 neither asks for them nor sends them.</summary>
+    /// <summary>The keys that scripts read.</summary>
     ScriptReads = 16,
     Tracking = Invalidations | ScriptReads,
 }
@@ -29,7 +29,7 @@ internal sealed record Interest(EventKinds Kinds, byte[][] Prefixes)
     // Each write is compared with each prefix. Beyond these, a node hears of more keys than its clients need.
     private const int MaxPrefixes = 16, MaxPrefixBytes = 256;
 
-    // In RESP, as version 0.4.0 sends it: the version, the kinds, and an array of the prefixes.
+    // In RESP: the version, the kinds, and an array of the prefixes.
     public static Interest Read(ReadOnlySpan<byte> bytes, out long version)
     {
         var reader = new RespReader(bytes);

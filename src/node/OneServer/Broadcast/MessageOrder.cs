@@ -69,7 +69,7 @@ internal sealed class MessageOrder
     {
         bool hasSubscribers = _subscribers.Nodes.Count > 0
             || _pubSub.Count(ChannelKind.Channel) + _pubSub.Count(ChannelKind.Pattern) + _pubSub.Count(ChannelKind.Shard) > 0;
-        if (!hasSubscribers || _calls.OwnerOf(slot) is not { HasVersion06Features: true } owner) then();
+        if (!hasSubscribers || _calls.OwnerOf(slot) is not { IsHexad: true } owner) then();
         else _calls.RequestFromNode(owner, new RpcRequest(DeliveryTopic, []) { TimeoutMs = 2 * TimeoutMs }, _ => then());
     }
 
@@ -96,7 +96,7 @@ internal sealed class MessageOrder
         _late.IntersectWith(_subscribers.Nodes);
         foreach (ClusterNode peer in _subscribers.Nodes)
         {
-            if (!peer.HasVersion06Features || !peer.IsReachable) continue;
+            if (!peer.IsHexad || !peer.IsReachable) continue;
             _cluster.Machine.PublishTo(_node.Now, peer, PubSubModule.MarkerChannel, marker);
             if (!_late.Contains(peer)) _awaited.Add(peer);
         }

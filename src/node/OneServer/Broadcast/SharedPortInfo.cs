@@ -22,7 +22,7 @@ internal sealed class SharedPortInfo
     private readonly NodeState _node;
     private readonly BroadcastRunner _runner;
 
-    // A node with another port does not know the topic, and neither does an older release.
+    // A node with another port does not know the topic.
     private readonly string _topic;
 
     public SharedPortInfo(NodeState node, BroadcastRunner runner)

@@ -27,10 +27,6 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     /// <inheritdoc cref="RestartableExec.SlotOf"/>
     public int? RestartableSlot { get; set; }
 
-    /// <summary>Whether a node may know only one user and one setting of NO-TOUCH for a whole transaction.</summary>
-    public static bool HasOlderNodes(OneServerModule port) => !port.Calls.Nodes.All(static node =>
-        node is { HasVersion06Features: true } or { InHandshake: true } or { IsMissing: true, ServesSlots: false });
-
     public void Add(int index, ClientCall request, int listedSlot)
     {
         if (request.Row.Has(Traits.NamesChannel)) _messages.Add((index, request));
@@ -39,7 +35,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         else if (!request.IsScript) _keyed.Add((index, request, port.PlanOf(request)));
         else
         {
-            TransactionCall script = port.Scripts.WithSource(_session, request);
+            TransactionCall script = port.Scripts.WithSource(request);
             _keyed.Add((index, request, Plan.Of(script with { Slot = RestartableSlot ?? script.Slot })));
         }
     }
@@ -54,8 +50,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
             Submit(OnCopies(redirect: null), exec.Transacted);
         }
         else if (!HasFailingScript()) RunInPlace();
-        else if (port.ScriptFailures.OwnersJudge && _keyed.TrueForAll(static call => call.Request is not { IsScript: true, Keys: [] }))
-            LetOwnersJudge();
+        else if (_keyed.TrueForAll(static call => call.Request is not { IsScript: true, Keys: [] })) LetOwnersJudge();
         else TryOnCopies();
     }
 
@@ -100,7 +95,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         UseCommonSettings();
         PrepareForCopies();
         var plan = new CopyPlan(port.Copies, _session, Requests(), TakeReplies) { Prediction = new Prediction(port) };
-        Submit(plan.Begin(hasOlderNodes: false), outcome =>
+        Submit(plan.Begin(), outcome =>
         {
             if (plan.FallsBackAfter(outcome)) FallBack();
             else exec.Transacted(outcome);
@@ -175,10 +170,9 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
             Plan plan = call.Plan;
             bool hasOtherRights = own.User != _session.User && !(own.User.IsUnrestricted && _session.User!.IsUnrestricted);
             if (own.Resp3 != _session.Resp3) plan = plan.WithEach(static each => each with { IsResp2 = true });
-            if (((own.Flags ^ _session.Flags) & SessionFlags.NoTouch) != 0 && !HasOlderNodes(port))
+            if (((own.Flags ^ _session.Flags) & SessionFlags.NoTouch) != 0)
                 plan = plan.WithEach(static each => each with { InvertsNoTouch = true });
-            if (hasOtherRights && !HasOlderNodes(port)) plan = As(own.User.Reference, plan);
-            else if (hasOtherRights && call.Request.Row.NamesAllKeys) plan = plan.WithEach(static each => each with { IsTrusted = true });
+            if (hasOtherRights) plan = As(own.User.Reference, plan);
             hasAny |= plan != call.Plan;
             call.Plan = plan;
         }
@@ -296,13 +290,9 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
             return;
         }
 
-        if (!HasOlderNodes(port))
-        {
-            foreach (ref (int Index, ClientCall Request, Plan Plan) call in CollectionsMarshal.AsSpan(_keyed))
-                if (call.Request.IsScript) call.Plan = Plan.Of([call.Plan.Calls[0] with { ReturnsMessages = true }], PublishReturned);
-            Take(_messages, message => Plan.Of([], _ => [exec.RunNow(message.Row, message.Whole.Arguments)]));
-        }
-
+        foreach (ref (int Index, ClientCall Request, Plan Plan) call in CollectionsMarshal.AsSpan(_keyed))
+            if (call.Request.IsScript) call.Plan = Plan.Of([call.Plan.Calls[0] with { ReturnsMessages = true }], PublishReturned);
+        Take(_messages, message => Plan.Of([], _ => [exec.RunNow(message.Row, message.Whole.Arguments)]));
         Submit(Together(), exec.Transacted);
     }
 

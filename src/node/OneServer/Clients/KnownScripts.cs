@@ -12,7 +12,7 @@ namespace Hexad.OneServer;
 /// After EVAL, a client may call EVALSHA with keys of any shard, also of a new one. So its node keeps the script too, and sends the source
 /// to an owner that lacks it.
 /// </summary>
-internal sealed class KnownScripts(ServingModule serving, Scripts scripts, CrossShardModule crossShard)
+internal sealed class KnownScripts(ServingModule serving, Scripts scripts)
 {
     private readonly byte[] _eval = serving.State.Names.Configured("eval"u8).ToArray();
     private readonly byte[] _evalReadOnly = serving.State.Names.Configured("eval_ro"u8).ToArray();
@@ -24,7 +24,7 @@ internal sealed class KnownScripts(ServingModule serving, Scripts scripts, Cross
     }
 
     /// <summary>Sees each call that runs on another node. Returns what turns an EVALSHA into EVAL, or null.</summary>
-    public ScriptSource? Use(Session client, CommandRow row, in Arguments call)
+    public ScriptSource? Use(CommandRow row, in Arguments call)
     {
         if ((row.Flags & Flags.RunsScript) == 0 || row.Has(Traits.NamesFunction)) return null;
         if (!row.Has(Traits.NamesScript))
@@ -37,15 +37,12 @@ internal sealed class KnownScripts(ServingModule serving, Scripts scripts, Cross
         scripts.Cache.Use(script);
         CommandNames names = serving.State.Names;
         CommandRow eval = serving.State.Commands[EvalFor(row)];
-        // A node before 0.5.0 asks for the user's right to this EVAL.
-        if (client.User is { IsUnrestricted: false } && !crossShard.HasKeyLocks && !serving.AccessControl.Allows(client, eval, call))
-            return null;
         byte[] name = (row.Flags & Flags.ReadOnly) != 0 ? _evalReadOnly : _eval;
         return names.Top(name) == eval ? new ScriptSource(name, script.Source) : null;
     }
 
     /// <summary>The same for a call within MULTI, which always takes its source along.</summary>
-    public TransactionCall WithSource(Session client, ClientCall request) => Use(client, request.Row, request.Whole.Arguments) is { } script
+    public TransactionCall WithSource(ClientCall request) => Use(request.Row, request.Whole.Arguments) is { } script
         ? TransactionCall.Of(request.Whole.Slot, request.Database, [[.. EvalFor(request.Row)], script.Source, .. request.Words.AsSpan(2)])
         : request.Whole;
 

@@ -41,7 +41,6 @@ internal sealed class MissingSources
             _calls.RequestFromSlot(request.Whole.Slot, question, Answered);
         }
 
-        // An owner before 0.7.0 returns an error.
         void Answered(RpcResponse response)
         {
             if (response is { Error: null, Body.Length: > 0 }) _known.Keep(response.Body);

@@ -103,7 +103,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         if (_runs.HasCalls || Calls.IsFull) return Hold();
         CallTraits traits = TraitsOf(row.MayWrite) | CallTraits.FollowsSplit;
         if ((row.Flags & Flags.RunsScript) != 0) traits |= CallTraits.FollowsRedirect | CallTraits.AvoidsLocks;
-        Calls.Send(slot, call, traits, CallTag.Of(WantsReply, row.MayWrite), _port.Scripts.Use(Session, row, call));
+        Calls.Send(slot, call, traits, CallTag.Of(WantsReply, row.MayWrite), _port.Scripts.Use(row, call));
         return PortVerdict.Taken;
     }
 

@@ -309,7 +309,7 @@ internal sealed class QueuedCalls(
             });
         }
 
-        TransactionCall copy = port.Scripts.WithSource(_session, new ClientCall(row, call.Words, _session.Db.Index, false, _slots));
+        TransactionCall copy = port.Scripts.WithSource(new ClientCall(row, call.Words, _session.Db.Index, false, _slots));
         // Within a transaction, WAIT does not block.
         if (route == Route.WrittenShards) pipeline.Written.Ask(port.EncodeTransaction([copy]), call.Words.Count - 2, replied);
         else pipeline.Calls.Send(port.Calls.AnySlot, port.Encode(copy), CallTraits.Writes, new CallTag((reply, _) => replied([reply])));

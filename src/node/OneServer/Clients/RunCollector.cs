@@ -72,7 +72,7 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
         Invariant.That(HasCalls);
         (List<TransactionCall> calls, bool writes) = (_calls, _kind == Kind.Writes);
         bool pays = _shardChanges > TransactionTrips
-            && (writes ? port.CrossShard.HasKeyLocks : Session.Link!.Output.Length + _replyBytes * calls.Count <= MaxReadReplyBytes);
+            && (writes || Session.Link!.Output.Length + _replyBytes * calls.Count <= MaxReadReplyBytes);
         (_calls, _kind, _bytes, _shardChanges, ExpectsRun) = (new(Math.Min(calls.Count, LongRun)), Kind.None, 0, 0, false);
         if (!pays || _backoff.SkipsNext())
         {

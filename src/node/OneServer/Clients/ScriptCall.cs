@@ -86,7 +86,7 @@ internal sealed class ScriptCall
             Random = new RecordedRandom(_randomNumbers),
         };
         if (redirect is not null) plan.Keys.Add(redirect.Keys, _request.Database, _port.Copies.MayWrite(_request));
-        _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
+        _pipeline.Submit(_request, plan.Begin(), outcome =>
         {
             if (HandlesClosedKey(outcome)) return;
             if (_pipeline.Session.IsClosing) End(outcome);
@@ -102,7 +102,6 @@ internal sealed class ScriptCall
     {
         if (_request.Keys.Count + foundKeys.Length == 0 || !_port.ScriptFailures.PredictsRedirected(_request))
             RunInSlot(slot, CallTraits.AvoidsLocks);
-        else if (!_port.ScriptFailures.OwnersJudge) TryOnCopiesBefore(slot, foundKeys);
         else
         {
             _foundKeys = foundKeys;
@@ -129,7 +128,7 @@ internal sealed class ScriptCall
             FallbackSlot = slot,
         };
         if (foundKeys.Length > 0) plan.Keys.Add(foundKeys, _request.Database, _port.Copies.MayWrite(_request));
-        _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
+        _pipeline.Submit(_request, plan.Begin(), outcome =>
         {
             if (HandlesClosedKey(outcome)) return;
             bool hasLeftSlot = plan.HasLeftFallbackSlot;
@@ -155,7 +154,7 @@ internal sealed class ScriptCall
             Random = new RecordedRandom(_randomNumbers),
             Prediction = new Prediction(_port),
         };
-        _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
+        _pipeline.Submit(_request, plan.Begin(), outcome =>
         {
             if (HandlesClosedKey(outcome)) return;
             if (plan.FallsBackAfter(outcome)) RunInSlot(_request.Whole.Slot, CallTraits.None);
@@ -195,7 +194,7 @@ internal sealed class ScriptCall
         else _pipeline.Calls.ResendRedirected(slot, traits, _tag);
     }
 
-    private ScriptSource? Source() => _port.Scripts.Use(_pipeline.Session, _request.Row, _request.Whole.Arguments);
+    private ScriptSource? Source() => _port.Scripts.Use(_request.Row, _request.Whole.Arguments);
 
     // Scripts that are queued behind it must not overtake its messages.
     private void End(Outcome outcome)

@@ -13,7 +13,7 @@ namespace Hexad.OneServer;
 
 /// <summary>
 /// Shares <see cref="CrossSlotScripts"/> among the nodes. An owner redirects a single script by itself, but only the client's node can run
-/// a whole MULTI on copies. A node that has missed a report gets it with the next failure, and one before 0.7.0 refuses it.
+/// a whole MULTI on copies. A node that has missed a report gets it with the next failure.
 /// </summary>
 internal sealed class ScriptFailures
 {
@@ -32,10 +32,6 @@ internal sealed class ScriptFailures
 
     /// <summary>Whether a call is a script that is expected to fail in the slot of its declared keys.</summary>
     public bool Predicts(CommandRow row, in Arguments call) => _known.Contains(row, call);
-
-    /// <summary>Whether a predicted call can go to its owner first. Otherwise it begins on copies.</summary>
-    public bool OwnersJudge => _calls.Nodes.All(static node =>
-        node is { JudgesScripts: true } or { InHandshake: true } or { IsMissing: true, ServesSlots: false });
 
     /// <summary>
     /// Whether a redirect around a lock stands for its owner's prediction, of which this node may not have heard yet. That names no keys.
@@ -58,7 +54,7 @@ internal sealed class ScriptFailures
     {
         foreach (ClusterNode peer in _calls.Nodes)
         {
-            if (peer.IsMyself || peer.IsFailed || !peer.HasVersion06Features) continue;
+            if (peer.IsMyself || peer.IsFailed || !peer.IsHexad) continue;
             if (_underWay.Count == CrossSlotScripts.MaxEntries || !_underWay.Add((peer, entry))) continue;
             _calls.RequestFromNode(peer, new RpcRequest(Topic, Encoding.Latin1.GetBytes(entry)), _ => _underWay.Remove((peer, entry)));
         }

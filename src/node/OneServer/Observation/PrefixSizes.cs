@@ -3,7 +3,7 @@
 //   request    prefix,prefix key,key     escaped; the keys are examples, which are measured exactly since they are often the large ones
 //   response   bytes,bytes               for each prefix; the other keys are sampled
 //
-// If a primary does not answer, or is older than 0.7.0, the last estimate stays.
+// If a primary does not answer, the last estimate stays.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -53,7 +53,7 @@ internal sealed class PrefixSizes
         string[] prefixes = Escaped(entries.SelectMany(static entry => entry.PrefixesToMeasure));
         string[] examples = Escaped(entries.SelectMany(static entry => entry.Examples));
         ClusterNode[] primaries = [.. _calls.Nodes.Where(static node => node.ServesSlots)];
-        if (prefixes.Length == 0 || primaries.Any(static node => node.IsMissing || !node.HasVersion06Features)) return;
+        if (prefixes.Length == 0 || primaries.Any(static node => node.IsMissing || !node.IsHexad)) return;
         var request = new RpcRequest(Topic, Encoding.ASCII.GetBytes($"{string.Join(',', prefixes)} {string.Join(',', examples)}"));
         BroadcastRunner.Gather(primaries, (primary, answered) => _calls.RequestFromNode(primary, request, answered), responses =>
         {

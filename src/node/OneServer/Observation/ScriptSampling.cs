@@ -1,4 +1,4 @@
-// Shares ScriptKeySamples among the nodes, since any of them may advise a group, or become its owner. A node before 0.7.0 refuses them.
+// Shares ScriptKeySamples among the nodes, since any of them may advise a group, or become its owner.
 //
 //   request    name,key,key     escaped
 using System.Linq;
@@ -56,7 +56,7 @@ internal sealed class ScriptSampling
         byte[][] words = [Encoding.Latin1.GetBytes(sample.Name), .. sample.Keys];
         byte[] body = Encoding.ASCII.GetBytes(string.Join(',', words.Select(static word => KeyGroup.Escape(word))));
         // A node that misses it gets the next one.
-        foreach (ClusterNode peer in _calls.Nodes.Where(static peer => !peer.IsMyself && !peer.IsFailed && peer.HasVersion06Features))
+        foreach (ClusterNode peer in _calls.Nodes.Where(static peer => !peer.IsMyself && !peer.IsFailed && peer.IsHexad))
             _calls.RequestFromNode(peer, new RpcRequest(Topic, body), static _ => { });
     }
 

@@ -105,8 +105,8 @@ internal sealed class CopyPlan
     private long MaxBytes =>
         Math.Min(_scratch.Options.ClusterTransactionMaxBytes, Purpose == CopyPurpose.AroundLock ? MaxFirstReadBytes : long.MaxValue);
 
-    /// <summary>The first phase. Only an attempt finds out about an older node that is a replica, or has not been heard yet.</summary>
-    public Plan Begin(bool hasOlderNodes) => Begin(hasOlderNodes, HeldCopies.None);
+    /// <summary>The first phase.</summary>
+    public Plan Begin() => Begin(HeldCopies.None);
 
     /// <summary>Whether predicted calls run in place after all. An outage is no reason: they might fail halfway after it.</summary>
     public bool FallsBackAfter(Outcome outcome)
@@ -136,18 +136,16 @@ internal sealed class CopyPlan
 
     private static bool IsNumber(byte[] name) => !name.AsSpan().ContainsAnyExceptInRange((byte)'0', (byte)'9');
 
-    private Plan Begin(bool hasOlderNodes, HeldCopies held)
+    private Plan Begin(HeldCopies held)
     {
         CallKey[] keys = Keys.ToRead();
         _module.TrackUndeclared(Client, Keys);
         KeyLock[] locks = [.. Keys.Locked.Values.Select(each => _module.LockOf(each.Key, each.IsWritable))];
-        return Plan.Read(locks, ReadsOf(keys, hasOlderNodes, held), seen => Measured(new Progress(hasOlderNodes), keys, seen, held),
-            forOlderNodes: hasOlderNodes ? null : () => Begin(hasOlderNodes: true));
+        return Plan.Read(locks, ReadsOf(keys, held), seen => Measured(new Progress(), keys, seen, held));
     }
 
-    private TransactionCall[] ReadsOf(CallKey[] keys, bool hasOlderNodes, HeldCopies? held = null)
+    private TransactionCall[] ReadsOf(CallKey[] keys, HeldCopies? held = null)
     {
-        if (hasOlderNodes) return Array.ConvertAll(keys, static key => key.Call("MEMORY USAGE"));
         byte[] share = ClientCall.Word(Math.Min(MaxFirstReadBytes, MaxBytes) / keys.Length);
         return Array.ConvertAll(keys, key => key.Call("DUMP-SOURCE", held?.Has(key) == true ? ClientCall.Word(0) : share));
     }
@@ -168,12 +166,12 @@ internal sealed class CopyPlan
             if (copy.Bytes > 0) (copy.Payload.IsEmpty ? large : progress.Copies).Add(copy);
         }
 
-        if (large.Count > 0 && !progress.HasOlderNodes && PredictSlot(progress, large) is { } slot) return LeaveTo(slot);
+        if (large.Count > 0 && PredictSlot(progress, large) is { } slot) return LeaveTo(slot);
         if (progress.Bytes > MaxBytes) return TooLarge(progress.Bytes);
         if (isFirst && progress.Time - earliest > Plan.MaxClockSkewMs)
         {
-            var anew = new Progress(progress.HasOlderNodes) { TimeBySlot = [] };
-            return Plan.ReadMore(ReadsOf(keys, progress.HasOlderNodes), again => Measured(anew, keys, again));
+            var anew = new Progress { TimeBySlot = [] };
+            return Plan.ReadMore(ReadsOf(keys), again => Measured(anew, keys, again));
         }
 
         return large.Count == 0 ? Run(progress) : Plan.ReadMore(
@@ -214,7 +212,7 @@ internal sealed class CopyPlan
         // An early report, since the call may time out before it has all its keys.
         if (Keys.AdditionCount == ScriptRedirect.MaxRuns) _module.Strains.NoteCopies(this, Strain.Restarts, isRefused: false);
         return excess is null
-            ? Plan.Release(Begin(hasOlderNodes: false), Begin(hasOlderNodes: false, new HeldCopies(progress.Copies)))
+            ? Plan.Release(Begin(), Begin(new HeldCopies(progress.Copies)))
             : Unfit(excess + GroupedCalls.Advice(SuggestGroup(), _module.Node), Strain.Restarts);
     }
 
@@ -275,7 +273,8 @@ internal sealed class CopyPlan
         Keys.BeginRun();
         Random.Rewind();
         _scratch.Reseed(_seed);
-        CopyRun run = _module.Run(this, progress.Known, new CopyTimes(TimeOf(progress), progress.TimeBySlot), progress.CpuNs, isAsInPlace);
+        var times = new CopyTimes(new UnixMs(progress.Time), progress.TimeBySlot);
+        CopyRun run = _module.Run(this, progress.Known, times, progress.CpuNs, isAsInPlace);
         WasKilled = run.WasKilled;
         return run;
     }
@@ -291,7 +290,7 @@ internal sealed class CopyPlan
             progress.CpuNs = run.CpuNs;
             CallKey[] more = [.. Keys.Locked.Values.Select(each => each.Key with { Database = database })
                 .Where(key => !progress.Known.Contains(key.Identity))];
-            return Plan.ReadMore(ReadsOf(more, progress.HasOlderNodes), seen => Measured(progress, more, seen));
+            return Plan.ReadMore(ReadsOf(more), seen => Measured(progress, more, seen));
         }
 
         if (run.Refusal is { } refusal) return Unfit(refusal, run.ExceededLimit);
@@ -302,7 +301,7 @@ internal sealed class CopyPlan
             // A new time series can bring others. A read can remove expired fields, which is left to the owner.
             if (!progress.Known.Contains((index, name))) return Unfit(CopyErrors.Unavailable("a time series with rules"));
             if (Keys.Locked[name] is { Key: var key, IsWritable: true })
-                stores.Add(_module.StoreOf(key with { Database = index }, changes, run.NeedsMemory, progress.HasOlderNodes));
+                stores.Add(_module.StoreOf(key with { Database = index }, changes, run.NeedsMemory));
         }
 
         Plan last = Plan.Of(stores, stored =>
@@ -321,22 +320,9 @@ internal sealed class CopyPlan
         !progress.Copies.Exists(copy => names.Contains(copy.Key.Identity.Name)) && !_scratch.Changed.Keys.Any(key =>
             names.Contains(key.Name) && _scratch.DatabaseAt(key.Database).PeekRaw(Keys.Locked[key.Name].Key.Name).Found);
 
-    // Version 0.4.0 reports no time, but it has decided that its keys exist.
-    private UnixMs TimeOf(Progress progress)
-    {
-        if (!progress.HasOlderNodes) return new UnixMs(progress.Time);
-        long time = _module.Now.Value;
-        foreach (KeyCopy copy in progress.Copies)
-            if (copy.Expiry > 0) time = Math.Min(time, copy.Expiry);
-        return new UnixMs(time);
-    }
-
     /// <summary>What one attempt has read and spent so far.</summary>
-    private sealed class Progress(bool hasOlderNodes)
+    private sealed class Progress
     {
-        /// <summary>Whether a node has 0.4.0, which lacks DUMP-SOURCE, RESTORE-ALLOW-OOM and the options of RESTORE-RESULT.</summary>
-        public bool HasOlderNodes => hasOlderNodes;
-
         /// <summary>The keys that exist.</summary>
         public List<KeyCopy> Copies { get; } = [];
 

@@ -14,8 +14,8 @@ namespace Hexad.OneServer;
 
 /// <summary>
 /// RESTORE-RESULT: RESTORE with REPLACE and ABSTTL, or DEL if the payload is empty, and propagated as these. Its notifications are those of
-/// the commands that have computed the value. With QUIET, watchers and caches are not notified, as after XACK. Version 0.4.0 knows neither
-/// that nor MESSAGE, which is a notification about fields. A key that is replaced keeps its LFU counter, as after any other write.
+/// the commands that have computed the value. With QUIET, watchers and caches are not notified, as after XACK. MESSAGE is a
+/// notification about fields. A key that is replaced keeps its LFU counter, as after any other write.
 /// </summary>
 public static class ResultCommand
 {

@@ -37,8 +37,6 @@ internal sealed class ScriptsOnCopies
 
     public NodeState Node => _node;
 
-    public UnixMs Now => _node.Now.Wall;
-
     /// <summary>Whether a script has recently begun on copies, and started again in one slot.</summary>
     public bool HasLeftCopies(ClientCall script) => _leftCopies.Contains(ScriptId.Of(script.Whole.Arguments[1]));
 
@@ -54,7 +52,7 @@ internal sealed class ScriptsOnCopies
     {
         var plan = new CopyPlan(this, client, calls, reply);
         if (redirect is not null) plan.Keys.Add(redirect.Keys, calls[0].Database, isWritable: true);
-        return plan.Begin(hasOlderNodes: false);
+        return plan.Begin();
     }
 
     /// <summary>Whether a script may write, by its command and its flags.</summary>
@@ -86,12 +84,10 @@ internal sealed class ScriptsOnCopies
     }
 
     /// <summary>The call that gives a key its value in the scratch keyspace.</summary>
-    public TransactionCall StoreOf(CallKey key, KeyChanges changes, bool needsMemory, bool hasOlderNodes)
+    public TransactionCall StoreOf(CallKey key, KeyChanges changes, bool needsMemory)
     {
         (long expiry, byte[] payload) = Scratch.Dump(key, _persistence);
-        return hasOlderNodes
-            ? ResultCommand.CallOf(key, expiry, payload, changes.Events.FindAll(static each => each.Message is null))
-            : ResultCommand.CallOf(key, expiry, payload, changes.Events, !changes.IsSignalled, !needsMemory || payload.Length == 0);
+        return ResultCommand.CallOf(key, expiry, payload, changes.Events, !changes.IsSignalled, !needsMemory || payload.Length == 0);
     }
 
     /// <summary>The transaction has ended with this run: its messages and log lines leave, and it is counted.</summary>

@@ -49,12 +49,10 @@ public static class SourceCommand
         DumpReply.Write(ref call, entry, payload);
     }
 
-    /// <summary>Reads its reply, or that of MEMORY USAGE, which has no <paramref name="time"/>.</summary>
+    /// <summary>Reads its reply.</summary>
     internal static KeyCopy Read(CallKey key, byte[] reply, out long time)
     {
         var reader = new RespReader(reply);
-        time = 0;
-        if (reader.Type != (byte)'*') return new KeyCopy(key, Math.Max(0, reader.Number()), 0, default);
         reader.Number();
         time = reader.Number();
         return new KeyCopy(key, reader.Number(), reader.Number(), PayloadAtEnd(reply, reader.Text().Length));

@@ -41,7 +41,7 @@ internal sealed class Arrivals
         });
     }
 
-    public static bool CanAnswer(ClusterNode node) => node is { IsMissing: false, InHandshake: false, HasVersion08Features: true };
+    public static bool CanAnswer(ClusterNode node) => node is { IsMissing: false, InHandshake: false, IsHexad: true };
 
     /// <summary>The same, but false also for a node that has just exited and is not missed yet.</summary>
     public static bool CanAnswerSoon(ClusterNode node) => CanAnswer(node) && (node.IsMyself || node.Link is { Up: true });

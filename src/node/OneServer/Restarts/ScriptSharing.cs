@@ -1,5 +1,5 @@
 // Scripts travel by RPC and not in the replication stream: a node that restarts continues that stream without a snapshot, a new shard
-// never gets it, and Redis and older releases must not see a change in it.
+// never gets it, and Redis must not see a change in it.
 //
 //   message   the stamp of the last flush, ( stamp, source )*
 //

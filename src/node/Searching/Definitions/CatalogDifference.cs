@@ -13,7 +13,7 @@ internal readonly record struct FlushNote(long Clock, long Version)
 /// <summary>The answer to a comparison: the buckets in which a catalog differs from the asking node's, and its entries there.</summary>
 internal sealed record CatalogDifference(HashSet<int> Buckets, List<CatalogEntry> Entries, FlushNote? Flush)
 {
-    /// <summary>Whether it is from the owner of slot 0 in a standby. It is written only if set, as older nodes do not know it.</summary>
+    /// <summary>Whether it is from the owner of slot 0 in a standby. It is written only if set.</summary>
     public bool IsOfSource { get; init; }
 
     /// <summary>It has whole buckets, and no further one after <paramref name="enough"/> entries.</summary>

@@ -41,7 +41,6 @@ internal sealed record CatalogEntry(EntryKind Kind, string Name, string Term = "
     /// <summary>Whether the last change of an index leaves existing keys out (SKIPINITIALSCAN).</summary>
     public bool SkipsScan { get; private init; }
 
-    /// <summary>Whether only nodes from 0.5.0 on can read it.</summary>
     public bool HasUnicodeWords => Definition?.Has(IndexOptions.UnicodeWords) == true;
 
     /// <summary>The index of an alias.</summary>

@@ -42,8 +42,6 @@ internal sealed class ClusterCatalog
         calls.Handle(MergeTopic, incoming => WhenWritable(incoming, _own.RefusalOfMerge, ServeMerge));
     }
 
-    public bool HasNodeBefore05 => _calls.Nodes.Any(static node => node.IsOlderHexad && !node.HasVersion05Features);
-
     private bool IsPrimary =>
         _calls.Myself.IsPrimary && (_module.Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
 
@@ -68,14 +66,6 @@ internal sealed class ClusterCatalog
     /// <summary>Runs a command that changes definitions. It goes on if its client leaves.</summary>
     public void Change(Caller caller, ChangeKind kind, SearchCall call)
     {
-        // Any node may have to store the definition, and the one that decides may be too old to know that.
-        if (kind == ChangeKind.Create && HasNodeBefore05
-            && new CatalogChange(Catalog.Empty, kind, call, null).Entries is [{ HasUnicodeWords: true }])
-        {
-            caller.Fail(SearchErrors.OlderNode("UNICODEWORDS"));
-            return;
-        }
-
         byte[] body = call.Write().Number((int)kind).ToArray();
         var question = new RpcRequest(ChangeTopic, body) { Client = caller.Session, AllowsMoving = true };
         Level(_ => _calls.RequestFromSlot(DecidingSlot, question, Decided), caller.Fail, forChange: true);

@@ -82,8 +82,7 @@ internal sealed class NodeCatalog(NodeState node, ServingModule serving, LiveInd
     {
         if (IsEmpty) return;
         Replace(Catalog.Empty, []);
-        // An older member has been let in since there were no definitions, and knows nothing of marks.
-        if (serving.Refusals.OlderMembers.Lack(Features.Search) is null) Propagate(MergeCommand([]));
+        Propagate(MergeCommand([]));
     }
 
     /// <summary>

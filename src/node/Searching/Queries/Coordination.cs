@@ -58,7 +58,6 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
 
         (_limit, _fingerprint) = (_limit ?? TimeLimit.Of(_node, Query), index!.Fingerprint);
         if (_shards is null) RunHere(module.Indexes[index.Name]);
-        else if (Query.Scorer == Scorer.Bm25StdForms && module.Cluster!.HasNodeBefore05) Fail(SearchErrors.OlderNode("BM25STD.FORMS"));
         else if (Query.Scored is null) Ask(countsTerms: false, null, AddParts);
         else Ask(countsTerms: true, null, AddStatistics);
     }

@@ -50,7 +50,7 @@ public sealed record ScriptRedirect(RedirectKind Kind, int Slot, byte[][] Keys)
 
     private const int MaxSentKeyBytes = 8 << 10;
 
-    /// <summary>The results of math.random that the next run has to repeat. Nodes up to 0.7.0 cannot read them.</summary>
+    /// <summary>The results of math.random that the next run has to repeat.</summary>
     public double[] RandomNumbers { get; init; } = [];
 
     /// <summary>Reads what <see cref="Encode"/> has written; null if it is malformed.</summary>

@@ -17,7 +17,7 @@ internal sealed class Amendments(NodeState node, CallsModule calls, NodeCopy cop
     // Tools wait five seconds for a reply, and have to learn the reason.
     private const int ToolPatienceMs = 4_000;
 
-    private const string NoOwner = "TRYAGAIN The primary of slot 0 orders this change, and is down, paused or older than version 0.6.0. "
+    private const string NoOwner = "TRYAGAIN The primary of slot 0 orders this change, and is down, paused or another server. "
         + "Nothing was changed";
 
     private const string LocalAdvice = ". After CLUSTER SETTINGS LOCAL, a connection changes users and options on its node alone";
@@ -44,7 +44,7 @@ internal sealed class Amendments(NodeState node, CallsModule calls, NodeCopy cop
         void Attempt()
         {
             if (node.Now.Monotonic >= deadline) failed(noOwner);
-            else if (calls.OwnerOf(0) is not { HasVersion06Features: true } owner) _refused.Enqueue(Attempt);
+            else if (calls.OwnerOf(0) is not { IsHexad: true } owner) _refused.Enqueue(Attempt);
             else calls.RequestFromNode(owner, request with { TimeoutMs = (int)(deadline - node.Now.Monotonic) }, Ended);
         }
 

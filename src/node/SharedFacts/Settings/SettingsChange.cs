@@ -61,7 +61,7 @@ internal sealed class SettingsChange(
             && value != present[SettingEntries.Option + row.Name];
         if (RecentOptions.Rows.FirstOrDefault(IsSwitchedOn) is not { } option) return null;
         string[] older =
-            [.. calls.Members().Where(static node => !node.KnowsMajorityCommits).Take(MaxNamedNodes).Select(CallErrors.NameOf)];
+            [.. calls.Members().Where(static node => !node.HasVersion09Features).Take(MaxNamedNodes).Select(CallErrors.NameOf)];
         return older.Length == 0 ? null : $"{option.Name} needs a release after {RecentOptions.LastRelease} on every node. "
             + $"First upgrade these, or start them if they are down: {string.Join(", ", older)}";
     }
@@ -105,7 +105,7 @@ internal sealed class SettingsChange(
         if (responses.Find(it => it.Fault == CallFault.Error || (it.Error is not null && calls.IsDeniedBy(it.Node!))) is { } failed)
         {
             return $"{CallErrors.NameOf(failed.Node!)} refuses: "
-                + (failed.Node!.HasVersion06Features ? failed.Error : "it is another server, or older than version 0.6.0");
+                + (failed.Node!.IsHexad ? failed.Error : "it is another server");
         }
 
         HashSet<NodeId> confirmed = [.. responses.Where(static it => it.Error is null).Select(static it => it.Node!.Id)];

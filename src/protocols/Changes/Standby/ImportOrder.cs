@@ -24,7 +24,7 @@ public enum ImportStep
     /// <summary>Accepts clients' writes again.</summary>
     Open,
 
-    /// <summary>Applies writes between two batches, and keeps the mark. They must be repeatable. Version 0.6.0 lacks it.</summary>
+    /// <summary>Applies writes between two batches, and keeps the mark. They must be repeatable.</summary>
     Repair,
 }
 
@@ -47,9 +47,6 @@ public sealed record SourcePosition(string ReplicationId, long Offset, int Datab
 {
     /// <summary>Between the id of one followed server and the rest of the tool's text.</summary>
     public const char IdSeparator = '|';
-
-    /// <summary>The tool of version 0.6.0 expects a plain id, and takes any position for that of a whole copy.</summary>
-    public SourcePosition? ForVersion06() => Offset < 0 ? null : this with { ReplicationId = ReplicationId.Split(IdSeparator)[0] };
 }
 
 /// <summary>How far a shard has imported. The record is in one unit of the stream with the writes that it counts.</summary>
@@ -84,7 +81,7 @@ public sealed record ImportOrder(int Slot, ImportStep Step, long ExpectedRun = 0
     /// <summary>The <see cref="JsonVersion"/> of Valkey's module.</summary>
     public const int ValkeyJson = -1;
 
-    /// <summary>The <see cref="ExpectedRun"/> of a read that asks for the state. The tool of version 0.6.0 sends 0.</summary>
+    /// <summary>The <see cref="ExpectedRun"/> of a read that asks for the state. With 0, release 0.8.0 would cut the position.</summary>
     public const long AnyRun = -1;
 
     /// <summary>The mark after the step. A claim takes only its run.</summary>

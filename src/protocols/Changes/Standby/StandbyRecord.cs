@@ -70,7 +70,7 @@ public sealed record StandbySource(string Host, int Port, long Identity, ChangeE
         : fields.Number((int)(source.IsUndivided ? Form.Undivided : Form.Usual)).Utf8Text(source.Host).Number(source.Port)
             .Number(source.Identity).Number(source.Era).Number(source.MaxAgeMs).Number(source.MaxBytes).Number(source.Reader);
 
-    /// <summary>Whether two seals name the same standby. One of version 0.5.0 is known only by its address.</summary>
+    /// <summary>Whether two seals name the same standby. A stored one without a reader is known only by its address.</summary>
     public bool IsSameStandby(StandbySource other) =>
         Reader != 0 && other.Reader != 0 ? Reader == other.Reader : (Host, Port) == (other.Host, other.Port);
 
@@ -212,7 +212,7 @@ public abstract record StandbyRecord
 /// <param name="Stamp">That of a promotion, or the last of a sealed shard.</param>
 public sealed record Transition(StandbyRole Role, StandbySource? Source = null, ChangeStamp Stamp = default) : StandbyRecord
 {
-    /// <summary>This cluster as the successor of its source, which it has yet to seal. Version 0.5.0 cannot read it.</summary>
+    /// <summary>This cluster as the successor of its source, which it has yet to seal.</summary>
     public StandbySource? Fence { get; init; }
 }
 

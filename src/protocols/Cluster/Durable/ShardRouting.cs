@@ -132,7 +132,6 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
         IsGone: node is { Refuses: true, InboundLink: null } && _state.Options.ClusterFastSuspicion)
     {
         Zone = node.Zone,
-        LacksMajorityCommits = node is { KnowsRecords: true, KnowsMajorityCommits: false },
         LacksFloor = node is { KnowsRecords: true, HasVersion09Features: false },
         IsOfThisShard = node.ShardId == _state.Myself.ShardId,
         Priority = node.Services?.Priority is > 0 and int priority ? priority : null,

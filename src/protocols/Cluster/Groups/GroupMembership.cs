@@ -144,13 +144,13 @@ public sealed class GroupMembership
             return null;
         }
 
-        return $"it has {Describe(other.Groups)}, and this node has {Describe(Active.Groups)}. Only an empty node of version 0.5.0 or "
-            + "later that knows no other takes the groups of a cluster. CLUSTER RESET removes those of a node";
+        return $"it has {Describe(other.Groups)}, and this node has {Describe(Active.Groups)}. Only an empty Hexad node that "
+            + "knows no other takes the groups of a cluster. CLUSTER RESET removes those of a node";
     }
 
     /// <summary>Whether the sender of a handshake may be about to take the groups of this node.</summary>
     internal bool MayAdopt(in BusPacket packet) => WhyFrozen is null && !Active.IsPlain && StatusIn(packet).IsPlain
-        && packet.Badge is { HexadFlags: var flags } && flags.HasFlag(HexadFlags.HasVersion05Features | HexadFlags.Empty);
+        && packet.Badge is { HexadFlags: var flags } && flags.HasFlag(HexadFlags.HasVersion08Features | HexadFlags.Empty);
 
     private static string Describe(KeyGroups groups) => groups.IsEmpty ? "no key groups" : $"the key groups {groups}";
 

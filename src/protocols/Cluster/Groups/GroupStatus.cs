@@ -45,7 +45,7 @@ public sealed record GroupStatus(long Version, KeyGroups Groups, GroupStage Stag
 
     /// <summary>
     /// The stamp in the log of changes above which <see cref="Groups"/> hold, or 0. All nodes have it before one is clean again, so it
-    /// shares a field with the digest, and version 0.5.0 can read the status.
+    /// shares a field with the digest.
     /// </summary>
     public long Barrier => Stage <= GroupStage.Closed ? (long)(Members & long.MaxValue) : 0;
 

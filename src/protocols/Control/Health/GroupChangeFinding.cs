@@ -40,9 +40,6 @@ public static class GroupChangeFinding
     // Null unless the nodes cannot end the change by themselves.
     private static Remedy? WayOut(ObservedCluster cluster, ObservedNode[] changing, CommandText commands)
     {
-        if (changing.Where(node => CannotSwitchBack(node, cluster)).ToList() is [_, ..] older)
-            return $"Upgrade {Diagnosis.Addresses(older)}. The others have called the change off, which this version cannot follow.";
-
         // While a slot is not served, an absent node may have the only copy of some keys.
         bool mayForget = cluster.CoveredSlots == Layout.SlotCount && !cluster.Nodes.Any(static node => node.HasStopped);
         NodeView[] lost = [.. cluster.Missing.Where(static view => view.IsGone)];
@@ -53,10 +50,4 @@ public static class GroupChangeFinding
             + Remedy.Join("\n", lost.Select(view =>
                 commands.ForNode(asked.Host, asked.Port, "CLUSTER", "FORGET", view.Id).If(Precondition.GoneForGood, view.Id)));
     }
-
-    // Releases up to 0.6.0 lack the field about settling.
-    private static bool CannotSwitchBack(ObservedNode node, ObservedCluster cluster) =>
-        node.Info["cluster_key_groups_stage"] == "switched" && node.Info["cluster_key_groups_settling"] is null
-        && cluster.Nodes.Any(other => other.Info.Number("cluster_key_groups_version") > node.Info.Number("cluster_key_groups_version")
-            && other.Info["cluster_key_groups"] != node.Info["cluster_key_groups"]);
 }

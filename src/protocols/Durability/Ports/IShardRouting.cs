@@ -18,9 +18,6 @@ public readonly record struct Peer(
     /// <summary>Its <c>availability-zone</c>; empty if it has none.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>Whether it knows records, but not those in which a majority commits.</summary>
-    public bool LacksMajorityCommits { get; init; }
-
     /// <summary>Whether it knows records, but not those with a floor.</summary>
     public bool LacksFloor { get; init; }
 

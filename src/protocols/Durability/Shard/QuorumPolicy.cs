@@ -15,8 +15,7 @@ internal sealed class QuorumPolicy(Tenure tenure, Heartbeats beats, LocalNode lo
 
     /// <summary>What keeps the sender of an answer out of a set in which a majority commits; null if nothing does.</summary>
     public static string? WhyUnsuited(MessageTraits traits) =>
-        (traits & MessageTraits.KnowsMajority) == 0 ? "runs a release before 0.8.0"
-        : (traits & MessageTraits.SyncsLate) != 0 ? "lacks appendonly yes or appendfsync always"
+        (traits & MessageTraits.SyncsLate) != 0 ? "lacks appendonly yes or appendfsync always"
         : (traits & MessageTraits.Barred) != 0 ? "has replica-priority 0 or cluster-replica-no-failover"
         : null;
 
@@ -44,8 +43,7 @@ internal sealed class QuorumPolicy(Tenure tenure, Heartbeats beats, LocalNode lo
         foreach (Peer peer in routing.Peers())
         {
             // Any node of the cluster may be needed as a voter.
-            MessageTraits? traits = peer.LacksMajorityCommits ? MessageTraits.None
-                : peer.Id == local.Myself ? local.Traits | MessageTraits.KnowsMajority
+            MessageTraits? traits = peer.Id == local.Myself ? local.Traits
                 : tenure.Proposed.LifeOf(peer.Id).IsNone ? beats.Recent(peer.Id, host.Waits.KnownAnswerMs)?.Traits
                 : beats.Find(peer.Id)?.Answer?.Traits;
             if (traits is { } known && WhyUnsuited(known) is { } why) return $"{local.Name(peer.Id)} {why}";

@@ -94,7 +94,7 @@ internal enum MessageTraits
     /// <summary>In a heartbeat: the sender looks for a successor, so members are to test their disks.</summary>
     AsksForTest = 2048,
 
-    /// <summary>The sender can parse a record in which a majority commits, keeps the rules for it, and sets the traits below.</summary>
+    /// <summary>Every message has it. Without it, 0.8.0 would not let a majority commit.</summary>
     KnowsMajority = 1 << 12,
 
     /// <summary>It confirms writes that it has not synced.</summary>
@@ -144,7 +144,7 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
 
     public Position Position { get; init; }
 
-    /// <summary>In a heartbeat: the sender's <see cref="IMemberData.CommittedWrite"/>; 0 from a release before 0.5.0.</summary>
+    /// <summary>In a heartbeat: the sender's <see cref="IMemberData.CommittedWrite"/>.</summary>
     public ReplicationOffset CommittedWrite { get; init; }
 
     public ShardRecord? Record { get; init; }
@@ -189,13 +189,13 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
         return true;
     }
 
-    /// <summary>Of a heartbeat: <see cref="Tenure.IsUnfenced"/>. A primary before 0.8.0 never spares a member.</summary>
-    public bool IsUnfenced => Has(MessageTraits.Unfenced) || !Has(MessageTraits.KnowsMajority);
+    /// <summary>Of a heartbeat: <see cref="Tenure.IsUnfenced"/>.</summary>
+    public bool IsUnfenced => Has(MessageTraits.Unfenced);
 
     public bool Has(MessageTraits trait) => (Traits & trait) != 0;
 
     /// <summary>What the sender says about its data; null if it cannot be a second.</summary>
-    public DataReport? DataOf(NodeId sender) => Life.IsNone || !Has(MessageTraits.KnowsMajority) ? null
+    public DataReport? DataOf(NodeId sender) => Life.IsNone ? null
         : new DataReport(new Member(sender, Life), Position, Has(MessageTraits.CutEnd));
 
     public byte[] ToBytes() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,

@@ -88,7 +88,7 @@ public sealed class PortTraffic
         Seats.ForEach(_cluster.Start);
         Await("has started", static seat => seat.View is not null && seat.Occupant.HasLoaded && seat.Process!.Listeners.Count >= 3);
         Tell(Seats, static _ => ["CONFIG", "SET", "notify-keyspace-events", "", "repl-diskless-sync-delay", "0"]);
-        Await("has heard all others", static seat => seat.View!.Nodes.All.All(static node => node.HasVersion06Features));
+        Await("has heard all others", static seat => seat.View!.Nodes.All.All(static node => node.IsHexad));
         Tell(Seats[shards..], i => ["CLUSTER", "REPLICATE", $"{Seats[i].View!.Myself.Id}"]);
         Await("is ready", seat => seat.View!.IsHealthy && (seat.Index < shards || seat.Replication.PrimaryLinkUp));
         Tell(Seats[..shards], static _ => ["CLUSTER", "DURABILITY", "ON"]);

@@ -17,16 +17,10 @@ internal sealed class PathBudget
 
     private const long BaseSteps = 100_000, StepsPerValue = 16, StepsPerPart = 8, TextBytesPerStep = 8;
 
-    // The budget of 0.3.0, which charges every step, also on a replica.
-    private const long OlderBaseSteps = 10_000_000, OlderStepsPerByte = 16;
-
     private JsonPlace _top;
-    private long _olderBudget;
     private long _left;
     private long _parts;
-    private double _sparedSteps;
     private bool _isMeasured;
-    private bool _differsInOlder;
 
     /// <summary>Whether the call repeats a write of another node or of the log. It has no limit then.</summary>
     public bool IsRepeated { get; private set; }
@@ -36,11 +30,8 @@ internal sealed class PathBudget
     /// <summary>All steps so far.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>At least the steps that 0.3.0 takes for the same work: it keeps no operands and no states of patterns.</summary>
-    public double OlderSteps => Steps + _sparedSteps;
-
-    /// <summary>Whether 0.3.0 may refuse the call, or come to another result.</summary>
-    public bool DiffersInOlder => _differsInOlder || OlderSteps > _olderBudget;
+    /// <summary>Whether a replica or a file would come to another result. Writes are repeated by the rules of release 0.3.0.</summary>
+    public bool DiffersIfRepeated { get; private set; }
 
     /// <summary>Whether the paths of the command have more than <see cref="MaxFreeParts"/>.</summary>
     public bool HasLongPaths => _parts > MaxFreeParts;
@@ -48,9 +39,8 @@ internal sealed class PathBudget
     public void Begin(in JsonDocument document, bool isRepeated)
     {
         (_top, IsRepeated) = (document.Top, isRepeated);
-        _olderBudget = OlderBaseSteps + OlderStepsPerByte * document.Size;
-        (_left, _parts, Steps, _sparedSteps) = (BaseSteps, 0, 0, 0);
-        (_isMeasured, _differsInOlder, Fault) = (false, false, SearchFault.None);
+        (_left, _parts, Steps) = (BaseSteps, 0, 0);
+        (_isMeasured, DiffersIfRepeated, Fault) = (false, false, SearchFault.None);
     }
 
     /// <summary>Counts a path that is about to be followed. The budget grows with it, as with the document.</summary>
@@ -69,10 +59,7 @@ internal sealed class PathBudget
         return Fault == SearchFault.None;
     }
 
-    /// <summary>Counts steps that only 0.3.0 takes.</summary>
-    public void Spare(double steps) => _sparedSteps += steps;
-
-    public void NoteDifferenceInOlder() => _differsInOlder = true;
+    public void NoteDifferenceIfRepeated() => DiffersIfRepeated = true;
 
     public void Fail(SearchFault fault)
     {

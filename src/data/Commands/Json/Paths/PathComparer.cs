@@ -150,7 +150,7 @@ internal sealed class PathComparer(JsonIndex index, PathBudget budget)
     private int CompareNeighbors(in Operand left, in Operand right)
     {
         HasRounded = true;
-        budget.NoteDifferenceInOlder();
+        budget.NoteDifferenceIfRepeated();
         return budget.IsRepeated ? left.Whole.CompareTo(right.Whole) : 0;
     }
 
@@ -166,7 +166,6 @@ internal sealed class PathComparer(JsonIndex index, PathBudget budget)
     {
         bool isEquality = part is PathPart.Equal or PathPart.Unequal;
         if (!right.IsSummarized) Summarize(right, isEquality);
-        budget.Spare(left.Count * right.ComparingSteps);
         if (!isEquality) return HoldsForAPair(part, left, new Operands(CollectionsMarshal.AsSpan(right.Extremes)), reach);
         for (int i = 0; i < left.Count && budget.Fault == SearchFault.None; i++)
             if (Contains(right, left[i], reach)) return true;
@@ -175,7 +174,6 @@ internal sealed class PathComparer(JsonIndex index, PathBudget budget)
 
     private void Summarize(RootedOperand operand, bool isEquality)
     {
-        long before = budget.Steps;
         for (int i = 0; i < operand.Values.Length && budget.Fault == SearchFault.None; i++)
         {
             var value = new Operand(in operand.Values[i].Value);
@@ -186,7 +184,7 @@ internal sealed class PathComparer(JsonIndex index, PathBudget budget)
                 operand.Positions.TryAdd(HashOf(OfWholeAsReal, value.Real), i);
         }
 
-        (operand.IsSummarized, operand.ComparingSteps) = (true, budget.Steps - before);
+        operand.IsSummarized = true;
     }
 
     // Each kind has two entries, the least value first.

@@ -31,8 +31,8 @@ internal sealed class PathSearch
     private const int None = JsonPath.None;
     private const int KeptMatches = 4096, KeptOperands = 16;
 
-    // The smallest value, an empty string, has three bytes. 0.3.0 allows a match for every four.
-    private const long BaseMatches = 1_000_000, BytesPerMatch = 3, OlderBytesPerMatch = 4;
+    // The smallest value, an empty string, has three bytes.
+    private const long BaseMatches = 1_000_000, BytesPerMatch = 3;
 
     private readonly JsonPath _path;
 
@@ -207,8 +207,6 @@ internal sealed class PathSearch
         _matches.Add(at);
         _hasCharged |= reach.IsCharged;
         long beyondBase = _matches.Count + _keptMatches - BaseMatches;
-        if (beyondBase <= _size / OlderBytesPerMatch) return;
-        Budget.NoteDifferenceInOlder();
         if (beyondBase > _size / BytesPerMatch && !Budget.IsRepeated) Budget.Fail(SearchFault.TooMuchWork);
     }
 
@@ -244,16 +242,7 @@ internal sealed class PathSearch
     {
         if (!left.IsConstant || !right.IsConstant || (left.Rooted ?? right.Rooted) is not { } keeper)
             return Comparer.HoldsForAny(part, left, right, reach);
-        if (keeper.Result is { } known)
-        {
-            Budget.Spare(keeper.ComparingSteps);
-            return known;
-        }
-
-        double before = Budget.OlderSteps;
-        bool holds = Comparer.HoldsForAny(part, left, right, FirstReach);
-        (keeper.Result, keeper.ComparingSteps) = (holds, Budget.OlderSteps - before);
-        return holds;
+        return keeper.Result ??= Comparer.HoldsForAny(part, left, right, FirstReach);
     }
 
     // Adds the values of a path from @ to the matches, or returns those of a path from $.
@@ -262,29 +251,24 @@ internal sealed class PathSearch
         PathNode node = _path[operand];
         if (node.Part == PathPart.Literal) return null;
         if (node.Part == PathPart.Root && (uint)node.Second < (uint)_rootedCount && _rooted[node.Second].Node == operand)
-        {
-            Budget.Spare(_rooted[node.Second].FindingSteps);
             return _rooted[node.Second];
-        }
 
         int first = _matches.Count;
-        double before = Budget.OlderSteps;
         _nesting++;
         if (node.Part == PathPart.Root) Follow(node.First, _top, FirstReach);
         else Follow(node.First, at, reach);
         _nesting--;
         if (_matches.Count - first > 1) Traits |= SearchTraits.OperandWithManyValues;
-        return node.Part == PathPart.Root ? Keep(operand, first, Budget.OlderSteps - before) : null;
+        return node.Part == PathPart.Root ? Keep(operand, first) : null;
     }
 
-    private RootedOperand Keep(int operand, int first, double steps)
+    private RootedOperand Keep(int operand, int first)
     {
         if (_nesting > 0) Traits |= SearchTraits.RootInNestedFilter;
         if (_rootedCount == _rooted.Count) _rooted.Add(new RootedOperand());
         _path[operand].Second = _rootedCount;
         RootedOperand kept = _rooted[_rootedCount++];
         kept.Reset(operand);
-        kept.FindingSteps = steps;
         kept.Places.AddRange(Matches[first..]);
         _keptMatches += kept.Places.Count;
         CollectionsMarshal.SetCount(_matches, first);

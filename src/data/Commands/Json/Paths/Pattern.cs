@@ -28,7 +28,6 @@ internal sealed class Pattern : IPatternMeter
     private readonly List<byte> _source = [];
     private readonly Automaton _automaton = new(readsBytes: false, maxStates: 2048);
     private (PathBudget Budget, bool IsCharged, bool HasStopped) _search;
-    private long _mostSteps;
 
     public PatternState State { get; private set; }
 
@@ -54,11 +53,7 @@ internal sealed class Pattern : IPatternMeter
     }
 
     /// <summary>Gives up the memory that matching has needed.</summary>
-    public void Forget()
-    {
-        _automaton.Forget();
-        _mostSteps = 0;
-    }
+    public void Forget() => _automaton.Forget();
 
     /// <summary>Whether a part of the text, which is valid UTF-8, matches. Stops when the budget has a fault.</summary>
     public bool IsMatch(ReadOnlySpan<byte> text, PathBudget budget, bool isCharged)
@@ -66,13 +61,11 @@ internal sealed class Pattern : IPatternMeter
         _search = (budget, isCharged || Program.Count + Ranges.Count > PathBudget.MaxFreeParts, HasStopped: false);
         bool isFound = _automaton.Finds(text, this, out int read);
         if (_search.HasStopped) return false;
-        budget.Spare((read + 1.0) * _mostSteps);
         return budget.Take(StepsPerSearch + read / KnownBytesPerStep, isCharged) && isFound;
     }
 
     bool IPatternMeter.Computed(long steps)
     {
-        _mostSteps = Math.Max(_mostSteps, steps);
         _search.HasStopped = !_search.Budget.Take(steps, _search.IsCharged);
         return !_search.HasStopped;
     }

@@ -33,16 +33,10 @@ internal sealed class RootedOperand
     /// <summary>The result of its condition, if the other side is constant as well.</summary>
     public bool? Result { get; set; }
 
-    /// <summary>The <see cref="PathBudget.OlderSteps"/> of finding the matches.</summary>
-    public double FindingSteps { get; set; }
-
-    /// <summary>Those of comparing one value with all of them, or of finding the <see cref="Result"/>.</summary>
-    public double ComparingSteps { get; set; }
-
     /// <summary>Becomes another operand, and gives up the memory of a large one.</summary>
     public void Reset(int node)
     {
-        (Node, IsSummarized, HasContainers, Result, ComparingSteps) = (node, false, false, null, 0);
+        (Node, IsSummarized, HasContainers, Result) = (node, false, false, null);
         Places.Clear();
         Positions.Clear();
         Extremes.Clear();

@@ -33,9 +33,6 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
     /// <summary>Whether the certificate must name the address. Otherwise only its authority is checked, as on the bus.</summary>
     public bool ChecksHostName { get; init; } = true;
 
-    /// <summary>Whether the next pulls report that the standby can follow a change of the key groups.</summary>
-    public bool FollowsBarriers { get; set; }
-
     /// <summary>The source that may answer pulls and copies.</summary>
     public SourcePin? Pin
     {
@@ -150,12 +147,8 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
         {
             _sentAt = node.Now.Monotonic;
             if (_request is FenceRequest) _connection.Fence(_request.Words);
-            // An older node would reply with an error. Its upgrade ends this connection.
-            else if (_request is GrantsRequest && !source.TakesGrants) _connection.Ask(["DESCRIBE"], _request.MaxReplyBytes);
-            else if (_request is PiecesRequest && source.RegistersCopies)
-                _connection.Ask([.. _request.Words, Name], _request.MaxReplyBytes);
-            else if (FollowsBarriers && source.HasBarriers && _request.Words is ["PULL", ..] pull)
-                _connection.Ask([.. pull, SourceDescription.Barriers], _request.MaxReplyBytes);
+            else if (_request is PiecesRequest) _connection.Ask([.. _request.Words, Name], _request.MaxReplyBytes);
+            else if (_request.Words is ["PULL", ..] pull) _connection.Ask([.. pull, SourceDescription.Barriers], _request.MaxReplyBytes);
             else _connection.Ask(_request.Words, _request.MaxReplyBytes);
         }
     }

@@ -91,7 +91,7 @@ public sealed record SourceProblem(SourceFault Fault, string Text)
 
     internal static SourceProblem OfFence(Endpoint source, string error) => error.StartsWith("NOPERM ", StringComparison.Ordinal)
         ? new SourceProblem(SourceFault.Login, $"The user may not seal {source}. Give it +cluster|fence on all nodes")
-        : new SourceProblem(SourceFault.Unavailable, $"{source} refuses CLUSTER FENCE, which Hexad has from 0.6.0 on: {Quoted(error)}");
+        : new SourceProblem(SourceFault.Unavailable, $"{source} refuses CLUSTER FENCE: {Quoted(error)}");
 
     private static SourceProblem RequiresTls(Endpoint source) =>
         new(SourceFault.Unreachable, $"{source} requires TLS. Set standby-tls yes");

@@ -58,9 +58,6 @@ internal static class Descriptions
         return parts.Length != responses.Parts.Count ? null : parts[0] with
         {
             Version = LinkProtocol.Version,
-            RegistersCopies = true,
-            HasBarriers = true,
-            TakesGrants = true,
             Era = Array.Exists(parts, static part => part.Era == 0) ? 0 : parts.Max(static part => part.Era),
             IsStandby = Array.Exists(parts, static part => part.IsStandby),
             IsRegrouping = Array.Exists(parts, static part => part.IsRegrouping),
