@@ -47,7 +47,7 @@ public sealed class DoctorTests : IDisposable
     public void Of_many_scripts_on_copies_those_are_listed_that_copy_most_in_all_or_in_one_call()
     {
         static string Line(int i) => $"copying_script_s{i}:calls=9,bytes={9_000_000 - i},max_bytes={(i == 20 ? 1_000_000 : 9)},prefix=\r\n";
-        _a.Replies["INFO transactions"] = Bulk(string.Concat(Enumerable.Range(0, 30).Select(Line)));
+        _a.Replies["INFO transactions"] = Bulk(string.Concat(Enumerable.Range(0, 30).Select(Line)) + "copying_advice_s20:none\r\n");
         string output = Examine();
         Assert.Equal("s0 s1 s2 s3 s4 s5 s6 s7 s8 s9 s20", string.Join(' ', Lines(output, " calls | ").Select(line => line.Split(' ')[0])));
         Assert.Contains("... and 19 that have copied less", output, StringComparison.Ordinal);
@@ -74,17 +74,15 @@ public sealed class DoctorTests : IDisposable
     }
 
     [Theory]
-    [InlineData("hexad_version:0.6.0", "0-99", "TRIMSLOTS RANGES 1 16000 16000")]
     [InlineData("redis_version:8.4.0", "0-99", "TRIMSLOTS RANGES 1 16000 16000")]
     [InlineData("redis_version:7.2.0", "0-99", "only while no slot moves.")]
-    [InlineData("hexad_version:0.6.0", "0-99 16000", null)]
+    [InlineData("redis_version:8.4.0", "0-99 16000", null)]
     public void Stray_keys_of_other_servers_are_confirmed_in_a_transaction(string server, string slotsByThen, string? advice)
     {
         (_a.Keys[16000], _a.Replies["INFO"]) = (["key"], Bulk($"{server}\r\ndb0:keys=1\r\n"));
         _a.Replies["EXEC"] = $"*2\r\n{Bulk($"{_a.Id} {_a.Address}@1 myself,master - 0 0 1 connected {slotsByThen}\n")}:1\r\n";
         if (advice is null) Assert.Empty(Lines(Examine(), "GETKEYSINSLOT"));
         else Assert.EndsWith(advice, Assert.Single(Lines(Examine(), "GETKEYSINSLOT")), StringComparison.Ordinal);
-        Assert.Equal(advice is not null && server == "hexad_version:0.6.0", Lines(Examine(), "wait until no slot moves").Length > 0);
     }
 
     [Fact]

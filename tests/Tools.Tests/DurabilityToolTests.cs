@@ -107,7 +107,7 @@ public sealed class DurabilityToolTests : IDisposable
         using var alone = new ScriptedCluster(added);
         (int code, string output) = Run("add-node", "--slave", "--master-id", _a.Id, added.Address, _a.Address);
         Assert.Equal(1, code);
-        Assert.Contains($"{added.Address} is another server, or an older release", output, StringComparison.Ordinal);
+        Assert.Contains($"{added.Address} is another server", output, StringComparison.Ordinal);
         Assert.Empty(added.Changes);
         _replica.Replies["INFO durability"] = Bulk("");
         Assert.Contains($"Replica {_replica.Address} cannot be a member", Run("doctor", _a.Address).Output, StringComparison.Ordinal);

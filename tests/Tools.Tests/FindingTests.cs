@@ -133,14 +133,12 @@ public sealed class FindingTests
         new ClusterState(["12 tls_server_cert_serial:1F", $"12 tls_server_cert_expires_in_seconds:{seconds}"]).Findings(1, 2)
             .SingleOrDefault()?.Severity);
 
-    [Theory]
-    [InlineData("id", "promote a:1 --cluster-fence")]
-    [InlineData("stamp", "promote a:1")]
-    public void A_takeover_is_advised_with_a_fence_if_the_release_has_one(string known, string command)
+    [Fact]
+    public void A_takeover_is_advised_with_a_fence()
     {
-        StandbyStatus status = StandbyStatus.Of(name =>
-            name == "state" ? "following" : name == "cause" ? "source-unreachable" : name == known ? "7" : null)!;
-        Assert.Matches($"{command}$", StandbyText.Trouble("a:1", status, CommandText.Plain)!.Remedy.Text);
+        StandbyStatus status = StandbyStatus.Of(static name =>
+            name == "state" ? "following" : name == "cause" ? "source-unreachable" : null)!;
+        Assert.EndsWith("promote a:1 --cluster-fence", StandbyText.Trouble("a:1", status, CommandText.Plain)!.Remedy.Text);
     }
 
     private static string[] Backup(int restorable, int uploaded) =>

@@ -62,7 +62,7 @@ public sealed class SlotImportTests : IDisposable
     public void A_move_that_was_cancelled_or_that_the_target_cannot_take_ends_the_command(string state, string reason, string error)
     {
         _a.OnMigration = words => Reply(words, Task("failed", ""));
-        _b.OnMigration = words => Reply(words, Task(state, reason));
+        _b.OnMigration = words => Reply(words, state == "failed" ? Failed(reason, "target-unfit") : Task(state, reason));
         (int code, string output) = Reshard();
         Assert.Equal(1, code);
         Assert.Contains(string.Format(null, error, _a.Address, _b.Address), output, StringComparison.Ordinal);
@@ -73,8 +73,7 @@ public sealed class SlotImportTests : IDisposable
     public void The_code_of_a_failure_counts_and_not_its_text()
     {
         _a.OnMigration = words => Reply(words, Task("failed", ""));
-        _b.OnMigration = words => Reply(words,
-            Task("failed", "no room").Replace("*4", "*6", StringComparison.Ordinal) + "$10\r\nerror_code\r\n$12\r\ntarget-unfit\r\n");
+        _b.OnMigration = words => Reply(words, Failed("no room", "target-unfit"));
         (int code, string output) = Reshard();
         Assert.Equal(1, code);
         Assert.Contains($"[ERR] Slots cannot be moved to {_b.Address}: no room", output, StringComparison.Ordinal);
@@ -89,7 +88,7 @@ public sealed class SlotImportTests : IDisposable
     {
         const string Refusal = "a replica of the target is missing: ccc (10.0.0.3:7000). It could be elected without the keys. "
             + "Bring it back, or remove it with CLUSTER FORGET on all nodes.";
-        const string Reason = Refusal + " To accept the risk, add FORCE to the command";
+        const string Reason = Refusal + " To accept the risk, add FORCE to the command [replica-missing]";
         bool isForced = false;
         _a.Replies["INFO server"] = _b.Replies["INFO server"] = ScriptedCluster.Bulk("hexad_version:0.2.0\r\n");
         _a.OnMigration = words => Reply(words, Task("failed", ""));
@@ -98,7 +97,7 @@ public sealed class SlotImportTests : IDisposable
             isForced |= words[^1] == "FORCE";
             if (isForced) _b.Slots = "0-16383";
             if (isForced) return Reply(words, Task("completed", ""));
-            return isRefusedAtOnce && words[2] == "IMPORT" ? $"-ERR {Reason}\r\n" : Reply(words, Task("failed", Reason));
+            return isRefusedAtOnce && words[2] == "IMPORT" ? $"-ERR {Reason}\r\n" : Reply(words, Failed(Reason, "replica-missing"));
         };
         string[] arguments = command == "reshard"
             ? [command, "--from", _a.Id, "--to", _b.Id, "--slots", "1", "--yes", _a.Address]
@@ -164,6 +163,9 @@ public sealed class SlotImportTests : IDisposable
         [_, _, "IMPORT", ..] => "$2\r\nid\r\n",
         _ => task,
     };
+
+    private static string Failed(string reason, string code) =>
+        Task("failed", reason).Replace("*4", "*6", StringComparison.Ordinal) + $"$10\r\nerror_code\r\n{ScriptedCluster.Bulk(code)}";
 
     private static string Task(string state, string reason) =>
         $"*1\r\n*4\r\n$5\r\nstate\r\n${state.Length}\r\n{state}\r\n$10\r\nlast_error\r\n${reason.Length}\r\n{reason}\r\n";

@@ -208,48 +208,6 @@ public sealed class SourceHistoryTests
         Assert.Equal("1 1 1", Ask(scene.Cluster, "MGET a b c"));
     });
 
-    [Fact]
-    public void The_tool_of_0_6_0_sees_no_position_before_the_copy_is_whole_and_then_that_of_the_source() => Play(static scene =>
-    {
-        scene.Write("CONFIG SET rdb-key-save-delay 500000", "MSET a 1 b 1 c 1");
-        scene.StartFollower();
-        scene.Until(() => MarkFor(scene, ImportOrder.AnyRun).Position is not null);
-        scene.Follower.SetPaused(true);
-        Assert.Null(MarkFor(scene, 0).Position);
-        scene.Follower.SetPaused(false);
-        scene.Write("SELECT 3", "SET d 1");
-        scene.Until(() => Ask(scene.Cluster, "SELECT 3", "GET d") == "1");
-        string info = Ask(scene.Source.Endpoint, "INFO replication");
-        scene.Until(() => MarkFor(scene, 0).Position?.Offset >= InfoText.Number(info, "master_repl_offset"));
-        Assert.Equal(InfoText.Field(info, "master_replid"), MarkFor(scene, 0).Position!.ReplicationId);
-    });
-
-    [Fact]
-    public void Nodes_of_0_6_0_get_no_position_before_the_copy_is_whole() => Play(static scene =>
-    {
-        scene.Write("CONFIG SET rdb-key-save-delay 500000", "MSET a 1 b 1 c 1");
-        scene.StartFollower();
-        // Such nodes do not know this read, and show each tool the stored position.
-        ((VirtualTool)scene.Follower).AlterSent = static request =>
-        {
-            while (request.AsSpan().IndexOf("IMPORT"u8) >= 0 && request.AsSpan().IndexOf("SCAN"u8) is >= 0 and var at) request[at]++;
-            return request;
-        };
-        SourcePosition? first = null;
-        scene.Until(() => (first = MarkFor(scene, ImportOrder.AnyRun).Position) is not null);
-        Assert.NotNull(first!.ForVersion06());
-        scene.CutOver(copies: 1);
-    });
-
-    private static ImportMark MarkFor(ImportScene scene, long run)
-    {
-        using var connection = Connection.Open(scene.Nodes[0].Endpoint);
-        byte[] order = new FieldWriter().Number(0).Bytes(new ImportOrder(Slot: 0, ImportStep.Read, run).Encode()).ToArray();
-        byte[][] command = ["CLUSTER"u8.ToArray(), "STANDBY"u8.ToArray(), "IMPORT"u8.ToArray(), order];
-        connection.Write(command);
-        return ImportReport.Decode(connection.Read().Elements[0].Bytes)!.Mark;
-    }
-
     private static void Restart(Machine server)
     {
         server.Disable();

@@ -48,7 +48,8 @@ public sealed class StandbyPlanTests
         using ScriptedServer standby = Side("following", "", static _ => "-BEHIND it was promoted at 5\r\n");
         (int code, string output) = Run("switch", "--yes", $"127.0.0.1:{source.Port}", $"127.0.0.1:{standby.Port}");
         Assert.True(code == 1 && output.Contains("both sides may refuse writes", StringComparison.Ordinal), output);
-        Assert.Equal(["STATUS", "SEAL", "SEAL", "SEAL"], Orders(source));
+        string seal = $"SEAL FOR 127.0.0.1 {standby.Port} 0";
+        Assert.Equal(["STATUS", seal, seal, seal], Orders(source));
         Assert.Equal(["STATUS", "PROMOTE ATLEAST 7"], Orders(standby));
     }
 
@@ -85,15 +86,12 @@ public sealed class StandbyPlanTests
             node.Replies[$"INFO {section}"] = Bulk("durability_mode:on\r\nstandby_state:none\r\ndb0:keys=1,expires=0\r\n");
         node.Replies["CLUSTER STANDBY STATUS"] = Map("state", "mixed", "writable", "1", "source-stream", "first");
         node.Replies["CLUSTER STANDBY DESCRIBE 127.0.0.1 1"] = Map("era", ":7", "stream", "first", "sharded", ":1");
-        node.Replies["CLUSTER STANDBY FOLLOW 127.0.0.1 1"] = "-NOTEMPTY\r\n";
         string output = Run(TribArguments.Parse(["standby", node.Address, "127.0.0.1:1"], static _ => null, out _)! with
         {
             Replace = true,
             Yes = true,
         }).Output;
-        Assert.True(node.Server.Asked.Contains("FLUSHALL ASYNC"), output);
-        Assert.Contains("will accept writes until it follows", output, StringComparison.Ordinal);
-        Assert.Contains("CLUSTER STANDBY SEAL", node.Server.Asked.SkipWhile(static line => line != "CLUSTER STANDBY FOLLOW 127.0.0.1 1"));
+        Assert.True(node.Server.Asked.Contains("CLUSTER STANDBY FOLLOW 127.0.0.1 1 FORCE"), output);
     }
 
     [Fact]

@@ -34,7 +34,7 @@ internal static class MemberFigures
         ];
     }
 
-    /// <summary>A node with what its figures say. Older releases and other servers have none of them.</summary>
+    /// <summary>A node with what its figures say. Other servers have none of them.</summary>
     public static ObservedNode Observe(string address, NodeView self, NodeView[] all, string info, bool isOwn)
     {
         var figures = new InfoFields(info);

@@ -105,8 +105,8 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
     {
         string Where(Func<ClusterNode, bool> holds) => string.Join(", ", map.Nodes.Where(holds).Select(static node => node.Address));
         bool IsShard(ClusterNode node) => !node.IsReplica && (node.Slots.Count > 0 || logging.Contains(node));
-        if (Where(node => InfoText.Field(states[node], "changes_enabled") is null) is [_, ..] older)
-            return Stop($"These nodes are other servers, or releases of Hexad without the log of changes: {older}. Upgrade them first.");
+        if (Where(node => InfoText.Field(states[node], "changes_enabled") is null) is [_, ..] others)
+            return Stop($"These nodes are other servers, without the log of changes: {others}. Upgrade them to Hexad first.");
         if (Where(node => InfoText.Number(states[node], "aof_enabled") == 0) is [_, ..] unlogged)
             return Stop($"The log of changes is the append-only file, so these nodes need appendonly yes: {unlogged}.");
         if (Where(node => IsShard(node) && node.TryAskDurability(out DurabilityStatus? it) && it is not { IsOn: true }) is [_, ..])
@@ -122,7 +122,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
         log.Line($"Each node keeps files that a rewrite has replaced for {TimeSpan.FromMilliseconds(ageMs).TotalHours:0.##} hours, "
             + $"and up to {bytes / (double)(1 << 20):0.##} MB.");
         log.Note("While the log is on, these are refused: " + (map.Nodes[0].IsSingleShard ? "" : "SWAPDB, ")
-            + "appendonly no, switching durability off, and replicas of older releases.");
+            + "appendonly no, switching durability off, and other servers as replicas.");
         return Apply(Steps(map.Nodes.Where(IsShard), "Switch the log of changes on", "ON", $"{era}", $"{ageMs}", $"{bytes}"),
             $"The log of changes is on. Its stream is __changes__:{era}");
     }

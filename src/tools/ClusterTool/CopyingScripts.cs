@@ -11,14 +11,13 @@ public static class CopyingScripts
 {
     private const string Field = "copying_script_", AdviceField = "copying_advice_";
     private const int MaxListed = 10;
-    private const long LargeBytes = 256 << 10;
 
     /// <summary>Prints those that have copied most on all nodes, and warns of the ones that copy much.</summary>
     public static void Show(ClusterMap map, ClusterLog log)
     {
         List<Script> all = [];
         foreach (ClusterNode node in map.Nodes)
-            if (node.TryRequest(out Reply info, out _, "INFO", "transactions")) all.AddRange(Read(info.Text, node));
+            if (node.TryRequest(out Reply info, out _, "INFO", "transactions")) all.AddRange(Read(info.Text));
         if (all.Count == 0) return;
         log.Step(">>> Scripts with keys in several slots. Each call copies these keys");
         Script[] merged = [.. all.GroupBy(static each => each.Name).Select(Merge).OrderByDescending(static each => each.Bytes)];
@@ -38,7 +37,7 @@ public static class CopyingScripts
         if (listed.Length < merged.Length) log.Line($"... and {merged.Length - listed.Length} that have copied less");
     }
 
-    private static IEnumerable<Script> Read(string info, ClusterNode node)
+    private static IEnumerable<Script> Read(string info)
     {
         string[] lines = info.Split("\r\n");
         foreach (string line in lines.Where(static line => line.StartsWith(Field, StringComparison.Ordinal)))
@@ -48,17 +47,12 @@ public static class CopyingScripts
                 .FirstOrDefault(pair => pair[0] == name)?[^1] ?? "";
             long Figure(string name) => CNumber.Integer(Text(name));
             string start = $"{AdviceField}{parts[0]}:";
-            string? advice = Array.Find(lines, each => each.StartsWith(start, StringComparison.Ordinal))?[start.Length..]
-                ?? (Figure("max_bytes") >= LargeBytes ? AdviceOfOlder(node, Unescape(Text("prefix"))) : null);
+            string? advice = Array.Find(lines, each => each.StartsWith(start, StringComparison.Ordinal))?[start.Length..];
             yield return new Script(parts[0], Figure("calls"), Figure("bytes"), Figure("max_bytes"), Text("prefix"),
                 IsLarge: advice is not (null or "outdated"),
                 Group: advice is "none" or "outdated" ? null : advice?.Replace(' ', '=').Replace('|', ','));
         }
     }
-
-    // A node before 0.6.0 reports only the common prefix of the keys.
-    private static string AdviceOfOlder(ClusterNode node, byte[] prefix) =>
-        (GroupState.Of(node)?.Groups ?? KeyGroups.None).Suggest([[.. prefix, (byte)'0'], [.. prefix, (byte)'1']])?.ToString() ?? "none";
 
     private static Script Merge(IEnumerable<Script> ofNodes) => ofNodes.Aggregate(static (one, other) =>
     {

@@ -69,7 +69,7 @@ public sealed class FactsCommands(ClusterRequest request, ClusterLog log)
         if (!node.Ask(out Reply info, "INFO", "facts")) return null;
         var facts = new InfoFields(info.Text);
         if (facts["facts_version"] is not null) return facts;
-        log.Fail($"{node.Address} is another server, or older than version 0.6.0.");
+        log.Fail($"{node.Address} is another server.");
         return null;
     }
 

@@ -7,7 +7,7 @@ using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>What a node's reply to INFO says about its key groups. Other servers and older releases have none.</summary>
+/// <summary>What a node's reply to INFO says about its key groups. Other servers have none.</summary>
 public sealed class GroupState(InfoFields info)
 {
     public KeyGroups Groups { get; } = KeyGroupsField.Read(info["cluster_key_groups"]);
@@ -25,9 +25,6 @@ public sealed class GroupState(InfoFields info)
 
     /// <summary>The time since its last request; null without such a client.</summary>
     public long? MoverIdleMs => info.Number("cluster_key_groups_mover_idle_ms");
-
-    /// <summary>Whether the node is in a change, and its release can end that without a lost node.</summary>
-    public bool CanSettle => info["cluster_key_groups_settling"] is not null;
 
     /// <summary>Why this node has called the last change off, or null.</summary>
     public string? CalledOff => info["cluster_key_groups_called_off"];

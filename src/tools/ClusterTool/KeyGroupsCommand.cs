@@ -137,8 +137,8 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         }
 
         if (!StandbyGuard.IsWritable(map, log) || !HasAllNodes(map)) return 1;
-        if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|KEY-GROUPS")) is { } older)
-            return log.Fail($"{older.Address} knows no key groups. All nodes need Hexad 0.5.0 or later.");
+        if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|KEY-GROUPS")) is { } other)
+            return log.Fail($"{other.Address} knows no key groups. All nodes have to run Hexad.");
         PlanStep change = kept.Equals(state.Groups) ? Step(map, verb, argument, target) : Step(map, "set", $"{target}", target);
         var run = new PlanRun(request, log);
         if ((request.DeleteKeys || request.MoveKeys || request.DryRun) && !map.Nodes.All(node => Send(node, "check"))) return 1;

@@ -37,8 +37,6 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
     /// <summary>Returns the exit code.</summary>
     public int Begin(Regrouping observation)
     {
-        if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|READERS")) is { } older)
-            return log.Fail($"{log.Option("move-keys")} needs Hexad 0.6.0, so upgrade {older.Address} first. Nothing was changed.");
         double seconds = 1 + (observation.KeyCount / MovedKeysPerSecond) + (observation.Bytes / MovedBytesPerSecond)
             + (map.Masters.Sum(static it => it.CountKeys()) / KeysPerSecond) + (map.Masters.Max(SlotLoads.DatasetBytes) / BytesPerSecond);
         log.Line($"{observation.KeyCount} keys with {observation.Bytes} bytes get another slot. Their calls pause for about "

@@ -61,7 +61,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         if (isDurable && joining is { Durability: null, MissingAnswer: null })
         {
             return log.Fail("Durable shards give their data only to Hexad nodes that have durable shards. "
-                + $"{node.Address} is another server, or an older release. Nothing was changed.");
+                + $"{node.Address} is another server. Nothing was changed.");
         }
 
         CopyConfigCommand.WarnOfDifference(node, map.Nodes[0], log);
@@ -86,9 +86,8 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
     private static string? GroupMisfit(ClusterNode member, ClusterNode node)
     {
         if (GroupState.Of(member) is not { Groups: { IsEmpty: false } groups } || node.Knows("CLUSTER|KEY-GROUPS")) return null;
-        string? version = node.TryRequest(out Reply info, out _, "INFO", "server") ? InfoText.Field(info.Text, "hexad_version") : null;
-        return $"The cluster has the key groups '{groups}', so its nodes need Hexad 0.5.0 or later. {node.Address} runs "
-            + $"{(version is null ? "another server" : $"Hexad {version}")}. Nothing was changed.";
+        return $"The cluster has the key groups '{groups}', so its nodes need Hexad. {node.Address} runs another server. "
+            + "Nothing was changed.";
     }
 
     /// <summary>Whether an earlier run of the same command has done everything.</summary>

@@ -70,14 +70,13 @@ public static class OpenKeyMove
         && map.Owners()[Slot]!.Ask(out Reply records, "EXISTS", Key) && records.Integer == 0
         && new ParkedKeys(map, move, log).AreAllGone();
 
-    /// <summary>Lets an open change of the groups end without the nodes that are down, unless a node is too old for that.</summary>
+    /// <summary>Lets an open change of the groups end without the nodes that are down.</summary>
     internal static bool Settle(ClusterMap map)
     {
         if (!map.Missing.Any()) return true;
         (ClusterNode Node, GroupState? State)[] all = [.. map.Nodes.Select(static node => (node, GroupState.Of(node)))];
         if (all.Any(static it => it.State is null)) return false;
-        return all.Any(static it => it.State is { IsChanging: true, CanSettle: false })
-            || all.All(static it => !it.State!.IsChanging || it.Node.Do("CLUSTER", "KEY-GROUPS", "SETTLE"));
+        return all.All(static it => !it.State!.IsChanging || it.Node.Do("CLUSTER", "KEY-GROUPS", "SETTLE"));
     }
 
     private static GroupMove? Stored(ClusterMap map) =>

@@ -78,7 +78,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
 
         IEnumerable<string> ranges = Layout.Ranges(Layout.SetOf(slots))
             .SelectMany(static range => (string[])[$"{range.First}", $"{range.Last}"]);
-        if (request.AllowMissingReplicas && KnowsForce(target)) ranges = ranges.Append("FORCE");
+        if (request.AllowMissingReplicas && IsHexad(target)) ranges = ranges.Append("FORCE");
         if (!target.TryRequest(out Reply task, out string refusal, ["CLUSTER", "MIGRATION", "IMPORT", .. ranges]))
         {
             KnownError error = ForeignText.ErrorOf(refusal);
@@ -129,10 +129,6 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     }
 
     private bool IsHexad(ClusterNode node) => _isHexad.TryGetValue(node, out bool isHexad) ? isHexad : _isHexad[node] = node.IsHexad();
-
-    // Version 0.1 and Redis do not know the word, and do not refuse a migration for a replica that has failed.
-    private static bool KnowsForce(ClusterNode node) => node.TryRequest(out Reply info, out _, "INFO", "server")
-        && InfoText.Field(info.Text, "hexad_version") is { } version && !version.StartsWith("0.1.", StringComparison.Ordinal);
 
     private void RefuseForReplica(ClusterNode target, string refusal)
     {

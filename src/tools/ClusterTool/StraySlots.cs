@@ -8,7 +8,7 @@ using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>Finds stray keys on a server without INFO health: Redis, Valkey, and Hexad up to 0.6.0.</summary>
+/// <summary>Finds stray keys on a server without INFO health: Redis and Valkey.</summary>
 internal static class StraySlots
 {
     /// <summary>The slots of which a primary has keys, although it neither serves nor imports them; null after an error.</summary>

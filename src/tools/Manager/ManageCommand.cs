@@ -138,7 +138,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
     }
 
     private string? WhyUnmanageable(ObservedNode node) =>
-        node.Info["facts_version"] is null ? $"{node.Address} is another server, or older than version 0.6.0."
+        node.Info["facts_version"] is null ? $"{node.Address} is another server."
         : node.IsAlone ? $"{node.Address} is in no cluster. Create one first: {log.Commands.Tool("create HOST:PORT HOST:PORT HOST:PORT")}"
         : node.ShardSlots.Count == 0 || node.IsMember ? null
         : $"The manager needs durable shards: {log.Commands.Tool($"durability {node.Address} on")}";

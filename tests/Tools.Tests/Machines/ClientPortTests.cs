@@ -76,19 +76,6 @@ public sealed class ClientPortTests
     });
 
     [Fact]
-    public void Both_commands_name_a_machine_of_an_earlier_release() => Play(static machines =>
-    {
-        FormSingleShard(machines, "");
-        machines.Type(3, "service stop");
-        RunOn(machines, 3, static () => new RequestListener(new Endpoint("10.1.0.3", 16_379), new MachineDirectory(Root).Certificates.Files,
-            static _ => Reply.Scalar(ReplyKind.Error, $"10.1.0.3 runs Hexad 0.6.0, {ServiceProtocol.UnknownRequest}")));
-        foreach (string command in (string[])["clients --plain on", "connect haproxy", "connect rq"])
-            Assert.Matches("10.1.0.3 runs Hexad 0.6.0.* Upgrade all", machines.Type(1, command, exitCode: 1));
-        Assert.Contains("keeps its ports", machines.Type(1, "clients --sentinel off"));
-        AssertOpen(SentinelPort, false, 1, 2);
-    });
-
-    [Fact]
     public void The_password_is_shown_only_on_request_and_bad_input_is_refused() => Play(static machines =>
     {
         FormSingleShard(machines, "");

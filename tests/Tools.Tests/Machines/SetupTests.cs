@@ -211,9 +211,9 @@ public sealed class SetupTests : SetupScene
     {
         Endpoint service = Found().Services[0];
         MachineDirectory first = Machine(1);
-        AssertRefused("other secrets", () => Peers.Send(service, first.ServiceTls, "STORE", "wrong", "password", "new"));
-        AssertRefused("invalid name", () => Peers.CallOwn(first, "STORE", "password", "new", "../pid", "1"));
-        AssertRefused("not finished", () => Peers.CallOwn(first, "STORE", "big", new string('x', RequestListener.MaxConnectionBytes)));
+        AssertRefused("other secrets", () => Peers.Send(service, first.ServiceTls, "PING", "wrong"));
+        AssertRefused(ServiceProtocol.UnknownRequest, () => Peers.CallOwn(first, "STORE", "password", "new"));
+        AssertRefused("not finished", () => Peers.CallOwn(first, "PING", new string('x', RequestListener.MaxConnectionBytes)));
         Assert.Empty(Peers.CallOwn(first, "PING"));
     }
 }

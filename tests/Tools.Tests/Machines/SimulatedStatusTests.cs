@@ -1,6 +1,5 @@
 using System;
 using System.Linq;
-using System.Text;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Life;
@@ -20,7 +19,6 @@ public sealed class SimulatedStatusTests
         machines.Join(4);
         bool hasMoved = false;
         VirtualTool[] looks = [machines.Begin(1, "status --json"), machines.Begin(2, "status --json")];
-        looks[1].AlterSent = AsToOlderRelease;
         foreach (VirtualTool look in looks)
         {
             // By then, it has read the owners of the slots.
@@ -76,9 +74,6 @@ public sealed class SimulatedStatusTests
         machines.Form();
         machines[2].Disk.CapacityBytes = machines[2].Disk.UsedBytes + 600_000;
         Assert.Contains("The disk of 10.1.0.2 has only", machines.Type(1, "status", 1));
-        VirtualTool older = machines.Begin(1, "status");
-        older.AlterSent = AsToOlderRelease;
-        Assert.Contains("Note: The memory and the disk of", AssertExit(0, older));
 
         machines[2].PowerFailure();
         machines[3].PowerFailure();
@@ -89,8 +84,4 @@ public sealed class SimulatedStatusTests
         Assert.Contains(PrintedFinding.AllIn(machines.Type(1, "status --json", 1)),
             static it => it is { Code: FindingCode.FewCopies, IsFolded: true });
     });
-
-    // Names that nobody knows get the replies that 0.6.0 gives to the right ones.
-    private static byte[] AsToOlderRelease(byte[] request) => Encoding.Latin1.GetBytes(
-        Encoding.Latin1.GetString(request).Replace("\nhealth\r", "\nabsent\r").Replace("\nREPORT\r", "\nABSENT\r"));
 }

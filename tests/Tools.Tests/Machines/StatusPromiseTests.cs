@@ -53,13 +53,6 @@ public sealed class StatusPromiseTests
         Assert.Equal(Severity.Risk, Find(report with { IsStrict = true }, FindingCode.SlowMember)?.Severity);
     }
 
-    [Fact]
-    public void The_missing_report_of_an_older_machine_is_only_a_note()
-    {
-        Finding found = Assert.Single((WithReport(Report(), null) with { IsStrict = true }).Problems());
-        Assert.Equal((FindingCode.NoReport, Severity.Note, "m3"), (found.Code, found.Severity, found.Subject));
-    }
-
     [Theory]
     [InlineData("4 paused_timeout_milliseconds:9000", FindingCode.WritesWait, Severity.Fault)]
     [InlineData("1 durability_commit_lag_ms:9000", FindingCode.WritesWait, Severity.Fault)]

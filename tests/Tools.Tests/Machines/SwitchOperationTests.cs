@@ -137,7 +137,7 @@ public sealed class SwitchOperationTests
     [Theory, Trait("stage", "soak")]
     [InlineData(SingleShard)]
     [InlineData(Sharded)]
-    public void Reopening_by_an_older_release_finds_no_promotion_that_waits_for_changes(string shape) => Play(machines =>
+    public void Unsealing_by_hand_finds_no_promotion_that_waits_for_changes(string shape) => Play(machines =>
     {
         SimulatedRegionTests.FormPair(machines, shape);
         var paused = PausedWorker.Begin(machines, West, ToWest, "SEAL");
@@ -148,7 +148,7 @@ public sealed class SwitchOperationTests
         Assert.Contains("sealed", machines.Type(East, "cli cluster standby status"));
         paused.Worker.SetPaused(true);
 
-        // This is the only order of such a promotion.
+        // This takes no token, and closes no connection.
         machines.Type(East, "cli -e cluster standby unseal");
         machines.Type(West, $"cli -e cluster standby follow {machines[East].Address} 6379");
         OperationFaults.Until(() => machines.Type(West, "cli get last") == "1");

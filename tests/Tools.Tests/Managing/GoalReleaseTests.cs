@@ -52,7 +52,7 @@ public sealed class GoalReleaseTests
     }
 
     [Fact]
-    public void What_release_0_6_0_offers_needs_no_upgrade()
+    public void The_basic_lines_need_no_upgrade()
     {
         _cluster.Add("d");
         _cluster.Set("a", MachineState.Draining);

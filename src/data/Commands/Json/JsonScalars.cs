@@ -144,7 +144,7 @@ internal static class JsonScalars
         return isDone;
     }
 
-    // 0.3.0 has no unsigned arithmetic, and only its writes are repeated where that matters: others propagate the result.
+    // A repeated write has no unsigned arithmetic, so the result is propagated where that matters.
     private static bool IsInArrayOfIntegers(in CommandContext call, int match, ref (nint Id, bool HasIntegers) last)
     {
         const int ElementsPerStep = 4;

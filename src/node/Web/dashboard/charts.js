@@ -3,7 +3,7 @@ import { Chart } from './chart.js';
 import { cluster } from './cluster.js';
 import { byId, options, show } from './dom.js';
 import { bytes, duration, rate } from './format.js';
-import { hourMs, nodesWithoutHistory, nodesWithoutLatency, samplesOf, stepMs } from './history.js';
+import { hourMs, nodesWithoutHistory, samplesOf, stepMs } from './history.js';
 
 const minSpanMs = 60_000;
 const sum = (samples, valueOf) => samples.reduce((total, sample) => total + valueOf(sample), 0);
@@ -95,12 +95,9 @@ export function showCharts() {
 function showMissing(isChosen) {
   const names = nodes => nodes.length > 3 ? `${nodes.length} nodes` : nodes.map(node => node.title).join(', ');
   const lacking = nodesWithoutHistory().filter(node => isChosen(node) && (node.hasFigures || node.report));
-  const older = nodesWithoutLatency().filter(isChosen);
-  const notes = [];
-  if (lacking.length > 0) notes.push(`Not in the charts: ${names(lacking)}. A node has a history if it answers and has a metrics-port.`);
-  if (older.length > 0) notes.push(`Not in the latency charts: ${names(older)}. Older releases report only the execution time.`);
-  byId('chart-note').hidden = notes.length === 0;
-  show(byId('chart-note'), notes.join(' '), 'warn');
+  const note = `Not in the charts: ${names(lacking)}. A node has a history if it answers and has a metrics-port.`;
+  byId('chart-note').hidden = lacking.length === 0;
+  show(byId('chart-note'), lacking.length === 0 ? '' : note, 'warn');
 }
 
 byId('chart-list').append(...charts.map(chart => chart.element));

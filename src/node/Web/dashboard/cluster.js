@@ -191,7 +191,7 @@ export function commandsOf(node) {
 // The requests of its own clients, wherever they run.
 export const callsOf = node => node.hasFigures ? node.report.applicationCallsPerSecond ?? commandsOf(node) : undefined;
 
-// The connections of applications. Older releases and other servers report only the number of all clients.
+// The connections of applications. Other servers report only the number of all clients.
 export const connectionsOf = node => node.hasFigures ? node.report.applicationConnections ?? node.figures.connected_clients : undefined;
 
 // In what a node differs from most nodes of its version: 'users', 'options', both, or ''.

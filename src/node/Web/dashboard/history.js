@@ -8,14 +8,12 @@ const retryMs = 5000, maxRequests = 2;
 // By the ID of the node. What a node has reported stays when it dies or restarts.
 const histories = new Map();
 
-// The numbers of a sample, in their order. Older releases lack the latencies at the end.
+// The numbers of a sample, in their order.
 const fields = [
   'at', 'durationMs', 'commands', 'medianNs', 'tailNs', 'hits', 'misses', 'usedBytes', 'maxBytes', 'lagBytes', 'commitLagMs',
   'readMedianUs', 'readTailUs', 'writeMedianUs', 'writeTailUs',
 ];
 const sampleOf = numbers => Object.fromEntries(fields.map((name, index) => [name, numbers[index] ?? -1]));
-
-export const nodesWithoutLatency = () => cluster.nodes.filter(node => node.report?.history?.some(sample => sample.length < fields.length));
 
 // Takes the samples of the reports, and asks for what is missing. `whenLoaded` is called when that has come.
 export function updateHistory(whenLoaded) {

@@ -13,7 +13,7 @@ export const isBackupBehind = () => cluster.findings.some(found => ['backup-behi
 
 export const reachOf = stamp => Number(stamp) > 1 ? `latest restore point ${timeOfStamp(stamp)}` : 'nothing to restore';
 
-// A backup of release 0.5.0 does not report what can be restored.
+// A backup reads the log before it reports what can be restored.
 export function backupText(log) {
   if (log.facts_backup_restorable_until_ms !== undefined) return reachOf(log.facts_backup_restorable_until_ms);
   return log.changes_backup_position ? `up to ${timeOfStamp(log.changes_backup_position)}` : 'none';

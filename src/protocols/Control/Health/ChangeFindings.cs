@@ -53,7 +53,6 @@ public static class ChangeFindings
         }
     }
 
-    // A backup of release 0.5.0 only reads, and does not report what can be restored.
     private static IEnumerable<Finding> OfBackup(ObservedNode node, CommandText commands)
     {
         InfoFields info = node.Info;

@@ -85,7 +85,7 @@ internal sealed class DifferenceFindings(ObservedCluster cluster, CommandText co
 
         static KeyGroups Of(ObservedNode node) => KeyGroupsField.Read(node.Info["cluster_key_groups"]);
         ObservedNode newest = Nodes.MaxBy(static node => node.Info.Number("cluster_key_groups_version"))!;
-        // The reports of older nodes lack this section of INFO.
+        // A node that has not reported lacks this section of INFO.
         foreach (ObservedNode node in Nodes.Where(node => node.Info["cluster_enabled"] is not null && !Of(node).Equals(Of(newest))))
         {
             yield return Finding.Fault(FindingCode.GroupsDiffer, node.Address,

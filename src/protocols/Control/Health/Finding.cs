@@ -45,7 +45,7 @@ public enum FindingCode
     BadConfiguration, EditIgnored, EditAwaitsRestart,
     AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished, BackupShortens, BackupLacksObjects, BackupCheckFailed,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,
-    OfLaterRelease, NoReport, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
+    OfLaterRelease, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
     AllListsRedelivered, SecretDiffers, SettingDiffers,
 }
 

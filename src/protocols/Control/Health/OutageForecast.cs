@@ -132,7 +132,7 @@ public sealed class OutageForecast
         (FailureDomain domain, PlacedShard[] withoutCopy, PlacedShard[] withoutMajority) = outages[0];
         PlacedShard needy = withoutCopy.Concat(withoutMajority.OrderByDescending(shard => domain.Has(shard.Primary))).First();
         if (withoutCopy.Length == 0 && (needy.Record is not null || !_primariesVote) && CanSpread(needy.Record?.Voters ?? _voters, domain))
-            return "Wait a minute: the nodes choose other voters. Releases before 0.4.0 do not know zones, so upgrade those.";
+            return "Wait a minute: the nodes choose other voters.";
         if (withoutCopy.Length == 0 && movesPrimaries && _shards.Length == 4 && Domains(domain.IsZone).Length == FewestVoters)
         {
             return $"Of four primaries, which vote, one of three {domain.Kind}s always has half. Add a fifth shard, or give each shard its "

@@ -38,7 +38,7 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
     {
         foreach ((ObservedNode node, DurabilityStatus status) in _shards.Where(static shard => shard.Status.State == "stopped"))
         {
-            // The first sentence is the cause. The advice that follows it lacks the address, or is that of an older release.
+            // The first sentence is the cause. The advice that follows it lacks the address.
             string reason = WithAddresses(status.StopReason).Split(". ")[0].TrimEnd('.');
             Remedy remedy = status.WaitsFor.Count == 0 ? Recover
                 : $"Start {Names(status.WaitsFor)}. If that is impossible: " + Recover.If(Precondition.GoneForGood);

@@ -8,7 +8,7 @@ namespace Hexad.Control;
 /// <summary>Keys of slots that another primary serves. The only deletion that is advised is one that the node checks itself.</summary>
 public static class StrayFindings
 {
-    private static readonly Version FirstRedisThatTrims = new(8, 4), FirstHexadThatSparesImports = new(0, 7);
+    private static readonly Version FirstRedisThatTrims = new(8, 4);
 
     /// <summary>How to get rid of the stray keys of these slots.</summary>
     public static Remedy Removal(ObservedNode node, SlotSet slots, CommandText commands)
@@ -18,9 +18,7 @@ public static class StrayFindings
         List<(int First, int Last)> ranges = Layout.Ranges(slots);
         Argument[] arguments =
             ["RANGES", $"{ranges.Count}", .. ranges.SelectMany(static range => (Argument[])[$"{range.First}", $"{range.Last}"])];
-        bool trimsImports = node.Server == ServerKind.Hexad && !IsAtLeast(node, FirstHexadThatSparesImports);
-        return (trimsImports ? "This release also deletes keys that are moving to the node, so wait until no slot moves. " : "")
-            + "If nobody needs them, this deletes them, unless the node has got one of the slots since: "
+        return "If nobody needs them, this deletes them, unless the node has got one of the slots since: "
             + commands.ForNode(node.Host, node.Port, "TRIMSLOTS", arguments).If(Precondition.DataUnneeded, node.Address);
     }
 

@@ -1,6 +1,5 @@
-// A manager of release 0.6.0 erases the lines of a goal that it does not know, and takes a goal with an unknown state of a machine for
-// none. Later managers keep both, but stop working. So a new kind of line, or a new state, may enter the goal only when all machines
-// run the release that writes it, and no older machine may join afterwards.
+// A manager keeps the lines of a goal and the states of machines that it does not know, but stops working. So a new kind of line, or a new
+// state, may enter the goal only when all machines run the release that writes it, and no older machine may join afterwards.
 //
 // The gate compares stored texts, so it also covers what is added to ClusterGoal later. Encode has to leave a new line out while that
 // has its default.
@@ -40,7 +39,7 @@ public static class GoalGate
 
     private static IEnumerable<string> LaterKinds(string text) => text.Split('\n').Select(LaterKindOf).OfType<string>();
 
-    // Null for the lines that release 0.6.0 reads and writes back. These patterns never change.
+    // Null for the basic lines, which need no check.
     private static string? LaterKindOf(string line) => line.Split(' ') switch
     {
         [""] or ["spares", "yes" or "no"] or ["slots-held", ""] => null,

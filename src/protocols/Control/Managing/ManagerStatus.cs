@@ -33,7 +33,7 @@ public sealed record ManagerStatus(ManagerPhase Phase, string Code, string Text,
     /// <summary>The nodes that have been silent for the delay, and not healthy for as long since. A successor takes them over.</summary>
     public IReadOnlyList<string> LostIds { get; init; } = [];
 
-    /// <summary>See <see cref="ManagedReconciler.Failure"/>. It stays while the step is tried again. Release 0.6.0 skips it.</summary>
+    /// <summary>See <see cref="ManagedReconciler.Failure"/>. It stays while the step is tried again.</summary>
     public string Failure { get; init; } = "";
 
     /// <summary>What later releases have appended, each line after a line break. The next status keeps it.</summary>

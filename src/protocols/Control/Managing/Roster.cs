@@ -1,5 +1,5 @@
 // Which machine has each address of the goal, and which machines have been removed. It is an entry of the shared document beside the
-// goal, so release 0.6.0 neither reads nor erases it. Each line is one of:
+// goal. Each line is one of:
 //
 //   machine ID STATE ADDRESS NOTICE-KEY NODE-ID ...
 //   name ID HOST-NAME                 only for a machine of "hexad run"
@@ -16,7 +16,7 @@ namespace Hexad.Control;
 
 public enum RosterState
 {
-    /// <summary>It is in the goal, and has not reported an id: it may run release 0.6.0.</summary>
+    /// <summary>It is in the goal, and has not reported an id. Release 0.6.0 has stored none.</summary>
     Presumed,
     Registered,
     Removed,

@@ -1,8 +1,8 @@
 namespace Hexad.Control;
 
 /// <summary>
-/// Keeps slots with their primaries while a command such as a restore runs. A manager of release 0.6.0 preserves only the deadline. So
-/// that is a whole number of periods plus the id, and both can be read from it again.
+/// Keeps slots with their primaries while a command such as a restore runs. The goal stores only the deadline. So that
+/// is a whole number of periods plus the id, and both can be read from it again.
 /// </summary>
 /// <param name="Id">Below <see cref="PeriodMs"/>. It finds the lease also after a renewal with an unknown outcome.</param>
 /// <param name="LastPeriod">The period in which it expires, counted from 1970.</param>

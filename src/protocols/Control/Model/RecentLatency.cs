@@ -3,9 +3,7 @@ using System.Linq;
 
 namespace Hexad.Control;
 
-/// <summary>
-/// The last 30 seconds of a line of <c>INFO latency</c>. A node has none if it has been idle, has just started, or runs an older release.
-/// </summary>
+/// <summary>The last 30 seconds of a line of <c>INFO latency</c>. A node has none if it has been idle, or has just started.</summary>
 /// <param name="MedianUs">The usual duration.</param>
 /// <param name="SustainedUs">The median has been at least this long all the time.</param>
 internal sealed record RecentLatency(long MedianUs, long SustainedUs)

@@ -84,11 +84,8 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
     /// <summary>What the node adds to that code.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>The number under which its source knows it, or 0. Null from version 0.5.0, which also lacks the next properties.</summary>
+    /// <summary>The number under which its source knows it, or 0. Null if the status is from INFO.</summary>
     public long? Id { get; init; }
-
-    /// <summary>Whether it can seal its source after a promotion. Release 0.5.0 cannot.</summary>
-    public bool CanFence { get; init; }
 
     /// <summary>The address of the cluster for which it is sealed; empty if the seal names none.</summary>
     public string Successor { get; init; } = "";
@@ -153,8 +150,6 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
             State = shards.Any(shard => (shard.IsStandby, shard.IsSealed) != (worst.IsStandby, worst.IsSealed)) ? StandbyState.Mixed
                 : shards.FirstOrDefault(static shard => shard.State is StandbyState.Copying or StandbyState.Stopped, worst).State,
             IsWritable = shards.Any(static shard => !shard.IsStandby && !shard.IsSealed),
-            // The section about facts came with the same release.
-            CanFence = cluster.Reported.All(static node => node.Info["facts_readers"] is not null),
             Stamp = shards.Min(static shard => shard.Stamp),
             LagMs = shards.MaxBy(static shard => shard.LagMs ?? long.MaxValue)!.LagMs,
         };
@@ -177,7 +172,6 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
             Cause = Text("cause") is [_, ..] cause ? cause : "none",
             Detail = Text("detail"),
             Id = Known("id"),
-            CanFence = Known("id") is not null,
             Successor = Text("successor"),
             SuccessorId = Known("successor-id") ?? 0,
             IsSuperseded = Known("superseded") == 1,

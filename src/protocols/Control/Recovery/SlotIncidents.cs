@@ -183,7 +183,8 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         .. absent.Select(id => commands.Tool($"del-node {cluster.Any} {cluster.Name(id)}")),
     ];
 
-    // No backup reads beyond the loss of a shard. A restore until STAMP-0 has the stamps below it. Release 0.5.0 knows only the last read.
+    // No backup reads beyond the loss of a shard. A restore until STAMP-0 has the stamps below it. Before a backup's first report,
+    // only its last read is known.
     private string? BackupPosition() =>
         cluster.Nodes.Max(static node => node.Info.Number("facts_backup_restorable_until_ms")) is > 0 and var stamp ? $"{stamp + 1}-0"
         : cluster.Nodes.Select(static node => node.Info["changes_backup_position"]).OfType<string>()

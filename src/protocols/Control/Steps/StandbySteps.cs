@@ -17,11 +17,13 @@ public static class StandbySteps
     {
         // The new log gets the limits that the standby has last heard of its source, so it asks once more.
         Order[] refresh = stage == SwitchStage.Begin ? [Follow(to.Address, to.Status.Source)] : [];
-        string[] successor = from.Status.Id is null ? [] : ["FOR", .. HostAndPort(via), $"{to.Status.Id ?? 0}"];
         List<Step> steps =
         [
             new("seal", $"Let {from.Address} finish its transactions, and refuse writes",
-                [.. refresh, For(from.Address, ["SEAL", .. successor])]) { Facts = [("node", from.Address)] },
+                [.. refresh, For(from.Address, ["SEAL", "FOR", .. HostAndPort(via), $"{to.Status.Id ?? 0}"])])
+            {
+                Facts = [("node", from.Address)],
+            },
             new("promote", $"Let {to.Address} apply all changes, and accept writes", For(to.Address, "PROMOTE", "ATLEAST", LastStamp))
             {
                 Facts = [("node", to.Address)],
@@ -48,8 +50,6 @@ public static class StandbySteps
             };
         }
 
-        if (status is { IsStandby: true, Stamp: 0, Id: null })
-            return new Refused($"{commands.Loss(status)} To promote it all the same, upgrade it to Hexad 0.6.0.");
         if (!acceptsLoss && status.Behind.Any(static slots => slots.Stamp == 0))
         {
             // The verb fences unless its options say otherwise, so those have to stay.
@@ -58,7 +58,7 @@ public static class StandbySteps
                 + (commands.UsesVerbs ? $", add {option}." : $": {commands.Tool($"promote {side} {option}")}."));
         }
 
-        bool isForced = status.Behind.Count > 0 || status is { Cause: "diverged", Id: not null };
+        bool isForced = status.Behind.Count > 0 || status.Cause == "diverged";
         return new Step("promote", $"Let {side} stop following, and accept writes",
             For(side, isForced ? ["PROMOTE", "FORCE"] : ["PROMOTE"]))
         {

@@ -11,7 +11,7 @@ using Hexad.Structures;
 // The modules of Redis Stack write such records even if they are not used, with a count of 0 for their indexes, dictionaries, libraries or
 // graphs. Nothing is lost by skipping those. The records of search are passed on, and any other is refused.
 //
-// Hexad writes its key groups as such a record, with one string. That is not compressed, since the tool of 0.5.0 cannot expand it.
+// Hexad writes its key groups as such a record, with one string. That is not compressed.
 
 namespace Hexad.Persistence.Rdb;
 

@@ -42,7 +42,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
     public static bool IsNeeded(ClusterMap map) =>
         map.Masters.Count() > 1 && map.Nodes.Any(static node => InfoText.Number(Info(node, "transactions"), "txn_enabled") == 1);
 
-    /// <summary>Whether the snapshot of a primary has begun here. Other servers and older releases have no part in a transaction.</summary>
+    /// <summary>Whether the snapshot of a primary has begun here. Other servers have no part in a transaction.</summary>
     public bool Has(ClusterNode master) => _downloads.ContainsKey(master);
 
     /// <summary>Begins the snapshots; false after an error, which is printed.</summary>

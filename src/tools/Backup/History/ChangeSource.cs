@@ -87,7 +87,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         string stream = $"__changes__:{era}{(BackupName is null ? "" : ":arguments")}{(hasEnded ? ":ended" : "")}";
         var page = new ChangeReply(SendAndAwait(ChangeStream.ReadCommand(stream, after, blockMs)).ReadRaw);
         page.ReadInto(changes);
-        // While the log is off, release 0.5.0 takes the name for that of a key which does not exist. Nor does +xchanges count then.
+        // While the log is off, the name may be taken for that of a key which does not exist. Nor does +xchanges count then.
         bool mayBeOff = page.Error is { } error ? error.Split(' ')[0] is "MOVED" or "ERR" or "NOPERM" : page.Through is null;
         if (mayBeOff && AskForEra() > era) throw new StreamRefusal("CHANGESLOST The stream of changes has a new name");
         return page.Error is null ? page.Through : throw new StreamRefusal(page.Error);

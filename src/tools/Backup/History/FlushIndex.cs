@@ -5,7 +5,7 @@
 //   unlisted SEGMENT                       it could not be read, or its flushes are beyond the limit
 //   checksum CRC                           of the history's id and the lines above
 //
-// It only saves work: what it does not list is read from the segments. It is no part of history.txt, which release 0.6.0 must read.
+// It only saves work: what it does not list is read from the segments. It is no part of history.txt.
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;

@@ -48,7 +48,6 @@ internal sealed class HealthDuty(SharedWriter history, ChangeSource source, Back
             string[] lack = others.OfType<SnapshotDuty>().Any(static duty => duty.LacksSettings) ? ["NOSETTINGS"] : [];
             Reply reply = source.Request(
                 ["XCHANGES", "STORED", id, $"__changes__:{stored.Era}", $"{stored.End.Position}", $"{restorable}", $"{uploaded}", .. lack]);
-            // Release 0.5.0 keeps no list of backups.
             _refusalCount = reply.IsError && reply.StartsWith("ERR "u8) ? _refusalCount + 1 : 0;
             if (_refusalCount >= RefusalsBeforePause) _reportAt = Ambient.NowMs + AfterRefusalsMs;
             if (reply.IsError) source.Drop();

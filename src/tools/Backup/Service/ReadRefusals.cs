@@ -28,7 +28,7 @@ public sealed class ReadRefusals(long patienceMs)
             return SpanEnding.None;
         }
 
-        // Release 0.5.0 does not know the call that drains.
+        // A node that refuses the call that drains has nothing more of that era.
         bool isFinal = code == RefusalCode.ChangesLost || (code == RefusalCode.Other && presentEra != era);
         if (!isFinal && nowMs - (_refusedSince ??= nowMs) < patienceMs) return SpanEnding.None;
         (_endedEra, _refusedSince) = (null, null);

@@ -23,7 +23,6 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
             return 0;
         }
 
-        if (request.Fence && status.Id is null) return log.Fail($"{log.Option("fence")} needs Hexad 0.6.0. Promote {side} without it.");
         Decision opening = StandbySteps.Open($"{side}", status, request.AcceptLoss, log.Commands);
         if (opening is Done && !request.Fence) return Conclude(side, status);
         log.Line(log.Commands.Role($"{side}", status));

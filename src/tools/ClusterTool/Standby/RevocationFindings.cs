@@ -8,7 +8,6 @@ namespace Hexad.ClusterTool;
 /// <summary>What the standbys of a source allow, and the source does not.</summary>
 internal static class RevocationFindings
 {
-    /// <summary>None from a node of 0.6.0, which refuses the question.</summary>
     public static IEnumerable<Finding> Of(ClusterNode source, CommandText commands)
     {
         if (!source.TryRequest(out Reply rows, out _, "CLUSTER", "READERS", "USERS")) return [];
@@ -27,7 +26,7 @@ internal static class RevocationFindings
                 $"These users have passwords or rights on the standby {id} that they lack here: {names}.",
                 "A standby serves reads.", "unless that is on purpose, revoke them there"),
             _ => Finding.Note(FindingCode.StandbyOwnUsers, id, $"The standby {id} has not reported its users.",
-                "It is new, runs 0.6.0 or older, or has over a thousand.", $"to compare them, run {commands.Doctor} on the standby"),
+                "It is new, or has over a thousand.", $"to compare them, run {commands.Doctor} on the standby"),
         };
 
         Remedy Following() =>

@@ -48,7 +48,7 @@ public sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog l
         _node = ClusterNode.Connect(endpoint, log, request.Credentials);
         if (_node is null || !Ask(out Reply info, "INFO", "standby")) return null;
         if (InfoText.Field(info.Text, "standby_state") is not null) return Status();
-        log.Bad($"[ERR] {endpoint} knows no standby. It needs Hexad 0.5.0 or later, in a cluster or as a single shard.");
+        log.Bad($"[ERR] {endpoint} knows no standby. It needs Hexad, in a cluster or as a single shard.");
         return null;
     }
 
@@ -72,9 +72,9 @@ public sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog l
     public ChangeStream Stream(string name) =>
         new(name, command => Ask(out Reply reply, command) || reply.IsError ? reply : Reply.Scalar(ReplyKind.Error, "ERR no reply"));
 
-    /// <summary>All its nodes, which also try an address. None from version 0.5.0, and null after an error.</summary>
-    public InfoFields[]? Nodes(StandbyStatus status, Endpoint? source = null) => status.Id is null ? []
-        : AskStandby(out Reply nodes, source is { } at ? ["NODES", at.Host, $"{at.Port}"] : ["NODES"]) ? NodesIn(nodes) : null;
+    /// <summary>All its nodes, which also try an address. Null after an error.</summary>
+    public InfoFields[]? Nodes(Endpoint? source = null) =>
+        AskStandby(out Reply nodes, source is { } at ? ["NODES", at.Host, $"{at.Port}"] : ["NODES"]) ? NodesIn(nodes) : null;
 
     public static InfoFields[] NodesIn(Reply reply) => [.. reply.Elements.Select(static node => new InfoFields(node.Text))];
 

@@ -15,9 +15,6 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
 {
     private const int PollEveryMs = 100;
 
-    // Whether a side of version 0.5.0 has been made writable, so that it can be emptied.
-    private bool _hasOpened;
-
     /// <summary>Raised whenever this command sees the first copy run without an obstacle.</summary>
     public event Action? Copying;
 
@@ -56,7 +53,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         if (side.Open() is not { } status) return 1;
         if (!side.AskStandby(out Reply described, "DESCRIBE", source.Host, $"{source.Port}"))
             return Stop("The standby cannot read its source.");
-        if (side.Nodes(status, source) is not { } nodes) return 1;
+        if (side.Nodes(source) is not { } nodes) return 1;
         foreach (Finding finding in SideFindings.OfMembers(nodes))
         {
             // A new address must not have to wait for that.
@@ -64,11 +61,10 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             log.Warn($"[WARNING] {finding.ToLine()}");
         }
 
-        bool canForce = nodes.Length > 0 && !Array.Exists(nodes, static it => it["state"] == "older");
-        if (Prepare(map, side, status, described, source, canForce) is not { } plan) return 1;
-        bool isOpen = plan.Steps is [.., var last] ? last is PlanStep : status.IsWritable;
+        if (Prepare(map, side, status, described, source) is not { } plan) return 1;
+        bool isOpen = plan.Steps.Count == 0 && status.IsWritable;
         // Keys that clients write meanwhile are deleted too.
-        string[] how = request.Replace && canForce && isOpen ? ["FORCE"] : [];
+        string[] how = request.Replace && isOpen ? ["FORCE"] : [];
         List<Step> steps =
         [
             .. plan.Steps,
@@ -80,7 +76,6 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         ];
         foreach (Step step in steps) log.Line(step.Text);
         int exitCode = new PlanRun(request, log) { Perform = side.Perform }.Run(plan with { Steps = steps, IsShown = true });
-        if (exitCode != 0 && _hasOpened) Close(side);
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (side.Status() is not { } now) return 1;
         log.Report.Results.Add(now.Facts);
@@ -91,7 +86,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>The steps before the cluster can follow; null after a refusal, which is printed.</summary>
-    private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source, Endpoint address, bool canForce)
+    private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source, Endpoint address)
     {
         bool hasRead = status.SourceStream == source.Find("stream")?.Text;
         bool changesOnlyAddress = hasRead && status.State == StandbyState.Following && !request.Replace;
@@ -107,7 +102,6 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
 
         long[] counts = [.. map.Masters.Select(KeyCount)];
         if (counts.Contains(-1) || GroupState.Of(map.Nodes[0]) is not { } own) return null;
-        List<Step> steps = [];
         bool mustEmpty = counts.Sum() > 0 || status.State is not (StandbyState.None or StandbyState.Promoted);
         if (mustEmpty && !request.Replace)
         {
@@ -119,29 +113,12 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             log.Warn($"[WARNING] {side} was promoted in place of this source. All that clients have written to it since will be lost.");
         if (!KeyGroups.TryParse(source.Find("key-groups")?.Text ?? "", out KeyGroups? groups, out string? error))
             return Refuse($"{error}.");
-        // Version 0.5.0 changes its key groups only while it is empty and accepts writes, and replaces only the data of a standby.
-        bool mustRegroup = !canForce && !groups.Equals(own.Groups);
-        if (mustRegroup && map.Missing.FirstOrDefault() is { } silent) return Refuse(map.WhyMissing(silent, log.Commands));
-        if (!groups.Equals(own.Groups) && canForce) log.Note($"*** {side} will take the key groups of its source: '{groups}'.");
-        if (mustEmpty)
-        {
-            log.Warn($"[WARNING] Until the new copy has ended, {side} cannot be promoted, and the source has the only copy of the data.");
-            string text = $"Delete the {counts.Sum()} keys of {side}";
-            bool staysClosed = !mustRegroup && (status.IsStandby || canForce);
-            if (!staysClosed)
-            {
-                log.Warn($"[WARNING] {side} will accept writes until it follows, and lose them. Keep all clients away, or upgrade all its "
-                    + "nodes to Hexad 0.6.0 first.");
-            }
-
-            steps.Add(staysClosed
-                ? new Step("empty", text, StandbySteps.Follow($"{side}", $"{address}", status.IsStandby ? "REPLACE" : "FORCE"))
-                : new PlanStep("empty", text, () => Empty(map, side, status)));
-        }
-
-        if (mustRegroup)
-            steps.Add(new PlanStep("key-groups", $"Give it the key groups '{groups}'", () => Regroup(side, own.Groups, groups)));
-        return new Plan(steps) { Question = mustEmpty ? $"Delete all data of {side}? (type 'yes' to accept): " : null };
+        if (!groups.Equals(own.Groups)) log.Note($"*** {side} will take the key groups of its source: '{groups}'.");
+        if (!mustEmpty) return new Plan([]);
+        log.Warn($"[WARNING] Until the new copy has ended, {side} cannot be promoted, and the source has the only copy of the data.");
+        var empty = new Step("empty", $"Delete the {counts.Sum()} keys of {side}",
+            StandbySteps.Follow($"{side}", $"{address}", status.IsStandby ? "REPLACE" : "FORCE"));
+        return new Plan([empty]) { Question = $"Delete all data of {side}? (type 'yes' to accept): " };
     }
 
     // FOLLOW refuses these too, but only after the keys are gone.
@@ -169,36 +146,6 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
 
     private static long KeyCount(ClusterNode master) => master.Ask(out Reply info, "INFO", "keyspace")
         ? InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys")) : -1;
-
-    private bool Empty(ClusterMap map, Side side, StandbyStatus status)
-    {
-        _hasOpened = true;
-        return side.AskStandby(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static it => it.Do("FLUSHALL", "ASYNC"))
-            && OpenKeyMove.OpenKeys(map);
-    }
-
-    // An emptied side must not stay open after a failure. A seal needs the log of changes.
-    private void Close(Side side)
-    {
-        if (side.Status() is { IsWritable: false }) return;
-        bool hasLog = side.Changes() is { } changes && (InfoText.Field(changes, "changes_enabled") != "0"
-            || new ChangesCommand(request with { Yes = true }, ClusterLog.Quiet()).Run(side.Endpoint, ["on"]) == 0);
-        log.Bad(hasLog && side.AskStandby(out _, "SEAL") ? $"[ERR] {side} refuses writes, but is no standby yet. Run this command again."
-            : $"[ERR] {side} may still accept writes. Keep all clients away, and run this command again.");
-    }
-
-    // With version 0.5.0 the log is in the way of this change, and a standby has none anyway.
-    private bool Regroup(Side side, KeyGroups own, KeyGroups wanted)
-    {
-        ClusterRequest inner = request with { Yes = true, DeleteKeys = false };
-        var quiet = ClusterLog.Quiet();
-        bool Change(params string[] words) => new KeyGroupsCommand(inner, quiet).Run(side.Endpoint, words) == 0;
-        if (new ChangesCommand(inner, quiet).Run(side.Endpoint, ["off"]) == 0 && own.All.All(group => Change("remove", group.Name))
-            && (wanted.IsEmpty || Change("add", $"{wanted}")))
-            return true;
-        quiet.Report.Errors.ForEach(log.Bad);
-        return false;
-    }
 
     private bool AwaitCopy(Side side)
     {

@@ -44,7 +44,6 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
     private static bool IsFormerSource(InfoFields other, InfoFields own) => other["changes_stream"] == own["standby_source_stream"]
         || (other["facts_identity"] == own["standby_source_identity"] && other["changes_stream"] != own["changes_stream"]);
 
-    // Version 0.5.0 lists none.
     private static InfoFields[] NodesOf(ClusterNode of) =>
         of.TryRequest(out Reply nodes, out _, "CLUSTER", "STANDBY", "NODES") ? Side.NodesIn(nodes) : [];
 

@@ -8,7 +8,7 @@ namespace Hexad.ClusterTool;
 /// <summary>What the other commands refuse or warn of on a standby, before they change anything.</summary>
 public static class StandbyGuard
 {
-    /// <summary>The state of a node's shard. Other servers and older releases have none.</summary>
+    /// <summary>The state of a node's shard. Other servers have none.</summary>
     public static StandbyState StateOf(ClusterNode node) => node.TryRequest(out Reply info, out _, "INFO", "standby")
         && Enum.TryParse(InfoText.Field(info.Text, "standby_state"), ignoreCase: true, out StandbyState state) ? state : default;
 

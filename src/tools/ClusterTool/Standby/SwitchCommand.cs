@@ -124,12 +124,10 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
 
     private bool AreNodesReady(Side from, Side to, Endpoint via)
     {
-        if (from.Status() is not { } oldStatus || from.Nodes(oldStatus, via) is not { } old) return false;
-        if (to.Status() is not { } nextStatus || to.Nodes(nextStatus) is not { } next) return false;
+        if (from.Nodes(via) is not { } old || to.Nodes() is not { } next) return false;
         if (SideFindings.Older(old, next) is { } older) return Fail($"These nodes have an older release than {to}: {older}. Upgrade them.");
         InfoFields[] all = [.. old, .. next];
-        if (SideFindings.Unchecked(all) is { } others) log.Warn($"[WARNING] These nodes are down or older, and not checked: {others}.");
-        if (old.Length == 0 || next.Length == 0) log.Warn("[WARNING] Of a side with Hexad 0.5.0, only one node is checked.");
+        if (SideFindings.Unchecked(all) is { } others) log.Warn($"[WARNING] These nodes are down, and not checked: {others}.");
         Finding[] findings = [.. SideFindings.OfMembers(all), .. SideFindings.OfLibraries(old), .. SideFindings.OfUsers(all)];
         foreach (Finding finding in findings) Fail(finding.ToLine());
         return findings.Length == 0;

@@ -16,7 +16,7 @@ public sealed class MachineException(string message, ErrorCode code = ErrorCode.
 {
     public ErrorCode Code => code;
 
-    /// <summary>Whether a service of an earlier release has refused a request. Those releases send only a text, and no code.</summary>
+    /// <summary>Whether a service of the previous release does not know a request. It sends only a text, and no code.</summary>
     public bool IsUnknownRequest => Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
 
     /// <summary>The arguments of a verb are invalid.</summary>

@@ -15,7 +15,7 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, DutySupervisor duties)
 {
-    private readonly ToolLock _unsealed = new(), _stopIntent = new(), _endedOrders = new(), _applying = new();
+    private readonly ToolLock _stopIntent = new(), _endedOrders = new(), _applying = new();
     private readonly Enrollment _enrollment = new(machine, membership);
 
     /// <summary>The one of this process.</summary>
@@ -76,7 +76,6 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("PROBE", [var address]) when JoinToken.IsAddress(address) => MachinePorts.ClosedAt(machine.Settings, address),
         ("REGION", [var cluster, var services]) => membership.State is { Phase: not MembershipPhase.Member } state
             ? throw new MachineException($"The other region is not set up: {state.Text}") : AnswerRegion(cluster, services),
-        ("FAILURES", []) => [.. duties.Failures.Select(static failure => $"{failure}")],
         ("REPORT", []) => Report().Encode(),
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
         (EndedOrders.Request, _) => AnswerEndedOrders(arguments),
@@ -92,7 +91,6 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         (ImportRequests.Check, _) => ImportRequests.AnswerCheck(arguments),
         (SourceAccess.WatchRequest, [var url, var authority, var certificate, var key, .. var rest]) =>
             ImportRequests.AnswerWatch(machine, new(url, authority, certificate, key) { ServerName = rest.FirstOrDefault("") }),
-        ("STORE", _) => Store(ServiceProtocol.SecretsIn(arguments)),
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {ServiceProtocol.UnknownRequest}"),
     };
 
@@ -158,10 +156,5 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         RevokedPasswords.NoteIn(secrets, machine);
         AuditLog.Write(machine, $"gave the secrets for {AuditLog.NameOf(token)}, to a caller", origin);
         return [settings, services, .. secrets.SelectMany(static it => new[] { it.Key, it.Value })];
-    }
-
-    private string[] Store(List<KeyValuePair<string, string>> secrets)
-    {
-        using (_unsealed.Enter()) return UnsealedStore.Answer(machine, Secrets, secrets);
     }
 }

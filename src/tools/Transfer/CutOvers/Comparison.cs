@@ -76,8 +76,7 @@ internal sealed class Comparison : IDisposable
         Advance(0);
         MarkDiffering(_reader.Scan(), Advance);
         _progress.Step = "looking for keys that only the cluster has";
-        // On nodes of version 0.6.0, only the count shows such keys, and nothing is repaired.
-        foreach (SourceKey[] page in _target.CanScan() ? _target.Scan().Chunk(ExistsKeys) : [])
+        foreach (SourceKey[] page in _target.Scan().Chunk(ExistsKeys))
         {
             foreach (SourceKey key in _reader.Missing(page)) _marked.Add(key);
             NoteChanges();
@@ -235,8 +234,7 @@ internal sealed class Comparison : IDisposable
         {
             // Keys and fields still expire, so a difference counts only if it outlasts the stream's next writes.
             bool counts = attempt > 1;
-            if (attempt == MaxRepairs || (counts && !_target.CanScan()))
-                throw new ImportException($"The cluster has another value or expiration for {keys[0]}.");
+            if (attempt == MaxRepairs) throw new ImportException($"The cluster has another value or expiration for {keys[0]}.");
             if (counts) _values.PrepareRepair(keys);
             if (counts) _reader.HoldStreams();
             _awaitOffsets(readClosed());

@@ -50,7 +50,7 @@ internal sealed class CutOver(
         if (outcome == CutOverOutcome.Undone) log.Note("*** An interrupted cut-over is undone, and begins anew.");
         target.Observe();
         if (!target.IsOpening) return false;
-        // Neither a cancelled import, a copy without a stream, nor a tool of version 0.6.0 leaves a record.
+        // Neither a cancelled import nor a copy without a stream leaves a record.
         var copy = SourceCopy.Of(Array.FindAll(target.Shards, static shard => shard.IsImporting));
         SourceView? view = copy.HasAllSlots ? source.Observe(copy) : null;
         bool isSource = view is not null && copy.LossIn(view) is null;

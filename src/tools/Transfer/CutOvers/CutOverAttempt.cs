@@ -196,7 +196,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             problem.Text = loss ?? _view.Problem;
             bool isLate = Ambient.NowMs - problem.SinceMs > PatienceMs && !_rivals.IsWatching;
             bool isGone = !_view.Primaries.Any() && (request.AcceptLoss || _view.Servers.Count == 0);
-            // A follower in a terminal may be asking its operator, and one of version 0.6.0 first waits for a snapshot.
+            // A follower in a terminal may be asking its operator.
             losses = loss is null || request is { Import.ChoosesWay: false, AcceptLoss: false } ? 0 : losses + 1;
             if (losses < LossPolls && !isGone && !isLate) continue;
             if (problem.Text is not { } reason) throw NoProgress();

@@ -47,7 +47,6 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
         }
         else if (!target.ReadFirstShard().IsImporting)
         {
-            // A tool of version 0.6.0 does not look at the record.
             lease.End(stillClosed: []);
             log.Warn($"*** Another command has opened the cluster, so the source stays as it is. {SourceFence.AfterInterruption}");
             return CutOverOutcome.None;

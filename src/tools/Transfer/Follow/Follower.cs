@@ -168,8 +168,7 @@ internal sealed class Follower
         if (_target.OwnRun is not null) Store(Copy);
     }
 
-    // Nodes of version 0.6.0 show any position to the tool of that version, which takes it for a whole copy.
-    private void Store(SourceCopy copy) => _target.Flush(copy.HasAllSlots || _target.CanScan() ? copy.ToPosition() : null);
+    private void Store(SourceCopy copy) => _target.Flush(copy.ToPosition());
 
     private void ApplyStreams()
     {
@@ -259,8 +258,6 @@ internal sealed class Follower
     // The new run comes after the mark and before the deletion, so a cut-over that has seen a whole copy cannot open the cluster.
     private void MakeRoom(ShardStream stream)
     {
-        if (!stream.Copy.HasAllSlots && !_target.CanScan())
-            throw new ImportException("Nodes of Hexad 0.6.0 cannot follow a cluster. Upgrade them first.");
         bool hasKeys = stream.Copy.Position is not null;
         bool isOnlyCopy = _streams.TrueForAll(other => other == stream || other.Copy.Position is null);
         stream.BeginLoad();

@@ -181,12 +181,6 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         }
     }
 
-    /// <summary>Whether all primaries know <see cref="Scan"/>, unlike version 0.6.0.</summary>
-    public bool CanScan() => CanRead("SCAN 0");
-
-    /// <summary>Whether all primaries can show the parts of a value, unlike version 0.7.0.</summary>
-    public bool CanReadPieces() => CanRead("TYPE any");
-
     public void Dispose() => _client.Dispose();
 
     private static SourceCommand ScanFrom(string cursor, int database) => new(database, SourceCommand.Words($"SCAN {cursor} COUNT 4096"));
@@ -199,21 +193,6 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
         var reader = new ReplyReader();
         reader.Append(report.Replies.Span);
         while (reader.TryRead(out Reply reply)) yield return reply;
-    }
-
-    private bool CanRead(string question)
-    {
-        // Its failure must not pass for the answer.
-        AwaitBatch();
-        try
-        {
-            AskAll(new SourceCommand(0, SourceCommand.Words(question)));
-            return true;
-        }
-        catch (ImportException e) when (e.Fault == ImportFault.FailedWrite)
-        {
-            return false;
-        }
     }
 
     private ImportReport ReadShard(int slot) => Send([new ImportOrder(slot, ImportStep.Read, ImportOrder.AnyRun)])[0];

@@ -19,7 +19,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (request.PatienceSeconds < 0) return log.Fail($"{log.Option("patience")} needs a number of seconds.");
         using var entrance = ClusterNode.LoadAny(cluster, log, request.Credentials);
         if (entrance?.Databases() is not { } databases) return 1;
-        if (!entrance.Knows("cluster|fence")) return log.Fail($"Following a server needs nodes of Hexad 0.6.0. {_advice.OtherWay}");
+        if (!entrance.Knows("cluster|fence")) return log.Fail($"Following a server needs nodes of Hexad. {_advice.OtherWay}");
         using var target = new ImportTarget(entrance, request);
         using var store = new CutOverStore(entrance, request);
         try

@@ -78,7 +78,6 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
     // Clients write the same names to a server that has started empty, so names suffice only if it has loaded a file.
     private bool HasSimilarKeys(PrimaryReader reader, ShardStream stream, SourceInfo primary)
     {
-        if (!target.CanScan()) return HasSimilarCount(primary);
         SourceKey[] sample = [.. KeysOf(stream).Take(SampleKeys)], missing = [.. reader.Missing(sample)];
         int commonCount = sample.Length - missing.Length;
         if (commonCount <= CountUnexpired(missing)) return false;
@@ -91,7 +90,6 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
 
     private bool HasAllValues(PrimaryReader reader, ShardStream stream)
     {
-        if (!target.CanScan()) return false;
         using var scratch = new ScratchServer(databases: 1, log);
         ValueComparer values = ComparerOf(reader, scratch);
         bool hasEqualKey = false;

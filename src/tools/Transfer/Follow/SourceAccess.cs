@@ -52,7 +52,6 @@ public sealed class SourceAccess(string location, string authority = "", string 
         };
     }
 
-    /// <summary>Older services take only the first four.</summary>
     public string[] Encode() => [location, authority, certificate, key, .. ServerName.Length == 0 ? [] : (string[])[ServerName]];
 
     /// <summary>Sends the <see cref="WatchRequest"/> for the cluster tool.</summary>

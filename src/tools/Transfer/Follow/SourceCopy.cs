@@ -1,7 +1,7 @@
 // What an importing cluster has of its source. Each of its shards stores all of this in its mark, in one unit with the writes.
 //
-// The replication id of a mark can be any text, so that carries the encoded form, also on nodes of version 0.6.0. The tool of that version
-// stores a plain id, which is read as the copy of one server. Later nodes show it only the plain id, so that it can cut over.
+// The replication id of a mark can be any text, so that carries the encoded form. Release 0.6.0 has stored a plain id, which is
+// read as the copy of one server.
 using System;
 using System.Buffers.Text;
 using System.Collections.Generic;

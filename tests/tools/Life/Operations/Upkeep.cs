@@ -78,7 +78,7 @@ internal static class Upkeep
         life.Operator.Doctor(life.Source, life.Source.Balancer);
     }
 
-    /// <summary>While the log is off, as version 0.5.0 needed it.</summary>
+    /// <summary>While the log is off.</summary>
     public static void AddKeyGroup(HandRunLife life)
     {
         (Side side, string name) = (life.Source, $"group{life.Episode.Number}");

@@ -145,8 +145,8 @@ internal sealed class PathComparer(JsonIndex index, PathBudget budget)
         };
     }
 
-    // As Redis: only == and != tell integers from 2^63 on apart that round to one double. 0.3.0 always does, and only its writes are
-    // repeated with such a comparison.
+    // As Redis: only == and != tell integers from 2^63 on apart that round to one double. A repeated write always does, so the result
+    // of a write with such a comparison is propagated.
     private int CompareNeighbors(in Operand left, in Operand right)
     {
         HasRounded = true;

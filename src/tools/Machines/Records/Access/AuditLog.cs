@@ -33,8 +33,6 @@ internal static class AuditLog
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            // The service of release 0.6.0 keeps no such file.
-            if (e is MachineException { IsUnknownRequest: true }) return;
             ToolConsole console = MachineSystem.Current.OpenConsole().OnStandardError();
             console.OutlivesOutput = true;
             console.WriteLine($"Warning: {FileName} lacks '{OneLine(action)}' from {origin ?? Operator}: {e.Message}");

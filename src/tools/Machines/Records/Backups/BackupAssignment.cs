@@ -93,7 +93,7 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
             && (!IsOn || reader.IdleMs > SilenceMs || RestorableUntilMs(readers) is not null)
             && reader.Name.Split(ContinuousBackup.NamePrefix + NameStart) is ["", var digits] && InfoFields.NumberIn(digits) <= Number);
 
-    // Each of these lines repeats the value that it belongs to, since an earlier release may change that and keep the line.
+    // Each of these lines repeats the value that it belongs to, since an earlier release may have changed that and kept the line.
     private BackupAssignment With(string line) => line.Split(' ', 4) switch
     {
         ["history-id", var number, var id] => number == $"{Number}" ? this with { HistoryId = id } : this,

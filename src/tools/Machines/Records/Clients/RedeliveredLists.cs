@@ -18,7 +18,6 @@ internal static class RedeliveredLists
     /// <summary>The note for a cluster that would put back the elements of any list, once its clients have taken some.</summary>
     public static IEnumerable<Finding> Findings(ManagedState state, CommandText commands)
     {
-        // Nodes of older releases lack the option, and it cannot be set before they are upgraded.
         if (!state.Cluster.Nodes.All(static node => node.Options.GetValueOrDefault(Option) == All)) yield break;
         ObservedNode? used = state.Cluster.Nodes.FirstOrDefault(static node =>
             node.Options.GetValueOrDefault("redelivery-window") != "0" && node.Info.Number("cluster_remembered_elements") > 0);

@@ -63,7 +63,7 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
         bool Has(string name) => changed.Intersect([name, MachineSecrets.Next(name), MachineSecrets.Former(name)]).Any();
         var configs = new NodeConfigs(machine);
         bool endsOldBusSecret = Has(MachineSecrets.BusSecret) && machine.AcceptedSecrets(MachineSecrets.BusSecret).Length == 1;
-        // Links change their secret while both are accepted. Those that cannot, as with 0.6.0, are closed below and opened again.
+        // Links change their secret while both are accepted. Those that cannot are closed below and opened again.
         if (endsOldBusSecret) _ = AwaitOneBusSecret();
         foreach (Endpoint node in Running())
         {

@@ -18,17 +18,7 @@ internal sealed class OldConnections(MachineDirectory machine)
     public void CloseClients() => CallNodes("CLOSE-REVOKED", ClientUser);
 
     /// <summary>Ends the logins with an earlier password of the nodes. Replicas and readers of changes go on where they were.</summary>
-    public void CloseRevokedLinks()
-    {
-        try
-        {
-            CallNodes("CLOSE-REVOKED", MachineDirectory.User);
-        }
-        catch (MachineException e) when (e.Message.Contains("unknown subcommand", StringComparison.OrdinalIgnoreCase))
-        {
-            // Only the duties have been upgraded. The nodes of 0.6.0 lose all connections with the restart that completes the upgrade.
-        }
-    }
+    public void CloseRevokedLinks() => CallNodes("CLOSE-REVOKED", MachineDirectory.User);
 
     /// <summary>Ends every connection of the nodes, of every kind and in both directions.</summary>
     public void CloseAll() => CallNodes("CLOSE-ALL");

@@ -12,24 +12,6 @@ internal static class Peers
 {
     private const int ConnectTimeoutMs = 3000, PromptReplyMs = 8000, LongestWorkMs = 300_000;
 
-    /// <summary>
-    /// Sends an <see cref="UnsealedStore"/> to all these services. An empty text deletes a secret. It changes nothing unless all answer at
-    /// first, and can be repeated.
-    /// </summary>
-    public static void Share(MachineDirectory machine, IReadOnlyList<Endpoint> services, IReadOnlyDictionary<string, string> secrets)
-    {
-        foreach (Endpoint service in services) Call(machine, service, "PING");
-        string[] pairs = [.. secrets.SelectMany(static secret => new[] { secret.Key, secret.Value })];
-        try
-        {
-            foreach (Endpoint service in services) Call(machine, service, "STORE", pairs);
-        }
-        catch (MachineException e)
-        {
-            throw Unfinished(e);
-        }
-    }
-
     /// <summary>A node's error may say that nothing was changed, but its service has stored the secrets before.</summary>
     public static MachineException Unfinished(MachineException step) => new(
         "The change has begun, and what machines have stored so far is not undone. "
@@ -84,10 +66,10 @@ internal static class Peers
     public static string[] Send(Endpoint service, ClientTls tls, params string[] request)
     {
         // "hexad status" waits for these, and must not wait long for a machine that hangs.
-        int timeoutMs = request[0] is "FAILURES" or "REPORT" ? PromptReplyMs : RequestListener.MaxIdleMs;
+        int timeoutMs = request[0] == "REPORT" ? PromptReplyMs : RequestListener.MaxIdleMs;
         using Connection connection =
             Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = timeoutMs, Tls = tls });
-        Reply reply = request[0] is "HELLO" or "FAILURES" or "REPORT" ? connection.Call(request) : CallPatiently(connection, tls, request);
+        Reply reply = request[0] is "HELLO" or "REPORT" ? connection.Call(request) : CallPatiently(connection, tls, request);
         return reply.IsError ? throw new MachineException(reply.Text) : [.. reply.Elements.Select(static element => element.Text)];
     }
 

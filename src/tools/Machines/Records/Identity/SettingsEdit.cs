@@ -11,7 +11,7 @@ internal static class SettingsEdit
             changes.Where(change => new SettingLines(text, machine.SettingsFile).Find(change.Name) is not null)
                 .Select(static change => $"{change.Name} {change.Value}").FirstOrDefault(text)));
 
-    /// <summary>The id is stored first, since that of a machine of release 0.6.0 follows from its address.</summary>
+    /// <summary>The id is stored first, since a presumed one follows from its address.</summary>
     public static void Write(MachineDirectory machine, params (string Name, string Value)[] changes)
     {
         new MachineIdentity(machine).Keep();

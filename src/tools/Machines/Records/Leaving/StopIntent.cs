@@ -22,7 +22,7 @@ internal static class StopIntent
     public static void Prepare(MachineDirectory machine) =>
         LockFile.Acquire(FileOf(machine), FileMode.OpenOrCreate, FileShare.Read)?.Dispose();
 
-    /// <summary>It lasts until the result is disposed. A service of release 0.6.0 has no such file.</summary>
+    /// <summary>It lasts until the result is disposed. The file exists once the service has started.</summary>
     public static IDisposable? Declare(MachineDirectory machine) =>
         Files.Exists(FileOf(machine)) ? LockFile.Acquire(FileOf(machine), FileMode.Open, FileShare.Read) : null;
 
@@ -47,7 +47,7 @@ internal static class StopIntent
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            // It is down, or runs release 0.6.0. The check then goes by its nodes.
+            // It is down. The check then goes by its nodes.
             return false;
         }
     }

@@ -15,28 +15,20 @@ internal sealed class PausedNodes(MachineDirectory machine, NodeSession node)
     /// <summary>The survivors of a recovery may be too few to declare a failure, and can only suspect the lost nodes.</summary>
     public static bool IsLost(NodeView view) => view.IsGone || (view.Has("fail?") && view.Slots.Count == 0);
 
-    /// <summary>Why the cluster cannot pause applications, or null.</summary>
-    public string? WhyUnable() => WhyUnable(QuickCalls.Ask(machine, Living(), AnswerMs, ["INFO", "facts"]));
-
     /// <summary>Makes each node read the record of an operation, and so apply its pause. Returns why one has not, or null.</summary>
     public string? Refresh(Operation operation)
     {
         try
         {
             Endpoint[] nodes = Living();
-            Dictionary<Endpoint, Reply[]> replies =
-                QuickCalls.Ask(machine, nodes, AnswerMs, ["INFO", "facts"], ["CLUSTER", "FACTS", "GET", operation.Entry]);
-            return WhyUnable(replies) ?? nodes.Except(replies.Keys).Select(static it => $"{it} does not confirm it.").FirstOrDefault();
+            Dictionary<Endpoint, Reply[]> replies = QuickCalls.Ask(machine, nodes, AnswerMs, ["CLUSTER", "FACTS", "GET", operation.Entry]);
+            return nodes.Except(replies.Keys).Select(static it => $"{it} does not confirm it.").FirstOrDefault();
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
             return e.Message;
         }
     }
-
-    private static string? WhyUnable(Dictionary<Endpoint, Reply[]> replies) => replies
-        .Where(static it => InfoText.Field(it.Value[0].Text, OperationStatus.PauseField) is null)
-        .Select(static it => $"The machine {it.Key.Host} runs release 0.7.0 or older, which cannot pause applications.").FirstOrDefault();
 
     private Endpoint[] Living() =>
     [

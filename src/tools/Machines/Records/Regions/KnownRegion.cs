@@ -72,7 +72,7 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
     /// <summary>What later releases have appended, each word after a space.</summary>
     public string UnknownWords { get; init; } = "";
 
-    /// <summary>A region that is new, or runs 0.6.0, has no profile.</summary>
+    /// <summary>A region that is new has no profile.</summary>
     public static RegionProfile Parse(string? text, string defaultId)
     {
         if (text?.Split(' ') is not [var id, var name, var reader, .. var marks]) return new(defaultId, defaultId, "");

@@ -35,7 +35,7 @@ internal sealed record Ledger
     /// <summary>Those that are not revoked.</summary>
     public IEnumerable<Pin> Pins => AllPins.Where(static pin => pin.Standing == KeyTrust.Pinned);
 
-    /// <summary>Whether it has had a change for all regions, which proves that none has a machine of release 0.6.0.</summary>
+    /// <summary>Whether it has had a change for all regions.</summary>
     public bool IsInUseEverywhere => Generation.Length > 0 || Secrets.Any(static secret => secret.Region.Length == 0);
 
     private Pin[] AllPins { get; init; } = [];

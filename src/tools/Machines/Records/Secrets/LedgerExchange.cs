@@ -16,9 +16,6 @@ internal enum ContactState
     Reached,
     Silent,
 
-    /// <summary>It runs release 0.6.0, which has no key.</summary>
-    OldRelease,
-
     /// <summary>This machine does not accept its key.</summary>
     Stranger,
 
@@ -74,9 +71,6 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
 
     /// <summary>Services that get no new pin. One may be about to join, and a change revokes the keys of unlisted machines.</summary>
     public Endpoint[] Unlisted { get; init; } = [];
-
-    /// <summary>Release 0.6.0 takes the argument of a request that it does not know for a wrong service key.</summary>
-    public static bool IsOfOldRelease(string error) => error.Contains("other secrets", StringComparison.Ordinal);
 
     /// <summary>Exchanges ledgers with all at once, and again while that brings news for some. Returns them in the same order.</summary>
     public List<Contact> Spread(IEnumerable<Endpoint> services)
@@ -158,8 +152,6 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
             WordsOf(Patience == Patience.OfCommand ? Peers.CallPatiently(connection, AnyCertificate, request) : connection.Call(request));
 
         Reply greeting = connection.Call(SealedProtocol.Key, _key.Public);
-        if (greeting.IsError && IsOfOldRelease(greeting.Text))
-            return new Contact(service, ContactState.OldRelease, $"{service.Host} runs an earlier release.");
         if (WordsOf(greeting) is not [var theirKey, var ownStanding, ..] || !MachineKey.IsPublicKey(theirKey)) throw Strange(service);
 
         connection.ReplyTimeoutMs = ReplyTimeoutMs;

@@ -87,16 +87,6 @@ internal sealed class SecretStore(MachineDirectory machine)
         using (Writing.Enter()) Save(Refresh(), []);
     }
 
-    /// <summary>Takes the values that release 0.6.0 or an operator has put into the files, so that it passes no older ones on.</summary>
-    public void AdoptFiles()
-    {
-        using (Writing.Enter())
-        {
-            (Ledger ledger, HashSet<string> unapplied) = Load();
-            Save(WithValuesOfFiles(ledger, unapplied), unapplied);
-        }
-    }
-
     /// <summary>Secrets between machines that the service has not written may be from an old copy. The other ledgers decide.</summary>
     public void AdoptFilesAtStart()
     {

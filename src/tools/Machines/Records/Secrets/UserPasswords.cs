@@ -50,16 +50,6 @@ internal sealed class UserPasswords(LocalNodes nodes, Func<bool>? mayGoOn = null
         foreach (Endpoint node in nodes.Running().Where(nodes.Answers)) Add(node, coming.Name, coming.Used);
     }
 
-    /// <summary>Follows a round of release 0.6.0, whose machines expect the new password to be accepted after the first.</summary>
-    public void FollowUnsealed(SecretEntry before, SecretEntry after)
-    {
-        foreach (Endpoint node in nodes.Running())
-        {
-            if (after.Next.Length > 0) Add(node, after.Name, after.Next);
-            else if (after.Former.Length == 0) KeepOnly(node, after.Name, after.Used, before.Former);
-        }
-    }
-
     /// <summary>Sets the passwords of the files on nodes without shared users, which learn in no other way what they have missed.</summary>
     public void FollowFiles(SecretEntry files)
     {

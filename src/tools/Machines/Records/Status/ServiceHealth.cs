@@ -13,7 +13,7 @@ internal sealed record ServiceHealth(string? Silence, IReadOnlyList<DutyFailure>
 {
     public bool Answers => Silence is null;
 
-    /// <summary>Null if the service is silent, or its release has no reports.</summary>
+    /// <summary>Null if the service is silent.</summary>
     public MachineReport? Report { get; init; }
 
     public bool IsFailing(DutyKind duty) => Failures.Any(failure => failure.Duty == duty);
@@ -24,8 +24,7 @@ internal sealed record ServiceHealth(string? Silence, IReadOnlyList<DutyFailure>
         Endpoint service = machine.Settings.ServiceAt(address);
         try
         {
-            if (AskForReport(machine, service) is not { } reply)
-                return new ServiceHealth(null, [.. Peers.Call(machine, service, "FAILURES").Select(DutyFailure.Parse)]);
+            string[] reply = Peers.Call(machine, service, "REPORT");
             MachineReport report = address == machine.Settings.Address
                 ? MachineReport.Decode(reply, commands ?? CommandText.Verbs, otherMachine: null)
                 : MachineReport.Decode(reply, CommandText.Verbs, address);
@@ -34,18 +33,6 @@ internal sealed record ServiceHealth(string? Silence, IReadOnlyList<DutyFailure>
         catch (MachineException e)
         {
             return new ServiceHealth(e.Message, []);
-        }
-    }
-
-    private static string[]? AskForReport(MachineDirectory machine, Endpoint service)
-    {
-        try
-        {
-            return Peers.Call(machine, service, "REPORT");
-        }
-        catch (MachineException e) when (e.IsUnknownRequest)
-        {
-            return null;
         }
     }
 }

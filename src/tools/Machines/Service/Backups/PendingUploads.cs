@@ -25,7 +25,7 @@ internal static class PendingUploads
         }
         catch (MachineException)
         {
-            // The drain itself deals with a silent machine, and release 0.6.0 cannot tell.
+            // The drain itself deals with a silent machine.
             return [];
         }
     }

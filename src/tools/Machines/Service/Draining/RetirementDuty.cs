@@ -49,7 +49,7 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
             if (own.Stays && MachineFacts.TryRead(_node.Facts.Read)?.Goal.Find(self) is not null)
             {
                 _confirmedUntilMs = Ambient.NowMs + ConfirmationMs;
-                // Lost machines can confirm each other. No notice reaches them at a new address, and release 0.6.0 sends none.
+                // Lost machines can confirm each other. No notice reaches them at a new address.
                 return MemberList.Read(machine);
             }
         }

@@ -7,7 +7,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>A machine's changes of the <see cref="Roster"/>. Each machine makes them, since the manager may be of release 0.6.0.</summary>
+/// <summary>A machine's changes of the <see cref="Roster"/>.</summary>
 /// <param name="machine">This machine.</param>
 /// <param name="node">A member of the cluster.</param>
 internal sealed class Registration(MachineDirectory machine, NodeSession node)
@@ -162,7 +162,6 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
             ?.Address ?? Address;
         // The first machine may have moved between storing the goal and its first registration.
         if (SetupMarks.IsFounding(machine) && facts.Goal is { AwaitsMachines: true, Machines: [var founder] }) former = founder.Name;
-        // A manager of release 0.6.0 may have replaced the address in the goal already.
         if (former != Address && facts.Goal.Find(former) is not null) facts = facts.Move(former, Address);
         if (facts.Goal.Find(Address) is null) return facts;
         var own = new KnownMachine(id, RosterState.Registered, Address, known?.NoticeKey ?? RemovalNotice.KeyFor(machine, id), nodeIds);

@@ -6,7 +6,7 @@ using Hexad.Transfer;
 namespace Hexad.Machines;
 
 /// <summary>
-/// The import for the <see cref="OperationRunner"/>. Its entries have the format of release 0.7.0, whose services can take it over too.
+/// The import for the <see cref="OperationRunner"/>. It has its own entries, beside those of operations.
 /// Two workers at once do no harm: the shards accept the writes of one run, and only one command can cut over.
 /// </summary>
 internal sealed class ImportAssignment(ImportObservation observation, ImportGoal goal) : Assignment

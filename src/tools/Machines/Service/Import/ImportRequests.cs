@@ -22,7 +22,6 @@ internal static class ImportRequests
         ImportObservation observation = ImportObservation.Read(node);
         // A repeated command may have a wrong login, which must not replace the one that has closed the source.
         if (observation.Goal is { IsActive: true } goal && (goal.Stage != ImportStage.Watching || observation.HasOpenCutOver)) return [];
-        ImportSetup.RequireKnownToAll(machine);
         observation.Store(node, ImportSetup.NewGoal(machine, node, access, ImportMethod.Stream, ImportStage.Watching));
         return [];
     }

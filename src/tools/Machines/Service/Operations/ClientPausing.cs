@@ -18,8 +18,8 @@ internal static class ClientPausing
         var nodes = new PausedNodes(context.Machine, node);
         if (!context.IsRecorded)
         {
-            throw new MachineException(nodes.WhyUnable()
-                ?? "Applications cannot be paused, because the cluster cannot record this operation. See 'hexad status'. "
+            throw new MachineException(
+                "Applications cannot be paused, because the cluster cannot record this operation. See 'hexad status'. "
                 + "To restore without a pause, stop the applications, use --keep-conflicts in place of --merge, and decline the pause.");
         }
 

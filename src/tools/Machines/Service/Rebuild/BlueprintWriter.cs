@@ -90,7 +90,7 @@ internal sealed class BlueprintWriter(MachineDirectory machine, NodeSession node
         if (KnownRegion.AllIn(node.Facts).Count > 0) yield return "the links to other regions";
     }
 
-    // Null for a machine that is silent, or runs 0.6.0.
+    // Null for a machine that is silent.
     private string[]? HostNamesOf(string address)
     {
         try

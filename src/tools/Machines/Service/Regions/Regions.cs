@@ -105,7 +105,7 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         string[] claimed = [.. KnownRegion.AllIn(facts).Select(static other => other.Reader)];
         foreach (RegisteredReader reader in RegisteredReader.AllOf(new InfoFields(call(["INFO", "facts"]).Text)))
         {
-            // A region of 0.6.0 has not published which registration is its own.
+            // A region may have been lost before it has published which registration is its own.
             bool isOrphan = reader.IdleMs > SilentReaderMs && !claimed.Contains(reader.Id);
             if (!reader.IsBackup && regions.Any(region => region.Reader.Length == 0 ? isOrphan : reader.Id == region.Reader))
                 call(["CLUSTER", "READERS", "REMOVE", reader.Id]);

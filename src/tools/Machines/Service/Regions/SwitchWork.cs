@@ -111,7 +111,7 @@ internal sealed class SwitchWork : IDisposable
             StandbyStatus? standby = null;
             bool isReady = Polling.Until(() => !LacksChanges(standby = _standby.Status()), RecheckMs, PollMs);
             if (standby is null || !HoldsTokens() || _source.Status() is not { } source) return false;
-            // Older releases open the source without a token.
+            // CLUSTER STANDBY UNSEAL opens the source without a token.
             if (!source.IsSealed || source.Stamp > lastStamp) throw new SupersededException(Superseded);
             if (isReady) return true;
             if (Ambient.NowMs >= deadlineMs)
@@ -128,7 +128,7 @@ internal sealed class SwitchWork : IDisposable
             status is { IsWritable: false, Stamp: > 0, Cause: not "diverged" } && status.Stamp < lastStamp;
     }
 
-    // A promotion can still wait for a failover. An older release may open the source meanwhile, and closes no connection.
+    // A promotion can still wait for a failover. An operator may unseal the source meanwhile, which closes no connection.
     private void WithdrawStalePromotion()
     {
         if (_context.Operation.Stage == Promoting && IsSourceOpen()) RoleFence.CloseConnections(Machine, _request.Standby.Nodes);

@@ -66,14 +66,6 @@ internal sealed class Rotation(MachineDirectory machine, Action<string, Func<Ord
         share(name, () => new() { [MachineSecrets.Former(name)] = "" });
     }
 
-    /// <summary>Refuses the first round of a second rotation. All go through the machines in one order, so the first decides.</summary>
-    public static void RequireNoOther(MachineDirectory machine, IEnumerable<KeyValuePair<string, string>> secrets)
-    {
-        if (secrets.Any(secret => secret.Key.StartsWith(MachineSecrets.Next(""), StringComparison.Ordinal) && secret.Value.Length > 0
-            && machine.FindSecret(secret.Key) is { } offered && offered != secret.Value.TrimEnd('\n')))
-            throw new MachineException($"Another rotation has begun. To finish it, run this command on {machine.Settings.Address}.");
-    }
-
     private OrderedDictionary<string, string> FirstRound(string name) => new()
     {
         [MachineSecrets.Former(name)] = "",

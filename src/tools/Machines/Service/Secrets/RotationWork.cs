@@ -60,8 +60,7 @@ internal sealed class RotationWork(OperationContext context, RotationRequest req
             catch (Exception e) when (MachineException.IsExpected(e))
             {
                 endMs ??= Ambient.NowMs + PatienceMs;
-                // Release 0.6.0 has no versions, which would show what is done.
-                if (Change.IsUnsealed || Ambient.NowMs >= endMs || context.Cancellation.IsCancellationRequested) throw;
+                if (Ambient.NowMs >= endMs || context.Cancellation.IsCancellationRequested) throw;
                 context.ReportProgress($"replacing the {name}, after an error: {e.Message.ReplaceLineEndings(" ")}");
             }
 

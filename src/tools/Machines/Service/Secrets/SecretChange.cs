@@ -25,16 +25,13 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
     private SecretVersion? _claim;
 
     /// <summary>The machines that lack the last step.</summary>
-    public IEnumerable<Contact> Absent => IsUnsealed ? [] : _contacts.Where(static contact => contact.State != ContactState.Reached);
+    public IEnumerable<Contact> Absent => _contacts.Where(static contact => contact.State != ContactState.Reached);
 
     /// <summary>The rotation that it belongs to, which ends with a <see cref="SupersededException"/> after a later command.</summary>
     public RotationRequest? Request { get; init; }
 
-    /// <summary>Release 0.6.0 cannot catch up, so all machines are needed while one runs it, or might.</summary>
-    public bool IsUnsealed { get; private set; }
-
     /// <summary>As the last exchange has left it.</summary>
-    public Ledger Ledger => IsUnsealed ? Ledger.Empty : Exchange.Ledger;
+    public Ledger Ledger => Exchange.Ledger;
 
     private LedgerExchange Exchange { get => field ??= new LedgerExchange(machine); set; }
 
@@ -47,13 +44,8 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
     /// <summary>Brings this machine's files up to date, and claims the next versions. It changes no secret.</summary>
     public void Begin()
     {
-        // Its own service may still be the one from before an upgrade.
-        IsUnsealed = !Files.Exists(MachineKey.FileOf(machine)) && !Files.Exists(SecretStore.FileOf(machine));
-        if (IsUnsealed) return;
         List<Endpoint> listed = services();
         _contacts = Exchange.Spread(listed);
-        IsUnsealed = UnsealedStore.IsNeeded(Exchange.Ledger, _contacts);
-        if (IsUnsealed) return;
         // A claim would disturb the later command.
         RequireNoLaterCommand();
         if (region.Length == 0) AwaitServicesOfRunningNodes(listed);
@@ -70,8 +62,7 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
     public void Store(IReadOnlyDictionary<string, string> secrets)
     {
         Begin();
-        if (IsUnsealed) ShareUnsealed(secrets);
-        else Commit([.. secrets.Select(secret => new SecretEntry(secret.Key, region, secret.Value))]);
+        Commit([.. secrets.Select(secret => new SecretEntry(secret.Key, region, secret.Value))]);
     }
 
     /// <summary>One round of a <see cref="Rotation"/>, whose files are chosen once those of this machine are up to date.</summary>
@@ -82,21 +73,13 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
     }
 
     /// <summary>The part of <see cref="Share"/> that follows <see cref="Begin"/>.</summary>
-    public void CommitRound(string name, OrderedDictionary<string, string> files)
-    {
-        if (IsUnsealed) ShareUnsealed(files);
-        else Commit([SecretEntry.InFiles(machine, name, files)]);
-    }
+    public void CommitRound(string name, OrderedDictionary<string, string> files) => Commit([SecretEntry.InFiles(machine, name, files)]);
 
     /// <summary>Names the machines that lack the change.</summary>
     public IEnumerable<string> AbsenceWarnings(CommandText commands) =>
         from absent in Absent
         let outlook = absent.State == ContactState.Silent ? "It catches up when it is back" : absent.Reason.TrimEnd('.')
         select $"{absent.Service.Host} has not confirmed this. {outlook}. See '{commands.ForMachine("status").Text}'.";
-
-    // All go through the machines in one order, for Rotation.RequireNoOther.
-    private void ShareUnsealed(IReadOnlyDictionary<string, string> secrets) =>
-        Peers.Share(machine, [.. services().OrderBy(static service => $"{service}", StringComparer.Ordinal)], secrets);
 
     private void Commit(SecretEntry[] secrets)
     {

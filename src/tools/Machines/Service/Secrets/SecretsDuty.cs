@@ -51,7 +51,7 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
             (IEnumerable<Endpoint> listed, string[] forgotten) = AskNodes();
             ledger = store.Update(present => present.Revoke(pin => forgotten.Contains(pin.Cluster)));
             List<Contact> contacts = Exchange(ledger, listed.Union(ledger.Pins.Select(static pin => pin.Service)), Patience.OfDuty);
-            bool isSettled = contacts.TrueForAll(static it => it.State is ContactState.Reached or ContactState.OldRelease);
+            bool isSettled = contacts.TrueForAll(static it => it.State == ContactState.Reached);
             _nextExchangeMs = Ambient.NowMs + (isSettled ? SettledMs : UnsettledMs);
         }
 

@@ -33,8 +33,7 @@ internal static class OldClients
             }
             catch (MachineException e)
             {
-                failures.Add($"Clients with the old password may still be connected to {service.Host}. "
-                    + (e.IsUnknownRequest ? "Its release cannot tell; they are disconnected when you upgrade it." : e.Message));
+                failures.Add($"Clients with the old password may still be connected to {service.Host}. {e.Message}");
             }
         }
 

@@ -69,10 +69,6 @@ internal static class BackupActions
                 if (Peers.Call(machine, service, request, name) is [_, ..] result) return result;
                 (healthyAtMs, failure) = (Ambient.NowMs, null);
             }
-            catch (MachineException e) when (e.IsUnknownRequest)
-            {
-                throw new MachineException($"{e.Message} It writes the backup, so upgrade it first.");
-            }
             catch (MachineException e)
             {
                 failure = e.Message;

@@ -113,8 +113,7 @@ internal static class BackupCommands
             }
             catch (MachineException e)
             {
-                // A machine of 0.6.0 does not write on beside a successor.
-                if (!e.IsUnknownRequest || address == ended.Machine) line.Warn($"{warning} {e.Message}");
+                line.Warn($"{warning} {e.Message}");
             }
         }
     }

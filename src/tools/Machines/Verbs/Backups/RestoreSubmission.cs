@@ -140,7 +140,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     // Shows the plan, and returns the options as the answers leave them; null after an error or a refusal.
     private RestoreOptions? AgreeOn(RestoreAttempt attempt)
     {
-        var pause = new PauseChoice(line, node, _log);
+        var pause = new PauseChoice(line, _log);
         if ((options.PauseClients && !pause.AddTo(attempt)) || !attempt.Propose()) return null;
         if (options.PauseClients || options.OnlyDefinitions || !attempt.HasSteps) return options;
         return pause.Offer(attempt) is { } isWanted ? options with { PauseClients = isWanted } : null;

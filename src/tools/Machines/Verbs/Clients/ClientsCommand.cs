@@ -55,7 +55,7 @@ internal sealed class ClientsCommand(CommandLine line)
         List<int> opening = [];
         if (choices.GetValueOrDefault(ClientPorts.Sentinel)) opening.Add(view.Ports.SentinelPort);
         if (opensPlain) opening.Add(view.Ports.PlainPort);
-        string[] absent = PortCheck.Require(Machine, view.Addresses, opening, needsUpgrade: choices.ContainsValue(true));
+        string[] absent = PortCheck.Require(Machine, view.Addresses, opening);
 
         ClientPorts ports = view.Ports;
         node.Facts.Update(ClientPorts.Entry, stored =>
@@ -74,7 +74,7 @@ internal sealed class ClientsCommand(CommandLine line)
         if (view.Ports.HasSentinel && ports.HasSentinel && ports.PrefersTls != view.Ports.PrefersTls)
             line.Warn($"The sentinel port now names port {ports.PreferredPort}. Its clients need new settings.");
         foreach (string address in absent)
-            line.Warn($"The machine {address} does not answer, or runs 0.6.0. It keeps its ports until it is back and upgraded.");
+            line.Warn($"The machine {address} does not answer. It keeps its ports until it is back.");
         AwaitNodes(ports, [.. view.Addresses.Except(absent).SelectMany(Machine.Settings.NodesAt)]);
         return view with { Ports = ports, IsTlsOnly = view.IsTlsOnly && !opensPlain };
     }

@@ -144,8 +144,6 @@ internal sealed class ConnectCommand(CommandLine line)
 
     private void PrintSettings(ClientKind kind, ClientTarget target)
     {
-        // Release 0.6.0 has neither a sentinel port nor the balancer's probe.
-        if (kind.Route != Route.OneAddress) _ = PortCheck.Require(Machine, target.View.Addresses, [], needsUpgrade: true);
         if (kind.Route == Route.Sentinel && !target.Ports.HasSentinel)
             throw new MachineException($"These settings need the sentinel port. To open it: {FailoverCommand}");
         if (kind.Route == Route.AllAddresses && !target.Ports.ClosesWhenIsolated)

@@ -6,18 +6,18 @@ using Hexad.Client;
 
 namespace Hexad.Machines;
 
-/// <summary>Asks machines whether their release has <see cref="ClientPorts"/>, and whether some ports are free for their nodes.</summary>
+/// <summary>Asks machines whether some ports are free for their nodes.</summary>
 internal static class PortCheck
 {
-    /// <summary>Throws if a machine refuses. Returns those that do not answer, and older ones unless all must be upgraded.</summary>
-    public static string[] Require(MachineDirectory machine, string[] addresses, IEnumerable<int> ports, bool needsUpgrade)
+    /// <summary>Throws if a machine refuses. Returns those that do not answer.</summary>
+    public static string[] Require(MachineDirectory machine, string[] addresses, IEnumerable<int> ports)
     {
         string[] request = [PortRequests.Request, machine.Secret(MachineSecrets.ServiceKey), .. ports.Select(static port => $"{port}")];
-        Task<bool>[] answers = Array.ConvertAll(addresses, address => Ambient.Start(() => Ask(machine, address, request, needsUpgrade)));
+        Task<bool>[] answers = Array.ConvertAll(addresses, address => Ambient.Start(() => Ask(machine, address, request)));
         return [.. addresses.Where((_, index) => !Ambient.ResultOf(answers[index]))];
     }
 
-    private static bool Ask(MachineDirectory machine, string address, string[] request, bool needsUpgrade)
+    private static bool Ask(MachineDirectory machine, string address, string[] request)
     {
         try
         {
@@ -27,11 +27,6 @@ internal static class PortCheck
         catch (ConnectionException)
         {
             return false;
-        }
-        catch (MachineException e) when (e.IsUnknownRequest)
-        {
-            if (!needsUpgrade) return false;
-            throw new MachineException($"{e.Message} Upgrade all machines first.");
         }
     }
 }

@@ -23,7 +23,6 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         (ClusterRequest request, SourceAccess access) = ReadSource();
         SourceSecrets.RequireFit(access);
         _gate.RequireNoRefusal();
-        ImportSetup.RequireKnownToAll(Machine);
         ImportObservation observation = ImportObservation.Read(node);
         ImportGoal? present = observation.Goal is { IsActive: true } active ? active : null;
         var shards = ImportShards.Of(node.Node, Machine.Login);

@@ -99,7 +99,7 @@ internal sealed class StopCommands(CommandLine line)
         foreach (Finding found in findings) line.Print($"{found.Problem} {found.Reason} {found.Remedy}");
     }
 
-    /// <summary>As in release 0.6.0, a start succeeds if the service runs. <see cref="NameIgnoredEdits"/> has named the error.</summary>
+    /// <summary>A start succeeds if the service runs. <see cref="NameIgnoredEdits"/> has named the error.</summary>
     public void WarnOfUnusableFiles()
     {
         if (new ConfigCheck(Machine).Faults.Count == 0) return;

@@ -42,14 +42,15 @@ internal sealed class OperationRun(CommandLine line, NodeSession node, ClusterLo
     /// <summary>
     /// Returns the exit code of the work. If the same command is running, it attaches to that. If that has failed or is abandoned, it is
     /// resumed at the place and owner of <paramref name="wanted"/>, with its stored stage and arguments. To change those, pass the amended
-    /// result of <see cref="Find"/>. The work runs here if its place is the terminal, a machine is too old, or nothing can be stored.
+    /// result of <see cref="Find"/>. The work runs here if its place is the terminal, or nothing can be stored.
     /// </summary>
     public int Run(Operation wanted)
     {
         MachineDirectory machine = line.Machine;
         IEnumerable<string> members = node.KnownGoal()?.Machines.Select(static member => member.Name) ?? [];
         Dictionary<string, RunnerSupport> runners = RunnerRequests.Ask(machine, members.Append(wanted.Owner), wanted.Kind);
-        if (runners.ContainsValue(RunnerSupport.TooOld)) return RunUnrecorded(wanted);
+        if (runners.FirstOrDefault(static it => it.Value == RunnerSupport.TooOld).Key is { } older)
+            throw new MachineException($"The service of {older} has a release without this operation. Upgrade and restart it first.");
         if (runners[wanted.Owner] == RunnerSupport.Silent || wanted.Place == OperationPlace.Terminal)
             wanted = wanted with { Place = OperationPlace.Terminal, Owner = machine.Settings.Address };
 

@@ -10,7 +10,7 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>Decides whether a restore pauses applications: by its options, by a question at a terminal, or else not.</summary>
-internal sealed class PauseChoice(CommandLine line, NodeSession node, ClusterLog log)
+internal sealed class PauseChoice(CommandLine line, ClusterLog log)
 {
     public static readonly Flag Flag = new("--pause-clients", "", "Makes applications wait until the restore is complete");
 
@@ -48,12 +48,6 @@ internal sealed class PauseChoice(CommandLine line, NodeSession node, ClusterLog
     /// <summary>Adds the pause to a plan that has yet to be shown; false after an error, which is printed.</summary>
     public bool AddTo(RestoreAttempt attempt)
     {
-        if (new PausedNodes(line.Machine, node).WhyUnable() is { } reason)
-        {
-            throw new MachineException($"{reason} Upgrade it first, or stop the applications and restore without a pause: "
-                + "with --keep-conflicts in place of --merge, or --pattern '*' --delete-keys in place of --exact.");
-        }
-
         if (DurationOf(attempt) is not { } duration) return false;
         attempt.Announce("pause-clients", $"Pause applications until the restore is complete, for {duration}");
         return true;
@@ -68,9 +62,7 @@ internal sealed class PauseChoice(CommandLine line, NodeSession node, ClusterLog
             return false;
         }
 
-        string? reason = new PausedNodes(line.Machine, node).WhyUnable();
-        log.Warn($"{Risk} {reason}".TrimEnd());
-        if (reason is not null) return false;
+        log.Warn(Risk);
         return DurationOf(attempt) is not { } duration ? null
             : Consent.Ask(line, $"Pause them for {duration}? Otherwise it restores while they run. (type 'yes' to pause): ") == "yes";
     }

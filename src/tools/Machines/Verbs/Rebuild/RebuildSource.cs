@@ -182,7 +182,7 @@ internal sealed class RebuildSource
         return ClusterGoal.BytesThatFit(goal.ShardsFor(goal.Machines), settings.NodeMemoryBytes);
     }
 
-    // The history is ahead if a machine of 0.6.0 has written it last, or if the blueprint's last upload has failed.
+    // The history is ahead if the blueprint's last upload has failed.
     private byte[]? NewestSettings()
     {
         bool trustsHistory = _doubt is null && _blueprint?.Secrets.ContainsKey(TheftRecord.Name) != true;

@@ -139,7 +139,7 @@ internal sealed class RegionRoles
         : MachineVerbs.HostOf(status.Successor) == host ? SuccessorOf(region, status)
         : MachineVerbs.HostOf(status.Source) == host ? SourceOf(region) : null;
 
-    // A region of 0.6.0 has not published its registration.
+    // A new region has not published its registration yet.
     private KnownRegion? SuccessorOf(KnownRegion region, StandbyStatus status) =>
         _observation.All.Except([region]).ToArray() is [var only] ? only
         : _observation.All.FirstOrDefault(it => (ViewOf(it)?.Profile.Reader ?? it.Reader) == RegionProfile.ReaderOf(status.SuccessorId));

@@ -116,9 +116,9 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         foreach (KnownRegion region in _observation.All.Except([source]))
         {
             using RegionLink link = Open(region);
-            // A service of this release publishes it in its first round.
+            // A service publishes it in its first round.
             if (link.Session.Known(RegionProfile.Entry) is null)
-                throw new MachineException($"The region {region.Name} runs an earlier release, or has just started. Upgrade it, or wait.");
+                throw new MachineException($"The region {region.Name} has just started. Try again in a few seconds.");
             // An entry of the source, from before a switch, has a higher generation and takes its place.
             link.Session.Facts.TrySet(UserBaseline.Entry, expected: null, new UserBaseline(source.Id, Generation: 0, users).Encode());
             AuditLog.Write(line.Machine, $"users of region {region.Name} follow the source");

@@ -34,11 +34,12 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
                 AcceptsGap = options.AcceptGap,
                 PatienceSeconds = options.PatienceSeconds,
             };
+            if (HasOlderRegion(former, roles.Subject))
+                throw new MachineException("A service of the other region has a release without this operation. Upgrade it first.");
             ReplaceFailed(node);
             var run = new OperationRun(line, node, tool.Log) { WorkHere = WorkHere };
             Operation operation = request.StoredIn(run.New(OperationKind.Switch, [standby.Label, .. flags])).SignedBy(line.Machine);
-            // A promotion by an older release stops no worker, so the switch must end with its command.
-            int exitCode = run.Run(HasOlderRegion(former, roles.Subject) ? operation with { Place = OperationPlace.Terminal } : operation);
+            int exitCode = run.Run(operation);
             // A worker counts only its own steps, and may have taken over from another.
             if (exitCode == 0) line.Report.DoneSteps = line.Report.Steps.Count;
             return exitCode;

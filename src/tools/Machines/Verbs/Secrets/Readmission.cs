@@ -42,18 +42,11 @@ internal static class Readmission
         if (own.State != ContactState.Reached) throw new MachineException(own.Reason);
     }
 
-    /// <summary>How the machine that has answered a token knows this one's key; null if it runs release 0.6.0.</summary>
+    /// <summary>How the machine that has answered a token knows this one's key.</summary>
     public static KeyTrust? TrustAt(Invitation invitation, MachineDirectory machine)
     {
-        try
-        {
-            string[] reply = Peers.Send(invitation.Services[0], invitation.Tls, SealedProtocol.Key, MachineKey.Find(machine)?.Public ?? "");
-            return Codes.Parse<KeyTrust>(reply.ElementAtOrDefault(1) ?? "");
-        }
-        catch (MachineException e) when (LedgerExchange.IsOfOldRelease(e.Message))
-        {
-            return null;
-        }
+        string[] reply = Peers.Send(invitation.Services[0], invitation.Tls, SealedProtocol.Key, MachineKey.Find(machine)?.Public ?? "");
+        return Codes.Parse<KeyTrust>(reply.ElementAtOrDefault(1) ?? "");
     }
 
     /// <summary>Forgets all keys and versions, and takes the secrets of the cluster. The service must restart afterwards.</summary>
@@ -71,7 +64,7 @@ internal static class Readmission
 
     private static string? AskMembers(MachineDirectory machine)
     {
-        // A service of release 0.6.0 has no key.
+        // The service makes the key when it starts.
         if (MachineKey.Find(machine) is not { } key) return null;
         var exchange = new LedgerExchange(machine, key) { Patience = Patience.OfDuty };
         // A machine that has stopped right after it joined has no such list yet, but it has pinned the others' keys.

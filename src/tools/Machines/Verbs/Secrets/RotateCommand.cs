@@ -61,9 +61,7 @@ internal static class RotateCommand
         Operation operation = request.StoredIn(run.New(OperationKind.Rotation, arguments)).SignedBy(machine);
         EarlierOperations.Replace(line, node, it => it.Kind == OperationKind.Rotation && RotationRequest.NamesIn(it).SequenceEqual(names));
         if (printsPassword) UnprintedPassword.Mark(machine, node, request);
-        // Without the ledger's versions, no other worker could tell which rounds are done.
-        if (run.Run(change.IsUnsealed ? operation with { Place = OperationPlace.Terminal } : operation) is not 0 and var exitCode)
-            return exitCode;
+        if (run.Run(operation) is not 0 and var exitCode) return exitCode;
 
         line.Print(ending ?? Conclusion(line, name, rounds));
         if (printsPassword) UnprintedPassword.Clear(machine, node);

@@ -24,7 +24,7 @@ internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<s
            select (machine, services[machine.Name].Report!),
     ];
 
-    public IEnumerable<Finding> All() => [.. _reports.SelectMany(it => Disk(it.Machine, it.Report.Disk)), .. Memory(), .. Unreported()];
+    public IEnumerable<Finding> All() => [.. _reports.SelectMany(it => Disk(it.Machine, it.Report.Disk)), .. Memory()];
 
     private static string Size(double bytes) =>
         bytes < 1 << 20 ? $"{(long)bytes >> 10} KB" : SizeText.Of(long.CreateSaturating(bytes));
@@ -87,14 +87,5 @@ internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<s
         return nodes.Any(node => node.UsedBytes > fittingBytes)
             ? $". {makeRoom} first, since shards that have more refuse writes: " + set.If(Precondition.Chosen)
             : ": " + set.If(Precondition.Chosen);
-    }
-
-    private IEnumerable<Finding> Unreported()
-    {
-        string older = string.Join(", ", state.Goal.Machines.Select(static machine => machine.Name)
-            .Where(name => services[name] is { Answers: true, Report: null }));
-        if (older.Length == 0) yield break;
-        yield return Finding.Note(FindingCode.NoReport, older, $"The memory and the disk of {older} are not checked.",
-            "An older release does not report them.", "Upgrade these machines, one at a time.");
     }
 }

@@ -84,7 +84,7 @@ internal static class StatusCommand
             var regions = RegionObservation.IfAny(machine, node);
             var size = new SizeFindings(new ScaleObservation(report.State, report.Services, regions?.Sizes() ?? [], commands));
             List<Finding> ofRegions = regions?.FindingsBeside(report) ?? [];
-            Finding[] ofSecrets = [.. UnconfirmedSecrets.OfCluster(machine, node, report, commands), .. OpenRotations(commands, machine)];
+            Finding[] ofSecrets = [.. UnconfirmedSecrets.OfCluster(machine, node, commands), .. OpenRotations(commands, machine)];
             IEnumerable<Finding> ofCluster = report.Problems().Select(found => StandbyUserFindings.InTermsOfRegions(found, node));
             if (regions is not null) ofCluster = ofCluster.Select(found => regions.Explain(found, commands));
             if (report.Backup is null && Origin.Of(machine) is { } origin) ofCluster = ofCluster.Select(it => origin.Explain(it, commands));

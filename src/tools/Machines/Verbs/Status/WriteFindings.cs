@@ -21,7 +21,6 @@ internal sealed class WriteFindings(ManagedState state, IReadOnlyList<Finding> k
 
     private IEnumerable<Finding> Refusals()
     {
-        // This needs no report of the node, so it also holds for an older release.
         ObservedNode[] strict =
             [.. Primaries.Where(static node => node.Info.Number("min_slaves_good_slaves") < node.NumericOption(Quorum))];
         if (strict is [var first, ..])

@@ -45,7 +45,7 @@ internal sealed class LargeValue(SourceKey key, ValueSides sides)
     public long FullReadMs => (long)((double)_lastFullRead.Ms * Bytes / Math.Max(1, _lastFullRead.Bytes));
 
     /// <summary>Writes are noted by the type that the key has now. One that changes the type calls for a full read.</summary>
-    public void ChooseReader() => _reader = !_isReadRefused && sides.ReadsPieces && sides.Source.TypeOf(key) is { } type
+    public void ChooseReader() => _reader = !_isReadRefused && sides.Source.TypeOf(key) is { } type
         ? PartReader.For(type, key, sides.Source.HasFieldDeadlines) : null;
 
     public void Note(SourceCommand write)
@@ -75,7 +75,7 @@ internal sealed class LargeValue(SourceKey key, ValueSides sides)
         }
         catch (ImportException e) when (e is { IsReplyOfSource: true, Fault: ImportFault.Fatal } && _reader is not null)
         {
-            // A login may have only the commands that earlier releases needed.
+            // A login may have only the commands that read whole values.
             _isReadRefused = true;
             return IsAllEqual();
         }

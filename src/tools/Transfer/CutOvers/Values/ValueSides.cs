@@ -13,14 +13,10 @@ internal sealed class ValueSides(PrimaryReader source, ImportTarget target, Scra
     private const int MinPieceMs = 10;
 
     private long _restedMs, _pieceBeganMs;
-    private bool? _readsPieces;
 
     public PrimaryReader Source => source;
 
     public ImportTarget Target => target;
-
-    /// <inheritdoc cref="ImportTarget.CanReadPieces"/>
-    public bool ReadsPieces => _readsPieces ??= target.CanReadPieces();
 
     /// <summary>The time by which the comparison in the pause must end; null while the source serves.</summary>
     public long? PauseEndMs { get; set; }

@@ -53,7 +53,7 @@ internal sealed class ServiceReplyTarget : ServiceTarget
                 Must(Enum.IsDefined(MembershipState.Of(machine).Phase), "a phase has a name");
                 break;
             case "MACHINES":
-                Peers.Share(machine, Peers.Of(machine), new Dictionary<string, string>());
+                foreach (Endpoint service in Peers.Of(machine)) Peers.Call(machine, service, "PING");
                 break;
             case "REPORT":
                 ServiceHealth.Of(machine, SampleMachine.Peer.Host);

@@ -10,14 +10,13 @@ namespace Hexad.Fuzz.Targets;
 /// <summary>A request to the service: it gets nothing without a secret, and a reply or an error with the service key.</summary>
 internal sealed class ServiceRequestTarget : ServiceTarget
 {
-    // STORE is only taken while a peer runs release 0.6.0.
-    private const string OldRefusal = "-The service has other secrets than its caller.\r\n";
+    private const string Refusal = "-The service has other secrets than its caller.\r\n";
 
     public override string Name => "service-request";
 
     protected override void Read(SampleMachine sample, string[] texts)
     {
-        sample.PeerReply = static _ => OldRefusal;
+        sample.PeerReply = static _ => Refusal;
         bool hasToken = texts is ["JOIN", var token]
             && string.Concat(token.Split()).Contains(sample.Token.Signature, StringComparison.Ordinal);
         Must(sample.Answer(texts).IsError || texts[0] is "HELLO" or SealedProtocol.Key or RemovalNotice.Request || hasToken,
@@ -29,15 +28,13 @@ internal sealed class ServiceRequestTarget : ServiceTarget
 
     protected override IEnumerable<string[]> Examples(SampleMachine sample)
     {
-        sample.PeerReply = static _ => OldRefusal;
+        sample.PeerReply = static _ => Refusal;
         string[][] ofMachines =
         [
-            ["PING"], ["CLUSTER"], ["STATE"], ["MACHINES"], ["FAILURES"], ["REPORT"], ["STOPPING"],
+            ["PING"], ["CLUSTER"], ["STATE"], ["MACHINES"], ["REPORT"], ["STOPPING"],
             ["ANNOUNCE", "127.0.0.4"], ["PROBE", "::1"],
             ["REGION", "west", "127.0.1.1:16379 [::1]:16379"], ["CHECK-FOLDER", "/backups/shop"],
             [EndedOrders.Request, "5f3a9c01 1767225600000 Done"], [HttpVariables.Request],
-            ["STORE", "next-password", "new", "former-password", ""], ["STORE", "next-node-password", "new"],
-            ["STORE", "next-authority", sample.Machine.Secret(MachineSecrets.Authority)],
         ];
         foreach (string[] request in ofMachines)
         {
