@@ -104,14 +104,33 @@ public sealed class MachineConfigTests
             {
                 Edit(Common, "logfile node.log", "# Two threads.\nio-threads 2");
                 Edit(Node, "metrics-port 9121\n", "");
+                string[] oldFiles = [Machine.CommonConfigFile, Machine.PathOf(Node), Machine.PathOf("node-2/node.conf")];
+                string[] oldTexts = Array.ConvertAll(oldFiles, Files.ReadAllText);
+                MachineMigration.Run(Machine, onlyNode: null);
                 OrderedDictionary<string, string> texts = new ConfigLayout(Machine).Texts;
-                foreach ((string file, string text) in texts.Take(count)) Files.WriteAllText(file, text);
+                foreach ((string file, string text) in oldFiles.Zip(oldTexts)) Files.WriteAllText(file, text);
+                foreach (string file in oldFiles.Union(texts.Keys).Take(count)) Files.WriteAllText(file, texts[file]);
                 Start();
                 Assert.All(texts, static it => Assert.Equal(it.Value, Files.ReadAllText(it.Key)));
                 Assert.Contains("# Two threads.", Files.ReadAllText(Machine.CommonConfigFile));
             });
         }
     }
+
+    [Fact]
+    public void A_node_whose_disk_is_mounted_late_is_migrated_when_it_starts() => Play(static () =>
+    {
+        Edit("node-2/node.conf", "node.sock\n", "node.sock\nreplica-priority 7\n");
+        Files.MoveFolder(Machine.NodeFolder(1), "/unmounted");
+        Files.CreateLink(Machine.NodeFolder(1), "/late");
+        Assert.True(MachineMigration.IsDue(Machine));
+        Start();
+        Assert.False(MachineMigration.IsDue(Machine));
+        Files.Delete(Machine.NodeFolder(1));
+        Files.MoveFolder("/unmounted", Machine.NodeFolder(1));
+        ConfigStart.PrepareNode(Machine, 1);
+        Assert.Equal(["replica-priority"], new ConfigCheck(Machine).Nodes[1].Values.Keys);
+    });
 
     [Theory]
     [InlineData(false)]

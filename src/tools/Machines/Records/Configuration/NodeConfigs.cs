@@ -36,7 +36,7 @@ internal sealed class NodeConfigs(MachineDirectory machine)
             ("cluster-bus-accepted-secret", bus[1])];
     }
 
-    /// <summary>Generates the release's files. Those of the operator are only written if they are missing, old or have moved.</summary>
+    /// <summary>Generates the release's files. Those of the operator are only written if they are missing or have moved.</summary>
     /// <param name="nodeFailed">Gets the error of a node's files, and the other nodes get theirs regardless; null to throw it.</param>
     public void Write(Action<string>? nodeFailed = null)
     {

@@ -12,9 +12,10 @@ internal static class ConfigStart
     /// <summary>The lines of machine.conf that a restart puts into effect.</summary>
     public static readonly string[] ChangeableLines = ["address", "host-names", "zone", "client-tls"];
 
-    /// <summary>Checks the files, generates those of the release, and records what is in effect from now on.</summary>
+    /// <summary>Migrates and checks the files, generates those of the release, and records what is in effect from now on.</summary>
     public static void Prepare(MachineDirectory machine, Action<string> log)
     {
+        MachineMigration.Run(machine, onlyNode: null, nodeFailed: log);
         var check = new ConfigCheck(machine);
         check.RequireAnyNode();
         foreach (string change in Changes(check)) log(change);
@@ -34,6 +35,7 @@ internal static class ConfigStart
     /// <summary>The same before each start of one node. Its files may have changed since the service started.</summary>
     public static void PrepareNode(MachineDirectory machine, int index)
     {
+        MachineMigration.Run(machine, index);
         var check = new ConfigCheck(machine, machine.Settings, index);
         if (check.WhyRefused(index) is { } fault) throw new MachineException(fault);
         new NodeConfigs(machine).WriteOptions(index);

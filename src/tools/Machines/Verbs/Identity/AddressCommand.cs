@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using System.Net;
 
@@ -76,7 +77,8 @@ internal static class AddressCommand
             SettingsEdit.TextWith(machine, ("address", address)), machine.SettingsFile, machine.AcceptedSettings);
         var check = new ConfigCheck(machine, settings);
         MachineDirectory moved = check.Machine;
-        string[] faults = [.. check.Faults.Union(check.Nodes.Select(new ReturnCheck(moved, line.Commands).LackOfRoom).OfType<string>())];
+        IEnumerable<string> ofFiles = MachineMigration.IsDue(machine) ? [] : check.Faults;
+        string[] faults = [.. ofFiles.Union(check.Nodes.Select(new ReturnCheck(moved, line.Commands).LackOfRoom).OfType<string>())];
         if (faults.Length > 0) throw new MachineException($"{string.Join('\n', faults)}\nNothing was changed.");
         if (address == machine.Settings.Address) return;
         if (SetupMarks.IsFounding(machine) && !machine.Settings.StartsAlone)

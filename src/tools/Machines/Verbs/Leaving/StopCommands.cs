@@ -85,7 +85,7 @@ internal sealed class StopCommands(CommandLine line)
     /// <summary>The service checks its files too, but only its log would tell.</summary>
     public void CheckFiles()
     {
-        if (ServiceLock.IsRunning(Machine) || Retirement.HasRetired(Machine)) return;
+        if (ServiceLock.IsRunning(Machine) || Retirement.HasRetired(Machine) || MachineMigration.IsDue(Machine)) return;
         var check = new ConfigCheck(Machine);
         check.RequireAnyNode();
         foreach (string text in check.Faults.Concat(ConfigStart.Changes(check))) line.Print(text);
