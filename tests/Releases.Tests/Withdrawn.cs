@@ -14,6 +14,7 @@ internal sealed record Withdrawn(string Step, string[] Offers, string[] Answers)
         new("run `hexad init`", ["help.txt init --help", "help.txt programs: init"], ["a/created 600"]),
         new("`hexad service check --downgrade`", ["help.txt service --help: --downgrade"], []),
         new("`standby-reports-primary yes`", ["options.txt standby-reports-primary"], ["standby-reports-primary no"]),
+        new("`standby-names-source no`", [], ["standby-names-source no"]),
     ];
 
     public static IEnumerable<string> RemoveFrom(IEnumerable<string> recording) =>
