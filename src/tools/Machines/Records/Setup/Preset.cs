@@ -25,7 +25,6 @@ internal static class Preset
     [
         new("cluster-durable-commit", "majority", "With three copies, a write is acknowledged once two have it on disk."),
         new("aof-preallocate", "yes", "Appends overwrite zeros, which makes syncs cheaper."),
-        new("standby-names-source", "yes", "The sentinels of a standby send clients to the region that takes writes."),
         new(ClientLimit, $"{LeastClientPercent}%", "The largest clients are closed when buffers exceed this share of maxmemory."),
         new(RedeliveredLists.Option, RedeliveredLists.OfJobQueues, "After a crash, jobs that were just taken return to these lists."),
     ];
