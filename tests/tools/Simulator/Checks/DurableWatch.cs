@@ -77,6 +77,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         if (member != notes.Member) LifeEnded(process, notes);
         else if (notes.Process != process && !member.Life.IsNone) world.Counters.Count(Counter.ResumedLives);
         (notes.Member, notes.Shard, notes.Process) = (member, machine.Shard, process);
+        if (occupant.RunningScript is null) notes.AbortedScriptIn = default;
     }
 
     public void Ending(Process process)

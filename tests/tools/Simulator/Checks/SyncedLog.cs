@@ -23,7 +23,10 @@ public static class SyncedLog
             ReadOnlySpan<byte> bytes = SyncedBytes(disk, $"{folder}/{file.Name}");
             ReplicationId id = default;
             foreach (Range line in bytes.Split((byte)'\n'))
-                if (ReplicationPlace.TryRead(bytes[line], id, out ReplicationPlace place)) state = new DataState(id = place.Id, place.Offset);
+            {
+                if (!ReplicationPlace.TryRead(bytes[line], id, out ReplicationPlace place)) continue;
+                (id, state) = (place.Id, new DataState(place.Id, place.Offset));
+            }
         }
 
         return state;
