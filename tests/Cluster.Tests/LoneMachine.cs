@@ -189,6 +189,9 @@ internal sealed class Peer(LoneMachine machine, int port, bool hexad)
     public long Offset { get; set; }
     public ulong History { get; set; } = 77;
     public HexadFlags HexadFlags { get; set; } = HexadFlags.IsEligible | HexadFlags.InSync;
+
+    // Without it, the peer would be refused as outdated.
+    private HexadFlags SentFlags => HexadFlags | HexadFlags.HasVersion08Features;
     public List<GossipEntry> Gossip { get; } = [];
     public MessageFlags Flags { get; set; }
 
@@ -242,7 +245,7 @@ internal sealed class Peer(LoneMachine machine, int port, bool hexad)
     /// <summary>Says that the process of a node has ended.</summary>
     public void SayFailed(NodeId node) =>
         Say(ItsLink, PacketWriter.Fail(
-            Header() with { Badge = new HexadStatus(HexadFlags | HexadFlags.FastFailure, History, 1, ++_sequence) }, node));
+            Header() with { Badge = new HexadStatus(SentFlags | HexadFlags.FastFailure, History, 1, ++_sequence) }, node));
 
     public void Say(long link, byte[] packet)
     {
@@ -264,6 +267,6 @@ internal sealed class Peer(LoneMachine machine, int port, bool hexad)
         BusPort = (ushort)(port + 10_000),
         Flags = Role,
         MessageFlags = Extensions.Count > 0 ? Flags | MessageFlags.ExtensionData : Flags,
-        Badge = hexad ? new HexadStatus(HexadFlags, History, 1, ++_sequence) : null,
+        Badge = hexad ? new HexadStatus(SentFlags, History, 1, ++_sequence) : null,
     };
 }

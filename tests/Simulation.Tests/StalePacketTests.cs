@@ -64,7 +64,8 @@ public sealed class StalePacketTests
 
     private static void Speak(VirtualCluster cluster, ulong sequence, bool isReplica)
     {
-        PacketHeader header = Header(cluster, Peer, isReplica) with { Badge = new HexadStatus(HexadFlags.None, 0, 1, sequence) };
+        var badge = new HexadStatus(HexadFlags.HasVersion08Features, 0, 1, sequence);
+        PacketHeader header = Header(cluster, Peer, isReplica) with { Badge = badge };
         byte[] bytes = PacketWriter.Gossip(PacketType.Pong, header, [], []);
         Assert.Equal(PacketFault.None, BusPacket.TryRead(bytes, out BusPacket packet));
         cluster.Inspector.Views.Sent(packet, Peer);

@@ -150,7 +150,7 @@ public sealed class ClientAddressTests
         TwoRegions scene = new TwoRegions(shards, shards, change: static it =>
         {
             (it.MetricsPort, it.PrimaryPortCloseWhenIsolated) = (it.Port + MetricsOffset, true);
-            (it.SentinelPort, it.SentinelPortTarget) = (SentinelPort, SentinelTarget.PrimaryPort);
+            (it.SentinelPort, it.SentinelPortTarget, it.StandbyNamesSource) = (SentinelPort, SentinelTarget.PrimaryPort, false);
         }).Follow();
         NetHost host = scene.Standby[0];
         NetClient listener = host.ConnectTo(SentinelPort, Local);
