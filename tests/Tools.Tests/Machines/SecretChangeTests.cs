@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.IO;
 using System.Text;
+using Hexad.Client;
 using Hexad.Life;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -31,6 +32,21 @@ public sealed class SecretChangeTests
         machines.Type(2, $"mend secrets --no-restart --token {token}");
         Assert.DoesNotContain(token, Assert.Single(shown));
         Assert.Equal(machines.FileOn(1, "secrets/password"), machines.FileOn(2, "secrets/password"));
+    });
+
+    [Fact]
+    [Trait("length", "long")]
+    public void A_rotation_waits_for_a_machine_that_has_never_shown_its_key() => Play(static machines =>
+    {
+        machines.Form();
+        foreach (int number in (int[])[3, 2, 1]) machines.Type(number, "service stop --yes");
+        foreach (int number in (int[])[1, 2, 3]) machines[number].Disk.Delete($"{Root}/secrets/.ledger");
+        foreach (int number in (int[])[1, 2]) machines.Type(number, "service start");
+        Ambient.Sleep(20_000);
+        Assert.Contains("Start it once", machines.Type(1, "rotate secrets", exitCode: 1));
+        machines.Type(3, "service start");
+        Ambient.Sleep(20_000);
+        machines.Type(1, "rotate secrets");
     });
 
     [Fact]

@@ -50,6 +50,7 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
         RequireNoLaterCommand();
         if (region.Length == 0) AwaitServicesOfRunningNodes(listed);
         RequireMajority();
+        if (region.Length == 0 && !Ledger.IsInUseEverywhere) RequireAllPins();
         if (Exchange.Ledger.Claim != _claim) Publish(Exchange.Ledger.Claimed(Request?.Number ?? 0));
         RequireNoLaterCommand();
         if (region.Length > 0) return;
@@ -166,6 +167,13 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
                 + string.Concat(absent.Select(static contact => $"{contact.Reason} "))
                 + "See 'hexad status' in that region, which also says what to do if they are gone for good.");
         }
+    }
+
+    // Machines that have not run since their directories got keys could be a whole region, which would be shut out.
+    private void RequireAllPins()
+    {
+        if (Absent.FirstOrDefault(contact => contact.State == ContactState.Silent && ClusterOf(contact) is null) is not { } unknown) return;
+        throw new MachineException($"{unknown.Reason} Its key is not known yet, so it could not catch up. Start it once, or drain it.");
     }
 
     private string? ClusterOf(Contact contact) =>

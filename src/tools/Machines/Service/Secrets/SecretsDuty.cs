@@ -77,7 +77,8 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
     {
         MachineSettings settings = machine.Settings;
         Endpoint[] known = [.. services], named = [.. PeerSearch.Named(machine).Select(settings.ServiceAt).Except(known)];
-        var exchange = new LedgerExchange(machine, store.EnsureKey()) { Ledger = ledger, Patience = patience, Unlisted = named };
+        Endpoint[] unlisted = [.. named.Except(MemberList.Read(machine).Select(settings.ServiceAt))];
+        var exchange = new LedgerExchange(machine, store.EnsureKey()) { Ledger = ledger, Patience = patience, Unlisted = unlisted };
         List<Contact> contacts = exchange.Spread(known.Union(named).Except([settings.ServiceAt(settings.Address)]));
         // A sender may have been shut out meanwhile.
         store.Update(present => ledger.Pins.All(pin => present.PinOf(pin.Key) is not null) ? present.Merge(exchange.Ledger) : present);
