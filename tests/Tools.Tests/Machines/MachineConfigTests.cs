@@ -118,6 +118,25 @@ public sealed class MachineConfigTests
     }
 
     [Fact]
+    public void A_file_that_is_cut_off_is_migrated_only_when_it_has_been_restored() => Play(static () =>
+    {
+        Files.WriteAllText(Machine.CommonConfigFile, "");
+        Assert.Contains("cluster-enabled yes", Assert.Throws<MachineException>(Start).Message);
+        Files.WriteAllText(Machine.CommonConfigFile, OldCommon);
+        Start();
+        Assert.Empty(new ConfigCheck(Machine).Nodes[0].Values.Keys);
+    });
+
+    [Fact]
+    public void A_node_that_has_missed_the_migration_keeps_its_file_for_its_own_start() => Play(static () =>
+    {
+        MachineMigration.Run(Machine, onlyNode: 0);
+        new NodeConfigs(Machine).Write();
+        ConfigStart.PrepareNode(Machine, 1);
+        Assert.DoesNotContain("tls-port", Files.ReadAllText(Machine.PathOf("node-2/node.conf")));
+    });
+
+    [Fact]
     public void A_node_whose_disk_is_mounted_late_is_migrated_when_it_starts() => Play(static () =>
     {
         Edit("node-2/node.conf", "node.sock\n", "node.sock\nreplica-priority 7\n");

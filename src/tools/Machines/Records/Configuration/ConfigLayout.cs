@@ -31,6 +31,7 @@ internal sealed class ConfigLayout
     {
         var stored = new StoredConfigs(machine, onlyNode);
         (ReadableNodes, UnreadableNodes) = ([.. stored.Nodes.Keys], stored.UnreadableNodes);
+        WritableNodes = [.. ReadableNodes.Where(index => !stored.AwaitsMigration(index))];
         string? formerAddress = machine.AcceptedSettings?.Address;
         Texts.Add(machine.CommonConfigFile, stored.Relocate(stored.Common ?? CommonHead, formerAddress));
         Texts.Add(stored.ReleaseFile, GeneratedFile.WithChecksum(ReleaseOptions.Common(machine)));
@@ -45,6 +46,9 @@ internal sealed class ConfigLayout
     public OrderedDictionary<string, string> Texts { get; } = [];
 
     public IReadOnlyList<int> ReadableNodes { get; }
+
+    /// <summary>Those whose files may be replaced by their <see cref="Texts"/>.</summary>
+    public IReadOnlyList<int> WritableNodes { get; }
 
     /// <summary>The errors of the nodes whose node.conf cannot be read. They have no <see cref="Texts"/>.</summary>
     public Dictionary<int, string> UnreadableNodes { get; }

@@ -27,12 +27,15 @@ internal static class MachineMigration
         {
             if (Read(machine, onlyNode) is not { } stored) return;
             bool isOld = HasOldCommon(stored);
+            // Each missing line would become an edit, and the restored file would not be migrated.
+            if (isOld && !ConfigText.Lines(stored.Common!).Any(static line => ConfigText.Words(line) is ["cluster-enabled", _]))
+                throw new MachineException($"{machine.CommonConfigFile} lacks cluster-enabled yes. Restore the whole file.");
             string? formerAddress = isOld ? ConfigMigration.AddressIn(stored.Common!) : machine.AcceptedSettings?.Address;
             string common = stored.Relocate(stored.Common ?? "", formerAddress);
             if (isOld) Write(machine.CommonConfigFile, ConfigLayout.CommonHead + ConfigMigration.EditsOfCommon(machine, common));
             foreach ((int index, string? text) in stored.Nodes)
             {
-                if (text is null || StoredConfigs.IncludesRelease(text) || Files.Exists(stored.ReleaseFileOf(index))) continue;
+                if (text is null || !stored.AwaitsMigration(index)) continue;
                 string edits = ConfigMigration.EditsOfNode(machine, index, stored.Relocate(text, formerAddress), common);
                 try
                 {

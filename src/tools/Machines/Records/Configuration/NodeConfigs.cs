@@ -52,7 +52,7 @@ internal sealed class NodeConfigs(MachineDirectory machine)
             string[] absent = [.. Enumerable.Range(0, Settings.NodeCount).Select(machine.NodeFolder).Where(IsBrokenLink)];
             var layout = new ConfigLayout(machine, onlyNode);
             WriteFilesIn(machine.Root, layout);
-            foreach (string folder in layout.ReadableNodes.Select(machine.NodeFolder).Except(absent))
+            foreach (string folder in layout.WritableNodes.Select(machine.NodeFolder).Except(absent))
             {
                 try
                 {

@@ -38,6 +38,9 @@ internal sealed class StoredConfigs
     public static bool IncludesRelease(string? text) =>
         IncludesIn(text).Any(static path => Path.GetFileName(path) == ReleaseOptions.FileName);
 
+    /// <summary>Whether a node's file is still as <see cref="MachineMigration"/> expects it. Nothing else may write it then.</summary>
+    public bool AwaitsMigration(int index) => Nodes[index] is { } text && !IncludesRelease(text) && !Files.Exists(ReleaseFileOf(index));
+
     public string NodeFile(int index) => new NodeConfigs(_machine).FileOf(index);
 
     public string ReleaseFileOf(int index) => Path.Join(_machine.NodeFolder(index), ReleaseOptions.FileName);
