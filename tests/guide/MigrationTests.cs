@@ -65,6 +65,7 @@ public sealed class MigrationTests : PageScene
         new --cluster create 127.0.0.1:6379 127.0.0.1:6380 127.0.0.1:6381 --cluster-durable --cluster-yes
         old set followed 1
         from='rediss://:secret@127.0.0.1:6401 --cluster-from-cacert old.crt --cluster-from-cert old.crt --cluster-from-key old.key'
+        from="$from --cluster-from-server-name old"
         new --cluster import 127.0.0.1:6379 --cluster-from $from --cluster-follow &
         new --cluster import 127.0.0.1:6379 --cluster-from $from --cluster-cut-over --cluster-compare
         old config set min-replicas-to-write 0

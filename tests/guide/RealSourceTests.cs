@@ -46,7 +46,7 @@ public sealed class RealSourceTests : PageScene
             knows_names() { test $(old $1 cluster nodes | grep -c ,localhost) = 4; }
             for port in 7000 7001 7002 7003; do await says state:ok old $port cluster info; await knows_names $port; done
             for key in a b c {b}gone; do old 7000 set $key 1; done
-            from='rediss://127.0.0.1:7003 --cluster-from-cacert crt'
+            from='rediss://127.0.0.1:7003 --cluster-from-cacert crt --cluster-from-server-name localhost'
             import --cluster-follow > follower 2>&1 &
             await grep -q 'Following localhost:7000' follower
             await says OK old 7002 cluster setslot 0 node $(old 7000 cluster myid)
