@@ -52,6 +52,22 @@ public sealed class RemovedMachineTests
         machines.Type(1, "status --wait 60");
     });
 
+    [Fact]
+    public void A_machine_that_has_left_during_a_rotation_accepts_a_notice_with_the_present_key() => Play(static machines =>
+    {
+        machines.FormWithThreeKeys();
+        Ambient.Sleep(4000);
+        Roster old = machines.RosterOn(1);
+        machines.Type(1, "rotate secrets");
+        var sender = new MachineDirectory("/sender");
+        Files.CreateFolder(sender.SecretsFolder);
+        Files.WriteAllText(sender.SettingsFile, machines.FileOn(1, "machine.conf")!);
+        sender.WriteSecret(MachineSecrets.ServiceKey, machines.FileOn(1, $"secrets/{MachineSecrets.ServiceKey}")!.TrimEnd());
+        KnownMachine second = old.MemberAt("10.1.0.2")!;
+        Assert.Equal(NoticeOutcome.Accepted, new NoticeDuty(sender).Tell(second, old.Remove(second)));
+        machines.AssertRetiresSoon(2);
+    });
+
     [Fact, Trait("stage", "soak")]
     public void A_notice_counts_only_for_its_machine_and_not_with_a_key_from_before_a_rotation() => Play(static machines =>
     {

@@ -36,8 +36,13 @@ internal sealed class NoticeDuty(MachineDirectory machine)
         try
         {
             using var connection = Connection.Open(machine.Settings.ServiceAt(removed.Address), _options);
-            return connection.Call(RemovalNotice.For(removed, roster)).Elements is [var code, ..]
-                ? Codes.Parse<NoticeOutcome>(code.Text) : null;
+            NoticeOutcome? Send(string key) =>
+                connection.Call(RemovalNotice.For(removed with { NoticeKey = key }, roster)).Elements is [var code, ..]
+                    ? Codes.Parse<NoticeOutcome>(code.Text) : null;
+
+            // A rotation that ended while it left has given it the present key, which the roster has not followed.
+            NoticeOutcome? outcome = Send(removed.NoticeKey);
+            return outcome == NoticeOutcome.Disputed ? Send(RemovalNotice.KeyFor(machine, removed.Id)) ?? outcome : outcome;
         }
         catch (ConnectionException)
         {
