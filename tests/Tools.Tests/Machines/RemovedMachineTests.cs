@@ -30,7 +30,7 @@ public sealed class RemovedMachineTests
         Assert.Contains("run 'hexad join TOKEN'", machines.Type(2, "service start", exitCode: 1));
 
         string advice = machines.Join(2);
-        Assert.Contains("stale", ReadAsAdvised(machines, 2, advice, "a"));
+        Assert.Contains("stale", ReadAsAdvised(machines, 2, advice, "b"));
         PrintedFinding note = Assert.Single(PrintedFinding.AllIn(machines.Type(1, "status --wait --json")),
             static found => found.Code == FindingCode.FilesSetAside);
         machines.Type(2, string.Join(' ', note.Commands.Single(static command => command.Verb == "discard").Fill(static _ => null)!));
@@ -139,7 +139,7 @@ public sealed class RemovedMachineTests
         machines.Begin(2, "service run");
         machines.Begin(3, "service run");
         Ambient.Sleep(30_000);
-        Assert.Equal("OK", machines.Type(2, "cli set a stale"));
+        Assert.Equal("OK", machines.Type(2, "cli set b stale"));
     }
 
     // The value of a key in each directory that the advice names.
