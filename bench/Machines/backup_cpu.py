@@ -35,7 +35,8 @@ def main() -> None:
     parser.add_argument("--bucket", help="s3://BUCKET/PREFIX, with its login in the environment; the default is a directory")
     options = parser.parse_args()
     with contextlib.ExitStack() as stack:
-        machines = Machines(stack, options.program, options.port, "--sharded", "--replicas", 1, "--node-memory", f"{256 + options.keys // 10_000}mb")
+        memory = f"{256 + options.keys // 10_000}mb"
+        machines = Machines(stack, options.program, options.port, "--sharded", "--replicas", 1, "--node-memory", memory)
         cluster = Shard(machines)
         cluster.await_writes(1)
         cluster.command("backup", options.bucket or machines.root / "history")

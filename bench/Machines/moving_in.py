@@ -139,7 +139,8 @@ def run(trial: Trial, options: argparse.Namespace) -> None:
         source = SourceCluster(trial, options.source, options.port + 100, options.tls)
         source.fill(key_count)
         megabytes = sum(source.clients[primary].info()["used_memory"] for primary in source.primaries()) // MEGABYTE
-        shape, memory = (["--single-shard"], 2 * megabytes) if options.single_shard else (["--sharded", "--replicas", 1], 2 * megabytes // 3)
+        shape = ["--single-shard"] if options.single_shard else ["--sharded", "--replicas", 1]
+        memory = 2 * megabytes if options.single_shard else 2 * megabytes // 3
         machines = Machines(trial, options.program, options.port, *shape, "--node-memory", f"{128 + memory}mb")
         trial.callback(trial.copy_logs, machines)
     print(f"{options.source}: {key_count} keys take {megabytes} MB", flush=True)
