@@ -41,6 +41,9 @@ public sealed record CommandText(CommandLineForm Form)
     /// <summary>The options for TLS, each after a space.</summary>
     public string Tls { get; init; } = "";
 
+    /// <summary>The running command as it was typed, without its secrets; null if nobody has typed it.</summary>
+    public string? Typed { get; init; }
+
     public string? User { get; init; }
 
     public bool HasPassword { get; init; }

@@ -62,7 +62,7 @@ public static class CliProgram
         if (options.Mode != CliMode.Cluster) options.Waiting?.ForServer(options.Endpoint, options);
         return options.Mode switch
         {
-            CliMode.Cluster => RunCluster(options, console),
+            CliMode.Cluster => RunCluster(options, console, $"{programName} {TypedCommand.Of(args)}"),
             CliMode.Commands => RunCommands(options, command, console, environment, help),
             CliMode.Hints => HintCheck.Run(options, console, help),
             CliMode.IntrinsicLatency => IntrinsicLatency.Run(options, console),
@@ -223,9 +223,9 @@ public static class CliProgram
         return [.. arguments];
     }
 
-    private static int RunCluster(CliOptions options, ToolConsole console)
+    private static int RunCluster(CliOptions options, ToolConsole console, string typed)
     {
-        ClusterRequest request = options.Cluster! with { Credentials = options.Credentials };
+        ClusterRequest request = options.Cluster! with { Credentials = options.Credentials, Typed = typed };
         if (request.FromCredentials.Password == ArgumentParser.AskedPassword)
         {
             string asked = AskPassword(console, "Please input import source node password: ");

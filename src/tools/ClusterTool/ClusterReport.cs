@@ -26,6 +26,12 @@ public sealed class ClusterReport
     /// <summary>The warnings.</summary>
     public List<string> Warnings { get; } = [];
 
+    /// <summary>What the command loses, or has refused to lose.</summary>
+    public List<Loss> Losses { get; } = [];
+
+    /// <summary>The command that accepts the losses which this one has refused.</summary>
+    public string? NextCommand { get; set; }
+
     /// <summary>The errors.</summary>
     public List<ClusterError> Errors { get; } = [];
 
@@ -66,11 +72,21 @@ public sealed class ClusterReport
                 Object(json, [("code", code), ("message", message)]);
             }
 
+            if (Losses.Count > 0) WriteLosses(json);
             if (Findings is not null) FindingJson.Write(json, Findings);
             json.WriteEndObject();
         }
 
         return Encoding.UTF8.GetString(stream.ToArray());
+    }
+
+    private void WriteLosses(Utf8JsonWriter json)
+    {
+        json.WriteStartArray("losses");
+        foreach ((LossCode code, string description, string option, bool isAccepted) in Losses)
+            Object(json, [("code", Codes.Of(code)), ("description", description), ("option", option), ("accepted", isAccepted)]);
+        json.WriteEndArray();
+        if (NextCommand is not null) json.WriteString("next_command", NextCommand);
     }
 
     private static void Object(Utf8JsonWriter json, IReadOnlyList<(string Name, object? Value)> facts)

@@ -18,6 +18,9 @@ public sealed record ClusterRequest
     /// <summary>The arguments of the command, without options.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
+    /// <inheritdoc cref="Control.CommandText.Typed"/>
+    public string? Typed { get; init; }
+
     /// <summary>Whether to answer all questions with yes.</summary>
     public bool Yes { get; init; }
 

@@ -204,7 +204,8 @@ public static class ClusterCommands
     /// <summary>Runs a command; returns the exit code.</summary>
     public static int Run(ClusterRequest request, ToolConsole console, CommandLineForm form)
     {
-        var log = new ClusterLog(request.Json ? console.OnStandardError() : console, ClusterLog.CommandsFor(form, request.Credentials));
+        CommandText commands = ClusterLog.CommandsFor(form, request.Credentials) with { Typed = request.Typed };
+        var log = new ClusterLog(request.Json ? console.OnStandardError() : console, commands);
         int exitCode = Run(request, log);
         log.Console.Flush();
         if (request.Json) console.WriteLine(log.Report.Write(request.Command, request.DryRun, exitCode));

@@ -48,6 +48,6 @@ public static class TribProgram
             return 0;
         }
 
-        return ClusterCommands.Run(request, console, CommandLineForm.RedisTrib);
+        return ClusterCommands.Run(request with { Typed = $"{programName} {TypedCommand.Of(args)}" }, console, CommandLineForm.RedisTrib);
     }
 }

@@ -68,9 +68,11 @@ internal sealed class CommandLine
     // Those of variables follow them.
     private readonly int _typedCount;
 
+    private readonly string[] _words;
+
     public CommandLine(MachineCommand command, string[] arguments, ToolConsole console)
     {
-        (Verb, Console) = (command.Name, console);
+        (Verb, Console, _words) = (command.Name, console, arguments);
         (Arguments, _flags) = new VerbParser(command).Parse(arguments);
         _typedCount = _flags.Count;
         if (command.IsForContainers) _flags.AddRange(OptionVariables.Read(command, [.. command.Flags.Where(flag => !Has(flag.Name))]));
@@ -124,6 +126,7 @@ internal sealed class CommandLine
     {
         Program = name => (Value("--dir") is { } dir ? $"{MachineDirectory.Variable}={Invocation.Word(dir)} " : "") + Invocation.Of(name),
         MachineFrame = new CommandFrame(Invocation.Command, Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : ""),
+        Typed = $"{Invocation.Command} {TypedCommand.Of([Verb, .. _words.Select(WithoutToken)])}",
         HidesSlots = () => Directory.Exists && Directory is { Settings.StartsAlone: true, IsSingleShard: true },
     };
 
@@ -167,6 +170,10 @@ internal sealed class CommandLine
         Console.WriteLine(line);
         Console.Flush();
     }
+
+    private static string WithoutToken(string word) =>
+        word.Split('=', 2) is [['-', '-', ..] option, var value] ? $"{option}={WithoutToken(value)}"
+        : JoinToken.TryParse(word) is null ? word : "TOKEN";
 
     private static string Not(string value) => ProgramHelp.MayRepeat(value) ? $", not '{value}'" : "";
 }

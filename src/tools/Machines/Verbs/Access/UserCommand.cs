@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
@@ -125,7 +126,7 @@ internal static class UserCommand
 
         List<string> warnings = node.IsStandby() ? [OnlyOnStandby] : [];
         if (old.Length > 1) warnings.Add($"The user {name} has {old.Length + 1} passwords. Only that of the last {Rotate} will log in.");
-        Consent.Require(line, warnings);
+        Consent.Require(line, warnings.ConvertAll(warning => line.Outage(LossCode.ClientsLockedOut, warning)));
         node.Call(["ACL", "SETUSER", name, .. old.Select(static hash => $"!{hash}")]);
         AuditLog.Write(line.Machine, $"removed the old passwords of the user {name}");
         line.Console.WriteError(OldPasswordsEnd);

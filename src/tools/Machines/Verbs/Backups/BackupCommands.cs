@@ -70,7 +70,7 @@ internal static class BackupCommands
         if (ProbablyMeant(line.Argument) is { } meant)
             line.Print($"*** '{line.Argument}' names a directory. Did you mean '{line.Typed($"backup {meant}")}'?");
         if (target is not (null or BackupAssignment.Off)) change = Examine(line, node, change, present);
-        Consent.Require(line, [.. change.LossesOf(present, line)]);
+        Consent.Require(line, [.. change.LossesOf(present, line).Select(loss => line.Outage(LossCode.BackupEnds, loss))]);
 
         bool namesBucket = target is not null && S3Store.IsAddress(target);
         bool keepsBucket = namesBucket && target == present?.Target;

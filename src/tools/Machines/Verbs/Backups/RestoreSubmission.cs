@@ -130,8 +130,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         if (!options.KeepConflicts || node.KnownOperations().FindLast(HasSameKeys) is not { } earlier) return;
         string warning = $"The {earlier.Title} has restored this data already, or a part of it. Jobs that have run since can come back, "
             + $"and run again. To deal with its conflicts only: {line.Typed("conflicts")}";
-        if (line.Has("--dry-run")) line.Warn(warning);
-        else Consent.Require(line, [warning]);
+        Consent.Require(line, line.Loss(LossCode.KeysReturn, warning, Consent.Yes));
 
         bool HasSameKeys(Operation stored) => stored is { Kind: OperationKind.Restore, State: OperationState.Done }
             && RestoreOrder.In(stored) is { Options.OnlyDefinitions: false } done && (order.Includes(done) || done.Includes(order));

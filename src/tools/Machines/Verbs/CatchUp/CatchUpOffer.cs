@@ -52,8 +52,7 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
             return null;
         }
 
-        _isAccepted ??= !IsDryRun && Consent.Asks(line)
-            && Consent.Accepts(line, $"Catch up from {order.Newest.Title}, while clients wait?");
+        _isAccepted ??= true;
         _passedOver = _isAccepted.Value ? null : order;
         if (_isAccepted.Value) ShowOnce($"Clients will wait until the cluster has caught up with {order.Newest.Title}.", _log.Line);
         else ShowOnce($"*** Without {Flag.Name}, the cluster goes on with the older keys and users.", _log.Warn);
@@ -71,7 +70,7 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
             return exitCode;
         }
 
-        if (_isAccepted ?? (pending is not null && Consent.Asks(line) && Consent.Accepts(line, "Finish the interrupted catch-up?")))
+        if (_isAccepted ?? pending is not null)
             return Submit(pending);
         if (pending is not null) PendingCatchUp.End(line.Machine, NodeSession.AllNodesOf(line.Machine));
         if ((pending ?? _passedOver) is not { } order) return 0;

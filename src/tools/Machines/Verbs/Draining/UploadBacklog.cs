@@ -1,5 +1,6 @@
 using System.Linq;
 using Hexad.Client;
+using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
@@ -26,8 +27,8 @@ internal static class UploadBacklog
         }
 
         if (backlog.Length == 0) return null;
-        Consent.Require(line, [.. backlog.Select(spool =>
-            $"{spool.Folder} on {address} has history that its bucket lacks, and the drain ends its upload. {spool.Failure}")]);
+        Consent.Require(line, [.. backlog.Select(spool => line.Outage(LossCode.HistoryNotUploaded,
+            $"{spool.Folder} on {address} has history that its bucket lacks, and the drain ends its upload. {spool.Failure}"))]);
         return $"First copy {string.Join(" and ", backlog.Select(static spool => spool.Folder))} to another machine, and there move it "
             + "into the directory 'backup' beside machine.conf, with the same owner. That machine then uploads the history.";
     }

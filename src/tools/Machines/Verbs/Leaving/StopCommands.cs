@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -141,16 +142,10 @@ internal sealed class StopCommands(CommandLine line)
 
     private void Confirm(StopCheck check)
     {
-        string[] objections = [.. Objections(check), .. check.Disturbed.Select(DisturbanceOf)];
-        foreach (string objection in objections) line.Warn(objection);
-        // Nobody reads the warning of a script that goes from machine to machine, and its next stop would come at once.
-        if (check.BreaksFloor && !line.Has(Yes.Name) && !Consent.Asks(line))
-        {
-            throw new MachineException($"Nothing was stopped. Bring the other machines back first: see '{line.Typed("status")}'. "
-                + $"To accept that writes stop, add {Yes.Name}.", ErrorCode.NotConfirmed);
-        }
-
-        if (objections.Length > 0 && !Consent.Accepts(line, "Stop it anyway?"))
-            throw new MachineException($"Nothing was stopped. See '{line.Typed("status")}'.", ErrorCode.NotConfirmed);
+        Consent.Require(line,
+        [
+            .. Objections(check).Select(objection => line.Outage(LossCode.MachineNeeded, objection)),
+            .. check.Disturbed.Select(status => line.Outage(LossCode.OperationDisturbed, DisturbanceOf(status))),
+        ]);
     }
 }

@@ -87,7 +87,8 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
         }
 
         if (conflicts.Contains(Conflict.Wait)) return false;
-        Consent.Require(line, [.. Unannounced(Conflict.Warn).Select(it => new OperationStatus(it, Heartbeats.UnixMsFor(it)).Warning)]);
+        Consent.Require(line, Unannounced(Conflict.Warn).ConvertAll(it =>
+            line.Outage(LossCode.OperationDisturbed, new OperationStatus(it, Heartbeats.UnixMsFor(it)).Warning)));
         return true;
 
         List<Operation> Unannounced(Conflict conflict) => [.. conflicts[conflict].Where(it => _announced.Add((conflict, it.Kind, it.Id)))];

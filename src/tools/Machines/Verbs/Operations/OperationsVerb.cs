@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -57,7 +58,11 @@ internal static class OperationsVerb
         var watch = new OperationWatch(line, node, line.Log(line.Commands));
         if (!line.Has(Cancel.Name)) return watch.Conclude(watch.Follow(operation));
         if (line.Has(Force.Name) && operation is { Kind: OperationKind.Switch, IsActive: true, Stage: not "" })
-            Consent.Require(line, ["Both regions may refuse writes until the switch is repeated, or one of them is promoted."]);
+        {
+            Consent.Require(line, line.Outage(LossCode.SwitchAborted,
+                "Both regions may refuse writes until the switch is repeated, or one of them is promoted."));
+        }
+
         bool wasPausing = operation.Pause != PauseStage.None;
         // A worker that is only suspended must not wake up among running applications.
         bool fences = line.Has(Force.Name) || (wasPausing && operation.IsAbandoned(Ambient.UnixMs));

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
@@ -13,7 +14,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
             new("--name", "NAME", "Names this region"),
             new("--users", "follow|separate", "Whether later changes of users reach the standbys (default of new ones: follow)"),
             new("--forget", "NAME", "Leaves that region out from now on, since it is gone for good"),
-            new("--yes", "", "Forgets it although it answers"), VerbRun.Json,
+            new("--yes", "", "Forgets it although it answers, or is the source of this standby"), VerbRun.Json,
         ], Run)
     { Example = "--name east" };
 
@@ -84,16 +85,16 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
 
         // Its standbys would otherwise copy the entry, and lose the source that they follow.
         KnownRegion[] leaving = [region, .. _observation.StandbysOf(region)];
-        if (_observation.Answers(region) && !line.Has("--yes"))
+        List<string> losses = [];
+        if (_observation.Answers(region))
         {
-            throw new MachineException($"The region {name} answers, and forgetting it cannot be undone. "
-                + string.Concat(leaving[1..].Select(static standby => $"Its standby {standby.Name} would be forgotten too. "))
-                + "To do that anyway, add --yes.", ErrorCode.NotConfirmed);
+            losses.Add($"The region {name} answers, and forgetting it cannot be undone."
+                + string.Concat(leaving[1..].Select(static standby => $" Its standby {standby.Name} would be forgotten too.")));
         }
 
         if (!_observation.SeesWriter && node.IsStandby())
-            Consent.Require(line,
-                [$"This cannot be undone, and this region stays a standby. To take writes: {line.Typed("promote --catch-up")}"]);
+            losses.Add($"This cannot be undone, and this region stays a standby. To take writes: {line.Typed("promote")}");
+        Consent.Require(line, losses.ConvertAll(loss => line.Outage(LossCode.RegionForgotten, loss)));
         Regions.Forget(node.Call, leaving);
         foreach (KnownRegion gone in leaving)
         {

@@ -31,7 +31,7 @@ internal static class DivisionCommand
         };
         if (proposal.Refusals.Count > 0 || line.Has(ScaleVerb.DryRun)) return ScaleOutput.Show(line, proposal);
         ScaleOutput.Print(line, proposal);
-        Consent.Require(line, ["Each restart closes the connections to its machine."]);
+        Consent.Require(line, line.Outage(LossCode.Division, "Each restart closes the connections to its machine."));
         if (Consent.Asks(line) && !IsCurrent(plan, line, shardCount, request))
             throw new MachineException("The cluster or its calls have changed while the question was open. Run this command again.");
 

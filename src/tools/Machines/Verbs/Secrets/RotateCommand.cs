@@ -1,6 +1,7 @@
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -107,7 +108,10 @@ internal static class RotateCommand
         EarlierOperations.Await(line, node, OperationKind.Rotation);
         bool isNew = line.Machine.FindSecret(Password) != before && Rotation.HasBegun(line.Machine, Password);
         if (isNew && line.Argument == Password && line.Has("--finish"))
-            Consent.Require(line, ["The password has changed while this command waited. Finishing locks out clients with the old one."]);
+        {
+            Consent.Require(line, line.Outage(LossCode.ClientsLockedOut,
+                "The password has changed while this command waited. Finishing locks out clients with the old one."));
+        }
     }
 
     private static RotationRounds ChooseRounds(CommandLine line, NodeSession node, string[] names)
@@ -174,13 +178,7 @@ internal static class RotateCommand
         return result;
     }
 
-    // A script may have taken the new password from the files, so only an operator is asked.
-    private static void ConfirmUnprintedPassword(CommandLine line)
-    {
-        line.Warn("The rotation has printed no new password yet. Finishing it locks out the clients with the old "
-            + $"one. The new one is then in {line.Machine.SecretFile(MachineSecrets.Password)}.");
-        if (Consent.Accepts(line, "Finish it anyway?")) return;
-        throw new MachineException($"The old password still works. To get the new one, run '{line.Typed("rotate password")}' again.",
-            ErrorCode.NotConfirmed);
-    }
+    private static void ConfirmUnprintedPassword(CommandLine line) => Consent.Require(line, line.Outage(LossCode.ClientsLockedOut,
+        "The rotation has printed no new password yet. Finishing it locks out the clients with the old one. "
+        + $"To get the new one, run '{line.Typed("rotate password")}' again."));
 }

@@ -118,8 +118,9 @@ internal sealed class JoinCommand(CommandLine line)
         MachineSettings current = inherited with { NodeMemoryBytes = currentBytes };
         string? lack = NewMachine.LackOfMemory(current, "Take a larger one, or run this in the cluster: hexad scale");
         if (!NewMachine.HasMemoryFor(inherited)) return lack is null ? current : throw new MachineException(lack);
-        if (lack is not null && !Consent.IsGiven(line, ["The cluster's maxmemory was raised, so memory can run out here.", lack]))
-            throw new MachineException("This machine has not joined.");
+        if (lack is null) return inherited;
+        Consent.Require(line,
+            line.Outage(LossCode.MachineTooSmall, $"The cluster's maxmemory was raised, so memory can run out here. {lack}"));
         return inherited;
     }
 }
