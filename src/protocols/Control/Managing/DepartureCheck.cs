@@ -11,9 +11,6 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
 {
     private readonly Departure _departure = new(cluster, node => machine.Addresses.Contains(node.Address));
 
-    /// <summary>Whether a shard that acknowledges no write on one copy would be left with fewer than two.</summary>
-    public bool BreaksFloor => _departure.BreaksFloor;
-
     /// <summary>Why shards would stop, or stay stopped, without the machine; null if none would.</summary>
     public string? WhyNeeded()
     {

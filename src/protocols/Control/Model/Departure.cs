@@ -15,9 +15,6 @@ internal sealed class Departure(ObservedCluster cluster, Func<ObservedNode, bool
     /// <summary>Whether an operator removes the nodes from the cluster, so that their shards no longer expect them.</summary>
     public bool IsRemoval { get; init; }
 
-    /// <summary>Whether a shard would be below its floor, whatever else it would lack.</summary>
-    public bool BreaksFloor => Shards().Any(shard => ShortagesOf(shard).Contains(Shortage.Floor));
-
     /// <summary>The worst shortage of each shard that would stop or stay stopped, with the member that knows the shard best.</summary>
     public IEnumerable<(ObservedNode Member, Shortage Shortage)> Shortages() =>
         from shard in Shards()

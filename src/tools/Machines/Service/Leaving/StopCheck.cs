@@ -17,9 +17,6 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
 
     private const int AnswerMs = 4000;
 
-    /// <summary>Whether a shard that acknowledges no write on one copy would be left with fewer than two.</summary>
-    public bool BreaksFloor { get; init; }
-
     /// <summary>The nodes of other machines that this release would refuse after a restart; null if there are none.</summary>
     public Finding? Outdated { get; init; }
 
@@ -73,7 +70,7 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
             string cause = string.Concat(stopping.Select(static other => $"{other} is stopping, and counts as down. "));
             string? need = check.WhyNeeded() is { } reason ? $"{cause}{reason} Without it, clients get errors until it is back." : null;
             Finding? outdated = OutdatedFinding.Among(cluster.Nodes.ExceptBy(own.Select(static node => node.Id), static node => node.Id));
-            return new StopCheck(need, []) { BreaksFloor = check.BreaksFloor, Outdated = outdated };
+            return new StopCheck(need, []) { Outdated = outdated };
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {

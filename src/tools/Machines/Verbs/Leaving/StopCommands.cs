@@ -79,7 +79,7 @@ internal sealed class StopCommands(CommandLine line)
         void Ask()
         {
             var check = StopCheck.Of(Machine, line.Commands);
-            ConfirmRestart(isCutOff ? check with { WhyNeeded = null, BreaksFloor = false } : check);
+            ConfirmRestart(isCutOff ? check with { WhyNeeded = null } : check);
         }
     }
 
