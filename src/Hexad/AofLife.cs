@@ -27,7 +27,7 @@ internal static class AofLife
         PosixSync.Flush(last);
         Console.WriteLine("The files are those of a member of a durable shard. It will copy the data of its primary. If the shard has no "
             + "other in-sync member, hexad cli --cluster recover HOST:PORT finds the member with the most data. "
-            + "On machines of hexad create, that is hexad recover --catch-up.");
+            + "On machines of hexad create, that is hexad recover.");
     }
 
     // A key or a value with the same text does no harm: the note means nothing outside a durable shard.

@@ -19,9 +19,9 @@ public sealed class NodeAdvice
     {
     }
 
-    public string Recover => Choose($"{Tool} recover HOST:PORT", "hexad recover --catch-up");
+    public string Recover => Choose($"{Tool} recover HOST:PORT", "hexad recover");
 
-    public string AcceptLostSlots => Choose($"{Tool} fix", "hexad recover --catch-up");
+    public string AcceptLostSlots => Choose($"{Tool} fix", "hexad recover");
 
     public string ShowTransactions => Choose($"{Tool} check", "hexad recover --dry-run");
 

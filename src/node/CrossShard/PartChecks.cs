@@ -41,6 +41,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             if ((NoPermission(session, row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call.Arguments)) is { } error)
                 return Response.Refused(error);
             if (GroupedCalls.RefusalInPart(row, call.Arguments, call.Slot, node.KeySlots) is { } closed) return Response.Refused(closed);
+            if (serving.ClosedSlots.RefusalOf(session, row, call.Arguments) is { } lost) return Response.Refused(lost);
             if (ChangeStreamName.RefusalOf(serving, node.Databases[call.Database], row, call.Arguments) is { } reserved)
                 return Response.Refused(reserved);
             does |= FlagsOf(row, call.Arguments);

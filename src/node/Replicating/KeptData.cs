@@ -36,6 +36,8 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     // A snapshot that is needed only if a takeover comes before the next full copy.
     private string? _spare;
 
+    private (string? Name, string? Fault) _requested;
+
     /// <summary>Returns the time of the last takeover that the member's record knows, or 0.</summary>
     public Func<long> TakeoverTime { get; set; } = static () => 0;
 
@@ -58,6 +60,25 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
     private MemberClaim? ClaimWithData => replication.Member.Claim is { } claim
         && (node.Databases.KeyCount > 0 || (functions.Libraries.Count > 0 && !claim.Position.Term.IsNone))
         && (replication.History.Marker.Shard.IsNone || replication.History.Marker.Shard == claim.Shard) ? claim : null;
+
+    /// <summary>
+    /// Saves the data that a tool is about to replace, which asks with the same id until it gets the path or an error.
+    /// </summary>
+    public (string? Path, string? Fault) SaveBeforeNewCopy(long id)
+    {
+        string name = $"kept-region-{id}-{node.Options.Port}.rdb";
+        if (_requested.Name == name) return (_requested.Fault is null ? node.InFolder(name) : null, _requested.Fault);
+        if (_isSaving) return default;
+        _isSaving = true;
+        if (!SideDump.TryBegin(node, storage, node.InFolder(name), Done)) _isSaving = false;
+        return default;
+
+        void Done(string? fault)
+        {
+            (_isSaving, _requested) = (false, (name, fault));
+            if (fault is null) LastFile = name;
+        }
+    }
 
     /// <summary>The node has loaded its data. Files that an earlier run has kept are reported, too.</summary>
     internal void DataIsReady() => LastFile = LastOf(storage.NamesAtStart);

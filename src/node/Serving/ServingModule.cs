@@ -33,6 +33,7 @@ public sealed class ServingModule : IDisposable
         LongScripts = new LongScripts(State, this);
         Pause = new ClientPause(State, this);
         ApplicationPause = new ApplicationPause(this);
+        ClosedSlots = new ClosedSlots(State, Sessions);
         Handover = new ClientHandover(State, this);
         Atomic = new AtomicRun(State, this);
         Part = new RunningPart(State, this);
@@ -94,6 +95,8 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>Keeps applications out during a restore.</summary>
     public ApplicationPause ApplicationPause { get; }
+
+    public ClosedSlots ClosedSlots { get; }
 
     /// <summary>Keeps the clients of a single shard until its next primary has been announced.</summary>
     public ClientHandover Handover { get; }

@@ -7,6 +7,7 @@ using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Durability;
 using Hexad.Serving;
+using Hexad.Wire.Bus;
 using Hexad.Wire.Resp;
 
 namespace Hexad.SharedFacts;
@@ -15,7 +16,7 @@ namespace Hexad.SharedFacts;
 public static class EntryCommand
 {
     [Command("CLUSTER|FACTS", arity: -3, Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript | Flags.NoMulti, Group.Cluster,
-        since: "8.4.0", syntax: "action:(GET | COPY | AMEND | FENCE | PAUSE) [argument+]",
+        since: "8.4.0", syntax: "action:(GET | COPY | AMEND | FENCE | PAUSE | CLOSE) [argument+]",
         Summary = "Returns the entries that tools have stored for the whole cluster, or changes them if they have the expected values.",
         Complexity = "O(N) where N is the size of all entries and shared settings.")]
     public static void Facts(
@@ -40,6 +41,12 @@ public static class EntryCommand
         if (call.IsKeyword(2, "PAUSE"u8))
         {
             Pause(ref call, session, serving.State, facts!);
+            return;
+        }
+
+        if (call.IsKeyword(2, "CLOSE"u8))
+        {
+            Close(ref call, session, serving.State, facts!, arguments);
             return;
         }
 
@@ -81,6 +88,18 @@ public static class EntryCommand
         else
         {
             facts.Pauses.PauseLocally(durationMs);
+            call.Reply.Simple("OK"u8);
+        }
+    }
+
+    // CLOSE slots, with the rights of PAUSE.
+    private static void Close(ref CommandContext call, Session session, NodeState node, FactsModule facts, string[] arguments)
+    {
+        if (arguments is not [var ranges] || SlotSet.Parse(ranges, ',') is not { } slots) call.Reply.Error(ErrorReplies.Syntax);
+        else if (FactsCommands.WhyNoRightToUsers(session, node, false) is { } refusal) call.Reply.Error(refusal);
+        else
+        {
+            facts.Closings.CloseLocally(slots);
             call.Reply.Simple("OK"u8);
         }
     }

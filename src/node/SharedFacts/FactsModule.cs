@@ -60,6 +60,7 @@ public sealed class FactsModule : IModule
         node.WantedCopies = () => _manager.Goal?.Replicas + 1;
         Fences = new ConnectionFences(serving, _copy);
         Pauses = new PauseOrders(node, serving.ApplicationPause);
+        Closings = new ClosingOrders(node, serving.ClosedSlots);
         var grants = new Grants(users);
         _reporter = new GrantReporter(node, serving, calls, standby, grants);
         Registry = new Registry(node, calls, _copy, _amendments, new ReportedGrants(calls, _copy, _amendments, grants));
@@ -100,6 +101,7 @@ public sealed class FactsModule : IModule
     /// <inheritdoc/>
     public MonotonicMs NextWake =>
         _isActive || _return.IsClosed || _amendments.HasRefused || _observations is { HasWaiting: true } || Pauses.IsPaused
+        || Closings.HasLocal
             ? _upkeepAt : new(long.MaxValue);
 
     internal Registry Registry { get; }
@@ -111,6 +113,8 @@ public sealed class FactsModule : IModule
     internal ConnectionFences Fences { get; }
 
     internal PauseOrders Pauses { get; }
+
+    internal ClosingOrders Closings { get; }
 
     // The primary of slot 0, or else one that knows the role and the log.
     private ClusterNode? Informant =>
@@ -153,6 +157,7 @@ public sealed class FactsModule : IModule
         if (_node.SharesSettings) OwnSettings.ApplyUsers(Document);
         if (_node.SharesSettings || _copy.IsDamaged) Gate.Close();
         Pauses.Follow(Document);
+        Closings.Follow(Document);
         _return.Begin();
         (_upkeepAt, _isActive) = (_node.Now.Monotonic, !_copy.IsEmpty || Gate.IsClosed);
         FollowMembership();
@@ -174,6 +179,7 @@ public sealed class FactsModule : IModule
         _copy.Save();
         _reporter.Upkeep();
         Pauses.Upkeep();
+        Closings.Upkeep();
         _observations?.Upkeep();
         _cluster.Machine.NoteSharedSettings(_node.Now, _node.SharesSettings || _copy.IsDamaged);
         _cluster.Machine.KeepsFacts = _changes.Settings.Era > 0 || !_standby.Role.Role.AcceptsWrites() || !Document.Entries.IsEmpty;
@@ -305,6 +311,7 @@ public sealed class FactsModule : IModule
         ExchangeSoon();
         Registry.FollowDocument(former);
         Pauses.Follow(Document);
+        Closings.Follow(Document);
         _node.SharesSettings = SettingEntries.AreShared(Document);
         if (!_node.SharesSettings || Document[SettingEntries.Revision] == former[SettingEntries.Revision]) return;
         OwnSettings.ApplyOptions(Document);

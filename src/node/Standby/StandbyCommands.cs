@@ -6,6 +6,7 @@ using Hexad.ChangeRules;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Replicating;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Wire;
@@ -22,12 +23,16 @@ public static class StandbyCommands
             + "promote:{promote-token:PROMOTE [how:(ATLEAST stamp:integer | FORCE)]} | "
             + "seal:{seal-token:SEAL [FOR successor:{host port:integer id:integer}]} | UNSEAL | RESET | "
             + "FENCE fence:{host port:integer} | NOFENCE | nodes:{nodes-token:NODES [source:{host port:integer}]} | "
-            + "import:{import-token:IMPORT piece+})",
+            + "KEEP id:integer | import:{import-token:IMPORT piece+})",
         Summary = "Makes the whole cluster follow another one, promotes it, or ends its writes for a planned switch.",
         Complexity = "O(N) where N is the number of shards.", Tips = "nondeterministic_output", Traits = Traits.ActsOnCluster)]
-    public static void Operate(ref CommandContext call, Session session, ClusterModule? cluster, StandbyModule? standby)
+    public static void Operate(
+        ref CommandContext call, Session session, NodeState node, ReplicationModule replication, ClusterModule? cluster,
+        StandbyModule? standby)
     {
-        if (ClusterCommands.IsReady(ref call, cluster, out _) && StepOf(ref call) is { } step) Begin(ref call, session, standby!, step);
+        if (!ClusterCommands.IsReady(ref call, cluster, out _)) return;
+        if (call.Count == 4 && call.IsKeyword(2, "KEEP"u8)) Keep(ref call, node, replication.Kept);
+        else if (StepOf(ref call) is { } step) Begin(ref call, session, standby!, step);
     }
 
     // It has a permission of its own, so that the user of the link can end the writes of a source, and cannot delete its data.
@@ -56,6 +61,16 @@ public static class StandbyCommands
             call.Services.Changes++;
             call.Reply.Ok();
         }
+    }
+
+    // It concerns only this node. The reply is null until the file is complete.
+    private static void Keep(ref CommandContext call, NodeState node, KeptData kept)
+    {
+        if (!TryStamp(ref call, 3, out ChangeStamp id)) return;
+        (string? path, string? fault) = node.IsLoading ? (null, "it is loading") : kept.SaveBeforeNewCopy(id.Value);
+        if (fault is not null) call.Reply.Error($"ERR This node cannot save its keys: {fault}");
+        else if (path is null) call.Reply.Null();
+        else call.Reply.Bulk(path);
     }
 
     private static void Begin(ref CommandContext call, Session session, StandbyModule standby, Action<Operation> step)

@@ -63,12 +63,6 @@ public sealed record CommandText(CommandLineForm Form)
     /// <summary>What leads a verb such as <c>drain</c> to the directory of this machine.</summary>
     public CommandFrame MachineFrame { get; init; } = new("hexad");
 
-    /// <summary>Whether the cluster can pause applications, for which it must be able to record operations.</summary>
-    public bool CanPause { get; init; } = true;
-
-    /// <summary>The option of the verb <c>restore</c> that keeps both versions of a key.</summary>
-    public string MergeOption => CanPause ? "--merge" : "--keep-conflicts";
-
     private string Login => Tls + (User is null ? "" : $" --user {Word(User)}") + (HasPassword ? " --pass PASSWORD" : "");
 
     private CommandFrame ClusterFrame =>
@@ -94,7 +88,7 @@ public sealed record CommandText(CommandLineForm Form)
     /// <summary>The restore that overwrites no key: of some slots, or of all.</summary>
     public AdvisedCommand ForMissingKeys(string address, Argument source, string? slots = null)
     {
-        Argument keeping = IsOnMachine ? MergeOption : Option("only-missing");
+        Argument keeping = IsOnMachine ? "--merge" : Option("only-missing");
         Argument[] arguments = [source, .. slots is null ? [] : (Argument[])[RestoreOption("only-slots"), slots], keeping];
         return IsOnMachine ? ForMachine("restore", arguments) : ForCluster("restore", [address, .. arguments]);
     }

@@ -66,6 +66,9 @@ public sealed record ClusterRequest
     /// <summary>Whether backup saves the shared users and options, and restore brings them back.</summary>
     public bool WithSettings { get; init; }
 
+    /// <summary>Whether that also brings back logins that the cluster no longer has.</summary>
+    public bool RevivesLogins { get; init; }
+
     /// <summary>The users whose passwords belong to the machines, so that a restore brings back only their rights.</summary>
     public IReadOnlyList<string> MachineUsers { get; init; } = [];
 
@@ -165,8 +168,11 @@ public sealed record ClusterRequest
     /// <summary>The address at which the old source reaches the new one after a switch; null for the one that the tool uses.</summary>
     public string? Via { get; init; }
 
-    /// <summary>Whether a promoted standby seals its former source.</summary>
-    public bool Fence { get; init; }
+    /// <summary>Whether a promoted standby seals its former source; null to do so unless that is a standby already.</summary>
+    public bool? Fence { get; init; }
+
+    /// <summary>Whether a cluster that is replaced by a new copy saves none of its keys.</summary>
+    public bool NoKeep { get; init; }
 
     /// <summary>Whether a standby is promoted although slots lack their first copy.</summary>
     public bool AcceptLoss { get; init; }

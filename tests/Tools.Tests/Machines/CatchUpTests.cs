@@ -17,7 +17,8 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class CatchUpTests
 {
-    private const string Recover = "recover --catch-up --yes", SingleShard = "", Sharded = " --sharded --replicas 1";
+    private const string Recover = "recover --yes", Skip = $"{Recover} --no-catch-up";
+    private const string SingleShard = "", Sharded = " --sharded --replicas 1";
     private const int Survivor = 3, West = 4, Spare = 4, KeyCount = 30, UploadMs = 25_000;
 
     private static string[] Keys => [.. Enumerable.Range(0, KeyCount).Select(static i => $"key:{i}")];
@@ -29,7 +30,7 @@ public sealed class CatchUpTests
     {
         Form(machines, shape);
         LoseTheNewerCopies(machines);
-        Assert.Matches(@"(?s)is in the backup s3://backups/shop, \d+\.\d+ s ahead.*Without --catch-up",
+        Assert.Matches(@"(?s)is in the backup s3://backups/shop, \d+\.\d+ s ahead.*Clients will wait",
             machines.Type(Survivor, "recover --dry-run"));
         machines.Type(Survivor, Recover);
         AssertNewer(machines, Survivor);
@@ -38,36 +39,7 @@ public sealed class CatchUpTests
     });
 
     [Fact]
-    public void A_spare_that_outlives_all_copies_advises_a_new_cluster() => Play(static machines =>
-    {
-        Form(machines, SingleShard);
-        AddSpareAndKey(machines);
-        StopAllCopies(machines);
-        Assert.Matches("(?s)Way 2: .*hexad create --from-backup.*without durability", machines.Type(Spare, "recover --dry-run"));
-        Assert.Matches("(?s)stop the clients first.*sets their data aside", machines.Type(Spare, "recover --yes"));
-    });
-
-    [Fact]
-    public void A_spare_that_has_taken_the_slots_says_how_it_gets_the_keys_and_when_it_does_not_serve() => Play(static machines =>
-    {
-        Form(machines, SingleShard);
-        AddSpareAndKey(machines);
-        StopAllCopies(machines);
-        string printed = machines.Type(Spare, "recover --yes");
-        string restore = Regex.Match(printed, "hexad (restore --only-slots .*)").Groups[1].Value;
-        Assert.Contains("To add the newer keys", printed);
-        Assert.DoesNotContain("--merge", printed);
-        Assert.Contains("--keep-conflicts in place of --merge", machines.Type(Spare, "restore --merge", exitCode: 1));
-        machines.Type(Spare, restore);
-        Assert.Equal("new", machines.Type(Spare, "cli -e get added"));
-
-        machines.Reboot(Spare);
-        machines.Type(Spare, "service start");
-        Assert.DoesNotContain("[OK]", machines.Type(Spare, "recover --yes", exitCode: 1));
-    });
-
-    [Fact]
-    public void A_spare_that_outlives_all_copies_refuses_a_catch_up_and_changes_nothing() => Play(static machines =>
+    public void A_spare_that_outlives_all_copies_advises_a_new_cluster_and_changes_nothing() => Play(static machines =>
     {
         const string Folder = "/history";
         FormRegion(machines, 1, "create");
@@ -76,8 +48,7 @@ public sealed class CatchUpTests
         AddSpareAndKey(machines);
         Copy(machines[1].Disk, machines[Spare].Disk, Folder);
         StopAllCopies(machines);
-        Assert.DoesNotContain("Without --catch-up", machines.Type(Spare, "recover --dry-run"));
-        Assert.Contains("Spares alone cannot catch up", machines.Type(Spare, Recover, exitCode: 1));
+        Assert.Matches("(?s)too few for a durable shard.*hexad create --from-backup", machines.Type(Spare, Recover, exitCode: 1));
 
         for (int number = 1; number < Spare; number++) machines.Type(number, "service start");
         machines.Type(1, "status --wait 120");
@@ -100,7 +71,7 @@ public sealed class CatchUpTests
         Copy(machines[1].Disk, machines[Survivor].Disk, Folder);
         if (!catchesUp)
         {
-            string advice = Regex.Match(machines.Type(Survivor, "recover --yes"), "hexad (restore .* --merge)").Groups[1].Value;
+            string advice = Regex.Match(machines.Type(Survivor, Skip), "hexad (restore .* --merge)").Groups[1].Value;
             machines.Type(Survivor, $"{advice} --yes");
             Assert.Equal("new", machines.Type(Survivor, "cli -e get added"));
             return;
@@ -178,11 +149,11 @@ public sealed class CatchUpTests
     });
 
     [Fact, Trait("stage", "soak")]
-    public void Without_the_flag_it_warns_and_advises_a_restore() => Play(static machines =>
+    public void With_no_catch_up_it_warns_and_advises_a_restore() => Play(static machines =>
     {
         Form(machines, SingleShard);
         LoseTheNewerCopies(machines);
-        string advice = Regex.Match(machines.Type(Survivor, "recover --yes"), "lacks the newer data.*hexad (restore .*)").Groups[1].Value;
+        string advice = Regex.Match(machines.Type(Survivor, Skip), "lacks the newer data.*hexad (restore .*)").Groups[1].Value;
         Assert.Equal("old", machines.Type(Survivor, "cli get key:1"));
         machines.Type(Survivor, $"{advice} --yes");
         Assert.Equal("new", machines.Type(Survivor, "cli get added"));
@@ -202,7 +173,7 @@ public sealed class CatchUpTests
         Form(machines, SingleShard);
         LoseTheNewerCopies(machines);
         machines.World.Buckets["backups"].CutOff.Add(machines[Survivor].Address);
-        Assert.Contains("cannot be compared", machines.Type(Survivor, Recover));
+        Assert.Contains("cannot be compared", machines.Type(Survivor, Skip));
         Assert.Equal("2", machines.Type(Survivor, "cli -e incr count"));
     });
 
@@ -243,7 +214,7 @@ public sealed class CatchUpTests
         KillRecoverBefore(machines, "AMEND");
         Ambient.Sleep(3000);
         VirtualTool client = machines.Begin(Survivor, "cli --no-auth-warning --user shop --pass shop incr count");
-        Assert.Matches("(?s)has not begun.*hexad recover --catch-up", machines.Type(Survivor, "status", exitCode: 1));
+        Assert.Matches("(?s)has not begun.*hexad recover", machines.Type(Survivor, "status", exitCode: 1));
         if (isLate) Ambient.Sleep(PendingCatchUp.PauseMs);
         machines.Type(Survivor, Recover, exitCode: isLate ? 1 : 0);
         Assert.Equal(isLate ? ("2", "old") : ("3", "new"), (AssertExit(0, client), machines.Type(Survivor, "cli get key:1")));
@@ -258,8 +229,8 @@ public sealed class CatchUpTests
         LoseTheNewerCopies(machines);
         string refusal = machines.Type(Survivor, Recover, exitCode: 1);
         Assert.Contains("min-replicas-to-write 0", refusal);
-        Assert.Contains("To go on: hexad recover --catch-up", refusal);
-        Assert.Matches("(?s)because of min-replicas.*To go on: hexad recover --catch-up", machines.Type(Survivor, "status", exitCode: 1));
+        Assert.Contains("To go on: hexad recover", refusal);
+        Assert.Matches("(?s)because of min-replicas.*To go on: hexad recover", machines.Type(Survivor, "status", exitCode: 1));
         machines.Type(Survivor, "cli -e config set min-replicas-to-write 0");
         machines.Type(Survivor, Recover);
         AssertNewer(machines, Survivor);
@@ -287,8 +258,8 @@ public sealed class CatchUpTests
     });
 
     [Theory, Trait("stage", "soak")]
-    [InlineData("recover --yes", "old")]
-    [InlineData(Recover, "new")]
+    [InlineData(Skip, "old")]
+    [InlineData($"{Recover} --partial-catch-up", "new")]
     public void A_restarted_survivor_outwaits_its_silent_standby(string command, string value) => Play(machines =>
     {
         Form(machines, SingleShard);
@@ -402,7 +373,7 @@ public sealed class CatchUpTests
     [InlineData(true)]
     public void Promote_names_the_last_machine_of_its_source_if_that_has_the_newest_data(bool hasRestarted) => Play(machines =>
     {
-        const string Advice = "run 'hexad recover --catch-up' on 10.1.0.3";
+        const string Advice = "run 'hexad recover' on 10.1.0.3";
         Form(machines, SingleShard);
         FormRegion(machines, West, $"create --standby-of {machines.Type(1, "token")}");
         Ambient.Sleep(15_000);
@@ -463,14 +434,14 @@ public sealed class CatchUpTests
         return client.ExitCode == 0 ? client.Output.Trim() : null;
     }
 
-    private static void Form(SimulatedMachines machines, string shape)
+    internal static void Form(SimulatedMachines machines, string shape)
     {
         FormRegion(machines, 1, $"create{shape}");
         WriteOlder(machines);
         machines.Type(1, $"backup {MeantRestoreTests.NewBucket(machines)}");
     }
 
-    private static void FormRegion(SimulatedMachines machines, int first, string command)
+    internal static void FormRegion(SimulatedMachines machines, int first, string command)
     {
         machines.Type(first, command);
         for (int number = first + 1; number < first + 3; number++) machines.Type(number, $"join {machines.Type(first, "token")}");
@@ -496,11 +467,11 @@ public sealed class CatchUpTests
         Ambient.Sleep(20_000);
     }
 
-    private static void WriteOlder(SimulatedMachines machines) => Call(machines,
+    internal static void WriteOlder(SimulatedMachines machines) => Call(machines,
         $"mset {string.Join(" old ", Keys)} old deleted old expired old count 1", "acl setuser former on >former",
         "acl setuser shop on >shop ~* +@all", "ft.create dropped schema name text");
 
-    private static void WriteNewer(SimulatedMachines machines)
+    internal static void WriteNewer(SimulatedMachines machines)
     {
         Call(machines, $"mset {string.Join(" new ", Keys)} new added new", "del deleted", "incr count", "acl deluser former",
             "acl setuser hired on >hired", "ft.dropindex dropped", "ft.create created schema name text");
@@ -510,7 +481,7 @@ public sealed class CatchUpTests
         Ambient.Sleep(UploadMs);
     }
 
-    private static void LoseTheNewerCopies(SimulatedMachines machines)
+    internal static void LoseTheNewerCopies(SimulatedMachines machines)
     {
         machines.Type(Survivor, "service stop");
         Ambient.Sleep(5000);
@@ -520,13 +491,13 @@ public sealed class CatchUpTests
         Start(machines, Survivor);
     }
 
-    private static void Start(SimulatedMachines machines, params int[] numbers)
+    internal static void Start(SimulatedMachines machines, params int[] numbers)
     {
         foreach (int number in numbers) machines.Begin(number, "service run");
         Ambient.Sleep(20_000);
     }
 
-    private static void AssertNewer(SimulatedMachines machines, int number)
+    internal static void AssertNewer(SimulatedMachines machines, int number)
     {
         Assert.Equal(Enumerable.Repeat("new", KeyCount + 1), Ask($"mget added {string.Join(' ', Keys)}").Split('\n'));
         Assert.Equal(("0", "created"), (Ask("exists deleted expired"), Ask("ft._list")));

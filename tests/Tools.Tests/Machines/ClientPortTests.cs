@@ -122,7 +122,7 @@ public sealed class ClientPortTests
         for (int number = 1; number <= 3; number++) machines.Reboot(number);
         Ambient.Sleep(30_000);
         Match advised = Assert.Single(
-            Regex.Matches(machines.Type(4, "status", exitCode: 1), "'hexad promote --catch-up'. Then: hexad (regions .*)"));
+            Regex.Matches(machines.Type(4, "status", exitCode: 1), "'hexad promote'. Then: hexad (regions .*)"));
         Assert.Contains("To take writes: hexad promote", machines.Type(4, advised.Groups[1].Value));
         machines.Type(4, "promote --yes");
     });

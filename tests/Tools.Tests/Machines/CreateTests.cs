@@ -139,7 +139,7 @@ public sealed class CreateTests
     {
         (int[] lost, int survivor) = FormAndLoseTwo(machines, isSecondDamaged);
         string status = machines.Type(survivor, "status", exitCode: 1);
-        Assert.Matches("(?m)hexad recover --catch-up$", status);
+        Assert.Matches("(?m)hexad recover$", status);
         string recovery = machines.Type(survivor, "recover --yes");
         Assert.Contains("It may lack the last writes", recovery);
         Assert.DoesNotContain("No acknowledged write is lost", recovery);

@@ -271,8 +271,8 @@ public sealed class DamagedCopyTests
 
     private static PrintedCommand WithoutCatchUp(PrintedCommand command) => command with
     {
-        Arguments = [.. command.Arguments.Where(static word => word != "--catch-up")],
-        Text = command.Text.Replace(" --catch-up", "", StringComparison.Ordinal),
+        Arguments = [.. command.Arguments, "--no-catch-up"],
+        Text = $"{command.Text} --no-catch-up",
     };
 
     private static PrintedFinding AwaitLossAlone(SimulatedMachines machines)

@@ -40,7 +40,8 @@ internal sealed class LossTrial(SimulatedMachines machines, int number, string c
         using var output = new MemoryStream();
         // Only a terminal is asked, so this answer must not count.
         var input = new MemoryStream("yes\nyes\n"u8.ToArray());
-        string text = SimulatedMachines.AssertExit(1, VerbDocument.Begin(machines, number, $"{typed} --json", it => new(input, output, it)));
+        string text = SimulatedMachines.AssertExit(1,
+            VerbDocument.Begin(machines, number, $"{typed} --json", it => new(input, output, it)));
         JsonNode document = JsonNode.Parse(output.ToArray())!;
         Assert.True((string?)document["error"]?["code"] == "not-confirmed" && document["losses"] is not null, text);
         Assert.Contains((Codes.Of(code), option, false), document["losses"]!.AsArray()

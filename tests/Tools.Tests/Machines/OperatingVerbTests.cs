@@ -58,7 +58,7 @@ public sealed class OperatingVerbTests
 
         machines.Reboot(5);
         Ambient.Sleep(10_000);
-        Assert.Matches("'hexad recover --catch-up' on 10.1.0.6.*hexad promote east",
+        Assert.Matches("'hexad recover' on 10.1.0.6.*hexad promote east",
             machines.Type(2, "switch --yes --patience 1", exitCode: 1));
         machines.Type(2, "promote --yes");
     });

@@ -13,7 +13,7 @@ public sealed class RestoredLoginTests
     private static readonly Endpoint Node = new("10.1.0.2", 6380);
 
     [Fact]
-    public void A_deleted_user_returns_after_a_question_or_a_warning() => Play(static machines =>
+    public void A_deleted_user_returns_only_with_its_own_option() => Play(static machines =>
     {
         FormSingleShard(machines);
         machines.Type(1, "cli -e acl setuser shop on >shop +ping");
@@ -21,25 +21,25 @@ public sealed class RestoredLoginTests
         string restore = RestoreOfPresent(machines);
         machines.Type(1, "cli -e acl deluser shop");
 
-        Assert.Contains("Nothing was changed", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", restore)));
+        Assert.Contains("revoked: the logins of shop (#", machines.Type(1, $"{restore} --yes"));
         Assert.StartsWith("WRONGPASS", LogIn(Node, ["shop", "shop"]));
-        Assert.Contains("revoked on purpose: shop (#", machines.Type(1, restore));
+        Assert.Contains("return: shop (#", machines.Type(1, $"{restore} --revive-logins"));
         Assert.Equal("OK", LogIn(Node, ["shop", "shop"]));
-        Assert.DoesNotContain("revoked on purpose", machines.Type(1, restore));
+        Assert.DoesNotContain("revoked", machines.Type(1, restore));
     });
 
     [Fact]
-    public void A_default_user_that_was_switched_off_returns_only_after_a_question_or_a_warning() => Play(static machines =>
+    public void A_default_user_that_was_switched_off_returns_only_with_its_own_option() => Play(static machines =>
     {
         FormSingleShard(machines);
         machines.Type(1, $"backup {Folder}");
         string restore = RestoreOfPresent(machines);
-        Assert.DoesNotContain("revoked on purpose", machines.Type(1, restore));
+        Assert.DoesNotContain("revoked", machines.Type(1, restore));
         machines.Type(1, "cli -e acl setuser default off");
 
-        Assert.Contains("Nothing was changed", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", restore)));
+        Assert.Contains("revoked: the logins of default (#", machines.Type(1, restore));
         Assert.Contains("user default off", machines.Type(1, "cli acl list"));
-        Assert.Contains("revoked on purpose: default (#", machines.Type(1, restore));
+        Assert.Contains("return: default (#", machines.Type(1, $"{restore} --revive-logins"));
         Assert.Contains("user default on", machines.Type(1, "cli acl list"));
     });
 

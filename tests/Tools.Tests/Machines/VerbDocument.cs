@@ -62,7 +62,8 @@ internal sealed record VerbDocument(JsonObject Root, string Text)
     private void CompareWithPage(string verb, bool hasFailed)
     {
         Assert.Equal(verb, (string?)Root["command"]);
-        string[] absent = [.. hasFailed ? [] : (string[])["error"], .. ((string[])["losses", "next_command"]).Where(it => Root[it] is null)];
+        string[] optional = ["losses", "next_command"];
+        string[] absent = [.. hasFailed ? [] : (string[])["error"], .. optional.Where(it => Root[it] is null)];
         Assert.Equal(TableOf("JSON").SelectMany(static row => row[0]).Except(absent), Root.Select(static it => it.Key));
         if (hasFailed) Assert.NotEmpty((string)Root["error"]!["message"]!);
         foreach (string[][] row in TableOf("Results").Where(row => row[0].Contains(verb)))

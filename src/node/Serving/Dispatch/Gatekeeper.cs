@@ -34,6 +34,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
 
         if (node.Conditions == 0 && (flags & (SessionFlags.Replica | SessionFlags.PubSub)) == 0) return null;
         if (!obeyed && ChangeStreamName.RefusalOf(serving, session.Db, row, call) is { } reserved) return reserved;
+        if (!obeyed && serving.ClosedSlots.RefusalOf(session, row, call) is { } lost) return lost;
         if (node.KeySlots.Move is not null && session.IsForwarded
             && GroupedCalls.RefusalOfListing(row, call, node.KeySlots) is { } incomplete) return incomplete;
         Flags does = Effective(session, row, call);
@@ -53,6 +54,7 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         if (node.Conditions == 0) return null;
         if (serving.ChangeLog is { } log && log.RowFor(row, call) != row) return "ERR A script cannot read the stream of changes";
         if (ChangeStreamName.RefusalOf(serving, session.Db, row, call) is { } reserved) return reserved;
+        if (serving.ClosedSlots.RefusalOf(serving.Dispatcher.ClientOf(session), row, call) is { } lost) return lost;
         if (serving.Part.Session is not null)
             return serving.Part.ScriptRefusal(row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call);
         if (GroupedCalls.RefusalOfListing(row, call, node.KeySlots) is { } incomplete) return incomplete;

@@ -58,4 +58,6 @@ public enum NodeConditions : uint
     Returning = 1 << 22,
     /// <summary>Writes are refused: the primary of a durable shard with a floor has the only copy in sync.</summary>
     BelowFloor = 1 << 23,
+    /// <summary>There are <see cref="ClosedSlots"/>.</summary>
+    SlotsClosed = 1 << 24,
 }

@@ -59,6 +59,9 @@ public sealed class Refusals(NodeState node)
     /// <summary>The error of <see cref="RefusalCause.Floor"/>. RQ and Celery retry after this code, and end at NOREPLICAS.</summary>
     public const string IsBelowFloor = "LOADING This shard has only one copy in sync, and accepts writes when a second has caught up";
 
+    /// <summary>The error of <see cref="ClosedSlots"/>.</summary>
+    public const string IsLost = "LOADING The keys of this slot were lost, and have not been restored yet. See 'hexad status'";
+
     private const string IsInheriting = "LOADING This shard has yet to take the role of its cluster. In a standby, it must be durable";
     private const string IsReturning = "LOADING This region has restarted, and is asking its standby whether that was promoted";
 
@@ -125,7 +128,8 @@ public sealed class Refusals(NodeState node)
         First(ForScripts, does & ~Flags.HealthCheck, isShortOfMemory, out cause);
 
     /// <summary>Whether no other node would run the call, although the code of the error is that of a failover or a restart.</summary>
-    internal static bool IsOfCluster(string error) => error is IsStandby or IsSealed or IsImporting or IsCopying or IsBelowFloor;
+    internal static bool IsOfCluster(string error) =>
+        error is IsStandby or IsSealed or IsImporting or IsCopying or IsBelowFloor or IsLost;
 
     /// <summary>Whether a cause is that this node is not the primary.</summary>
     internal static bool IsAboutRole(RefusalCause cause) => cause is RefusalCause.Role or RefusalCause.Lease;

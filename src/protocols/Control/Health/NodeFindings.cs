@@ -59,6 +59,14 @@ public static class NodeFindings
                 "If you trust that disk, nobody needs the file. Otherwise docs/operations/recovery.md shows how to copy keys from it.");
         }
 
+        if (path.Contains("kept-region-", StringComparison.Ordinal))
+        {
+            return Finding.Risk(FindingCode.KeptData, address, $"Node {address} keeps the keys from before its new copy in {path}.",
+                "They may have writes that the source lacks.",
+                "To get those, restore the file in the region that takes the writes. Then, or if nobody needs them, delete it on "
+                + $"{node.Host}.");
+        }
+
         AdvisedCommand restore = commands.ForMissingKeys(address, commands.Quoted(path));
         bool hasScript = path.Contains("kept-script-", StringComparison.Ordinal);
         string reason = path.Contains("kept-committed-", StringComparison.Ordinal)

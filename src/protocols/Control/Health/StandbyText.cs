@@ -36,7 +36,7 @@ public static class StandbyText
 
     /// <summary>The command that promotes a standby whose source is lost.</summary>
     public static AdvisedCommand Takeover(this CommandText commands, string address, StandbyStatus status) =>
-        commands.ForCluster("promote", address, commands.Option("fence")).If(Precondition.GoneForGood, status.Source);
+        commands.ForCluster("promote", address).If(Precondition.GoneForGood, status.Source);
 
     /// <summary>Why a cluster neither accepts writes nor keeps up with a source; null if it does one of these.</summary>
     public static Finding? Trouble(string address, StandbyStatus status, CommandText commands)

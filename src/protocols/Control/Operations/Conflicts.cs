@@ -11,7 +11,7 @@ public enum Conflict
 {
     None,
 
-    /// <summary>It asks at a terminal, and otherwise warns and goes on.</summary>
+    /// <summary>It may disturb the other, which the operator has to accept. No data is at stake.</summary>
     Warn,
 
     Wait,
@@ -67,8 +67,8 @@ public static class Conflicts
         [SlotHold] = new() { Wait = [Rebalance] },
         [KeyMove] = new() { Wait = [Restore, Switch, .. CatchUps] },
 
-        [Import] = new() { Refuse = [OperationKind.Division, Reshard], Warn = [Restore, Switch, .. CatchUps, Unknown] },
-        [Restore] = new() { Wait = [Switch, .. CatchUps], Warn = [Restore, KeyMove, OperationKind.Division, Rebuild, Unknown] },
+        [Import] = new() { Refuse = [OperationKind.Division, Reshard], Wait = [Restore, Switch, .. CatchUps], Warn = [Unknown] },
+        [Restore] = new() { Wait = [Restore, Switch, .. CatchUps], Warn = [KeyMove, OperationKind.Division, Rebuild, Unknown] },
         [Switch] = new() { Wait = [Restore, Rotation, Switch, .. CatchUps], Warn = [KeyMove, OperationKind.Division, Theft, Unknown] },
         [Rotation] = new() { Wait = [Switch, Rotation, .. CatchUps], Warn = [OperationKind.Division, Unknown] },
 
@@ -86,11 +86,11 @@ public static class Conflicts
     /// <summary>Whether a kind also changes other regions, so that their operations and its own count for each other.</summary>
     public static bool SpansRegions(OperationKind kind) => kind is Switch or Rotation;
 
-    /// <summary>Nothing waits for an operation that does not end by itself.</summary>
+    /// <summary>Nothing waits for an operation that does not end by itself. The operator finishes or dismisses that first.</summary>
     public static Conflict With(Operation other, OperationKind wanted, long unixMs) => Between(other.Kind, wanted) switch
     {
         _ when other.HasEnded => Conflict.None,
-        Conflict.Wait when other.NeedsOperator(unixMs) => Conflict.Warn,
+        Conflict.Wait when other.NeedsOperator(unixMs) => other.Id == "" ? Conflict.Warn : Conflict.Refuse,
         var conflict => conflict,
     };
 

@@ -76,9 +76,6 @@ public sealed record Incident(IncidentKind Kind, string Story, IReadOnlyList<Way
     /// <summary>The slots that serve without their keys after the orders, if the cluster keeps track of such.</summary>
     public IReadOnlyList<KeyLoss> Losses { get; init; } = [];
 
-    /// <summary>Why the cluster could not catch up with newer data after the orders; null if it could.</summary>
-    public string? WhyNoCatchUp { get; init; }
-
     /// <summary>What is left to do afterwards.</summary>
     public IReadOnlyList<string> Afterwards { get; init; } = [];
 

@@ -6,8 +6,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Control;
 
 /// <summary>
-/// Slots of one former shard that serve without their keys. A managed cluster has a line for each in an entry of its shared document,
-/// which earlier releases keep and do not read.
+/// Slots of one former shard that lack their keys. A managed cluster has a line for each in an entry of its shared document.
 /// </summary>
 /// <param name="Slots">Those that nobody has restored or given up.</param>
 /// <param name="UnixMs">The cluster's time just before they were emptied.</param>
@@ -22,7 +21,10 @@ public sealed record KeyLoss(SlotSet Slots, long UnixMs, string? BackupPosition)
     /// </summary>
     public const string EndOf = "end-of:";
 
-    private const string NoPosition = "-";
+    private const string NoPosition = "-", ClosedWord = "closed";
+
+    /// <summary>Whether the nodes keep applications from these slots.</summary>
+    public bool IsClosed { get; init; }
 
     // What later releases have appended, each word after a space.
     private string UnknownWords { get; init; } = "";
@@ -59,8 +61,13 @@ public sealed record KeyLoss(SlotSet Slots, long UnixMs, string? BackupPosition)
     private static KeyLoss? Parse(string line) =>
         line.Split(' ') is [var ranges, var time, var position, .. var unknown] && SlotSet.Parse(ranges, ',') is { } slots
         && long.TryParse(time, out long unixMs)
-            ? new KeyLoss(slots, unixMs, position == NoPosition ? null : position) { UnknownWords = string.Join(' ', unknown.Prepend("")) }
+            ? new KeyLoss(slots, unixMs, position == NoPosition ? null : position)
+            {
+                IsClosed = unknown.Contains(ClosedWord),
+                UnknownWords = string.Join(' ', unknown.Where(static word => word != ClosedWord).Prepend("")),
+            }
             : null;
 
-    private string Encode() => $"{Slots.Describe(',')} {UnixMs} {BackupPosition ?? NoPosition}{UnknownWords}";
+    private string Encode() =>
+        $"{Slots.Describe(',')} {UnixMs} {BackupPosition ?? NoPosition}{(IsClosed ? $" {ClosedWord}" : "")}{UnknownWords}";
 }

@@ -14,7 +14,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     /// <summary>The refusal of a way out that must not meet an open move.</summary>
     public const string MovesFirst = "Slots are moving. That has to end first.";
 
-    /// <summary>The warning before slots serve without their keys.</summary>
+    /// <summary>The warning before slots serve without their keys. The verb closes them instead.</summary>
     public const string StopClientsFirst =
         "If you will restore the keys, stop the clients first: a key that they write anew, such as a counter, is not restored.";
 
@@ -27,7 +27,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     {
         string restore = Restore(commands, cluster.Any, "BACKUP", slots);
         if (BackupPosition() is not { } position) return restore;
-        string continuous = commands.IsOnMachine ? commands.ForMachine("restore", "--only-slots", slots, commands.MergeOption).Text
+        string continuous = commands.IsOnMachine ? commands.ForMachine("restore", "--only-slots", slots, "--merge").Text
             : Restore(commands, cluster.Any, "FOLDER", slots);
         return $"{restore}\nFrom the continuous backup:\n{continuous} {commands.RestoreOption("until")} {KeyLoss.EndOf}{position}";
     }
@@ -108,31 +108,26 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         if (absent.Length == 0 && !hasMember) return Unassigned(lost);
         // Several members are gone, so this is no lone machine that starts anew.
         bool lacksSpares = commands.UsesVerbs && !hasMember && absent.Length > 1 && cluster.Nodes.Count < ClusterGoal.FewestMachines;
-        if (lacksSpares)
-            return WithTooFewSpares(new SlotIncidents(cluster, commands with { CanPause = false }).Abandoned(lost, absent, isLast));
         Incident incident = Abandoned(lost, absent, isLast);
-        return incident with { Afterwards = [.. incident.Afterwards, .. Removals(absent)] };
+        return lacksSpares ? WithTooFewSpares(incident) : incident with { Afterwards = [.. incident.Afterwards, .. Removals(absent)] };
     }
 
-    // The first way is to start the lost members, and the new cluster is the next best.
-    private static Incident WithTooFewSpares(Incident incident)
+    // With the slots, they would take writes without durability. The first way is to start the lost members.
+    private static Incident WithTooFewSpares(Incident incident) => incident with
     {
-        const string Rebuild = "hexad create --from-backup BACKUP";
-        const string Steps = "First stop the spares with 'hexad service stop', and then use a new machine or an empty "
-            + "directory. A bucket also needs --key-file. In containers, empty the volumes of the spares too, and use "
-            + "--existing-backup restore --restore-from BACKUP instead. Writes since the backup are lost.";
-        const string Limits = "Only spares are left, too few for a durable shard. With the slots, they serve without "
-            + "durability, and the cluster cannot change its machines.";
-        var rebuild = new WayOut($"Set up a new cluster, as after the loss of all machines: {Rebuild}", Steps);
-        return incident with
-        {
-            Ways = [incident.Ways[0], rebuild, .. incident.Ways.Where(static way => way.Orders.Count > 0)],
-            Warnings = [$"{Limits} A new cluster has neither limit.", .. incident.Warnings],
-            WhyNoCatchUp = "Spares alone cannot catch up, since that needs a durable shard. Start the lost machines, promote a standby, "
-                + $"or set up a new cluster: {Rebuild}",
-            Afterwards = [.. incident.Afterwards, $"{Limits} Set up a new one instead: {Rebuild}\n{Steps}"],
-        };
-    }
+        Story = $"{incident.Story} Only spares are left, too few for a durable shard.",
+        Ways =
+        [
+            incident.Ways[0],
+            new WayOut("If another region is a standby, run 'hexad promote' there.", "Writes that it cannot find are lost."),
+            new WayOut("Set up a new cluster, as after the loss of all machines: hexad create --from-backup BACKUP",
+                "First stop the spares with 'hexad service stop', and then use a new machine or an empty directory. A bucket also needs "
+                + "--key-file. In containers, empty the volumes of the spares too, and use --existing-backup restore --restore-from BACKUP "
+                + "instead. Writes since the backup are lost."),
+        ],
+        Warnings = [],
+        Losses = [],
+    };
 
     private Incident Unassigned(SlotSet lost)
     {
@@ -162,7 +157,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
             MustBeStopped = [.. absent.Select(cluster.Name)],
             Warnings = [.. cluster.Nodes.Where(node => node.Keys > 0 && node.Self.MasterId is { } id && absent.Contains(id)).Select(
                 static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump."),
-                StopClientsFirst],
+                .. commands.UsesVerbs ? [] : (string[])[StopClientsFirst]],
             Losses = LossesOf(lost),
             Afterwards = [$"To get the keys back from a backup, or from one RDB file:\n{restore}", .. RestoreOfSetAside(slots)],
         };

@@ -10,7 +10,7 @@ public static class MachineVerbs
 
     // Words that the cluster tool lacks. All other options have the same name in both.
     public const string Forget = "forget", Of = "--of", ListLost = "--list-lost", LostAfter = "--lost-after", Spares = "--spares";
-    public const string PruneUntil = "--prune-until", CatchUp = "--catch-up";
+    public const string PruneUntil = "--prune-until";
 
     /// <summary>Null for a command that handles single nodes, as only the manager does there.</summary>
     internal static AdvisedCommand? For(CommandText commands, string command, Argument[] arguments)
@@ -31,7 +31,7 @@ public static class MachineVerbs
         return (command, rest.Select(static argument => argument.Value).ToArray()) switch
         {
             ("doctor" or "check" or "lag", _) => ["status"],
-            ("recover" or "fix", _) => [Recover, .. rest, CatchUp],
+            ("recover" or "fix", _) => [Recover, .. rest],
             ("key-groups", _) => [KeyGroups, .. rest],
             ("rebalance", ["--by", _]) => [Rebalance, .. rest],
             ("changes", _) => [Changes, .. rest],
@@ -41,7 +41,7 @@ public static class MachineVerbs
             ("manage", ["drain", _, "lost"]) => ["drain", rest[1], "--lost"],
             ("durability" or "shared-settings", ["on"]) => [Manager, "on"],
             ("switch", [_]) => [Switch, Region(rest[0])],
-            ("promote", _) => [Promote, Region(arguments[0]), .. Without(rest, "--fence"), CatchUp],
+            ("promote", _) => [Promote, Region(arguments[0]), .. Without(rest, "--fence")],
             ("lost", [_]) => [Standby, Region(rest[0]), Of, Region(arguments[0]), ListLost],
             ("standby", [var source, ..]) => [Standby, Region(arguments[0]), Of, Named(source) ?? rest[0], .. rest[1..]],
             ("backup", [.., "--continuous"]) => ["backup", .. rest[..^1]],

@@ -3,7 +3,7 @@
 //   1. load each part, and list its keys      nothing is written, so a damaged source costs no data
 //   2. delete the cluster's other keys, and overwrite the rest
 //
-// It copies values, and sends no logged commands. So it can be repeated, and a key that has expired meanwhile cannot change the result.
+// It copies values, and sends no logged commands. So it can be repeated. If it fails, no key is gone that both sides had.
 using System;
 using System.Collections.Generic;
 using System.IO;
@@ -39,7 +39,7 @@ public sealed class SlotMirror(ClusterRequest request, ClusterMap map, SlotSet s
         using var loader = new DumpLoader(request, map, log, replay, log.Repetition);
         if (FindSurplus(loader, dumps, folder.Root) is not { } surplus || replay is { FailedDumps.Count: > 0 }) return false;
         var evictions = new Evictions(map);
-        if (!Delete(surplus) || !Copy(loader, dumps)) return false;
+        if (!Delete(surplus.Read()) || !Copy(loader, dumps)) return false;
         if (evictions.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
         return true;
     }
@@ -48,7 +48,7 @@ public sealed class SlotMirror(ClusterRequest request, ClusterMap map, SlotSet s
 
     private KeyList? FindSurplus(DumpLoader loader, List<BackupDump> dumps, string folder)
     {
-        int fileCount = 0;
+        (int fileCount, var clock) = (0, new ClusterClock(map.Nodes[0]));
         ClusterNode[] targets = [.. map.Masters.Where(master => master.Slots.Overlaps(slots.Bits))];
         var surplus = new KeyDifference(targets.Sum(static it => it.CountKeys()), () => Path.Combine(folder, $"{fileCount++}"));
         bool isListed = Array.TrueForAll(targets, target => Scan(target, Include))
@@ -61,11 +61,10 @@ public sealed class SlotMirror(ClusterRequest request, ClusterMap map, SlotSet s
             return true;
         }
 
-        // The second pass skips a key that has expired by then, so the old value of one that can expire must not stay.
         bool Exclude(ClusterNode dump, int database, byte[][] keys)
         {
             if (dump.CallAll([.. keys.Select(static key => (byte[][])["PEXPIRETIME"u8.ToArray(), key])]) is not { } deadlines) return false;
-            foreach ((byte[] key, _) in keys.Zip(deadlines).Where(static it => it.Second.Integer == -1))
+            foreach ((byte[] key, _) in keys.Zip(deadlines).Where(it => !clock.HasPassed(it.Second.Integer)))
                 surplus.Exclude(new SourceKey(database, key));
             return true;
         }
@@ -75,9 +74,9 @@ public sealed class SlotMirror(ClusterRequest request, ClusterMap map, SlotSet s
         node.Ask(out Reply info, "INFO", "keyspace") && InfoText.Databases(info.Text).TrueForAll(database =>
             node.InDatabase(database, () => KeyScan.Run(node, keys => take(node, database, Array.FindAll(keys, key => IsChosen(key))))));
 
-    private bool Delete(KeyList surplus)
+    private bool Delete(IEnumerable<SourceKey> surplus)
     {
-        foreach (SourceKey[] page in surplus.Read().Chunk(DeletedAtOnce))
+        foreach (SourceKey[] page in surplus.Chunk(DeletedAtOnce))
         {
             foreach (var keys in page.GroupBy(key => (Owner: _owners[_groups.SlotOf(key.Name).Value]!, key.Database)))
             {
@@ -93,11 +92,13 @@ public sealed class SlotMirror(ClusterRequest request, ClusterMap map, SlotSet s
 
     private bool Copy(DumpLoader loader, List<BackupDump> dumps)
     {
+        List<byte[]> expired = [];
         var import = new KeyImport(request with { Replace = true }, map, log, new PlanRun(request, log))
         {
             IsOfDump = true,
             IsWanted = IsChosen,
             BeforeBatch = beforeWrite,
+            OnExpiration = expired.Add,
         };
         var definitions = new MirroredDefinitions(request, map, slots, log);
         var noState = new StateFile(request with { StateFolder = null }, log);
@@ -106,10 +107,17 @@ public sealed class SlotMirror(ClusterRequest request, ClusterMap map, SlotSet s
             beforeWrite();
             if (part.Index == 0) import.Advance = new Progress(log, "keys of this file", part.DumpKeyCount).Advance;
             if (part.Index == 0 && dump == dumps[0] && !definitions.TakeFrom(part.Server)) return false;
-            return SearchDefinitions.DropFrom(part.Server) && import.Run(part.Server, part.Databases, noState);
+            return SearchDefinitions.DropFrom(part.Server) && part.Databases.TrueForAll(database => CopyDatabase(part.Server, database));
         }));
         if (import.IsOutOfMemory) log.Fail($"The newer data does not fit. Raise maxmemory, and run {log.Repetition}.");
         CopiedCount = import.KeyCount;
         return isDone && definitions.CreateTemporary();
+
+        // The older value of a key that has expired since the first pass may have no deadline.
+        bool CopyDatabase(ClusterNode dump, int database)
+        {
+            expired.Clear();
+            return import.Run(dump, [database], noState) && Delete(expired.Select(key => new SourceKey(database, key)));
+        }
     }
 }

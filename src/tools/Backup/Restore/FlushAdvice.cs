@@ -36,10 +36,9 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
     {
         string flushed = string.Join(',', flushedDatabases), others = string.Join(", ", restored.Except(flushedDatabases).Order());
         if (others.Length == 0) return true;
-        log.Warn($"*** Only database {flushed} was flushed, but the backup also has database {others}. Keys that were deleted there "
-            + $"since, such as finished jobs, come back too. To undo only the flush, add {log.Option("database")} {flushed}");
-        if (Question.IsAcceptedIfAsked(request, log, "Restore all databases? (type 'yes' to accept): ")) return true;
-        log.Bad("[ERR] Nothing was changed.");
-        return false;
+        return LossCheck.Passes(request, log, new Loss(LossCode.KeysReturn,
+            $"Only database {flushed} was flushed, but the backup also has database {others}. Keys that were deleted there since, such "
+            + $"as finished jobs, come back too. To undo only the flush, add {log.Option("database")} {flushed}",
+            log.Option("yes"), request.Yes));
     }
 }

@@ -44,6 +44,8 @@ public sealed record RestoreOptions
 
     public bool WithSettings { get; init; }
 
+    public bool RevivesLogins { get; init; }
+
     /// <summary>Whether it can undo what clients or operators have written.</summary>
     public bool Overwrites => OverwritesKeys || WithSettings;
 
@@ -65,7 +67,7 @@ public sealed record RestoreOptions
                 ("merge", Merge), ("keep-conflicts", KeepConflicts && !Merge), ("exact", Exact),
                 ("pause-clients", PauseClients && !Merge && !Exact),
                 ("replace", Replace && !Exact), ("only-missing", OnlyMissing && !KeepConflicts), ("only-definitions", OnlyDefinitions),
-                ("delete-keys", DeleteKeys), ("with-settings", WithSettings),
+                ("delete-keys", DeleteKeys), ("with-settings", WithSettings), ("revive-logins", RevivesLogins),
             ];
             return valued.Where(static it => it.Value is not null)
                 .Concat(switches.Where(static it => it.IsSet).Select(static it => (it.Name, (string?)null)));
@@ -92,6 +94,7 @@ public sealed record RestoreOptions
         OnlyDefinitions = option("only-definitions") is not null,
         DeleteKeys = option("delete-keys") is not null,
         WithSettings = option("with-settings") is not null,
+        RevivesLogins = option("revive-logins") is not null,
     };
 
     public ClusterRequest ToRequest() => new()
@@ -112,6 +115,7 @@ public sealed record RestoreOptions
         OnlyDefinitions = OnlyDefinitions,
         DeleteKeys = DeleteKeys,
         WithSettings = WithSettings,
+        RevivesLogins = RevivesLogins,
     };
 
     /// <summary>Whether it has the same options, or differs only in a pause, which may have been chosen at a question.</summary>

@@ -1,3 +1,4 @@
+using Hexad.Client;
 using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
@@ -39,8 +40,10 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
         }
 
         // This shows early whether the cluster can take settings from this user.
-        if (!map.Nodes[0].Do(SavedSettings.Question)) return null;
-        if (new ReturningLogins(request, log).Review(map.Nodes[0], settings) is not { } allowed) return null;
+        if (!map.Nodes[0].Ask(out Reply present, SavedSettings.Question)) return null;
+        // A cluster that shares no users yet is a new one, and has revoked none.
+        bool mayReturn = request.RevivesLogins || present.IsNull;
+        if (new ReturningLogins(request, log).Review(map.Nodes[0], settings, mayReturn) is not { } allowed) return null;
         return [SavedSettings.Import(map, allowed, request, stepLog)];
     }
 }

@@ -15,8 +15,8 @@ internal sealed class ReturningLogins(ClusterRequest request, ClusterLog log)
     private const string UserPrefix = "user:";
     private const int ShownRuleLength = 17;
 
-    /// <summary>Names them, and returns the settings without stolen passwords; null after an error or a refusal.</summary>
-    public byte[]? Review(ClusterNode node, byte[] settings)
+    /// <summary>Names them, and returns the settings without those that must not return; null after an error.</summary>
+    public byte[]? Review(ClusterNode node, byte[] settings, bool mayReturn)
     {
         // The node reports a payload that it cannot read either.
         if (SharedDocument.Decode(settings) is not { } document) return settings;
@@ -40,21 +40,25 @@ internal sealed class ReturningLogins(ClusterRequest request, ClusterLog log)
                     + $"{log.Commands.ForMachine("add-user", Invocation.Word(shown), "--new-password")}");
             }
 
-            string[] logins = [.. LoginsIn(rules).Except(LoginsIn(own)).Select(static rule => string.Concat(rule.Take(ShownRuleLength)))];
-            if (logins.Length > 0) returning.Add($"{shown} ({string.Join(' ', logins)})");
+            string[] logins = [.. LoginsIn(rules).Except(LoginsIn(own))];
+            if (logins.Length == 0 || LoginsIn(own).Contains("nopass")) continue;
+            returning.Add($"{shown} ({string.Join(' ', logins.Select(static rule => string.Concat(rule.Take(ShownRuleLength))))})");
+            if (!mayReturn) changes[UserPrefix + name] = string.Join(' ', WithOnlyPresentLogins(rules, own));
         }
 
-        if (returning.Count > 0 && !Confirm(returning)) return null;
+        if (returning.Count > 0)
+        {
+            log.Warn(mayReturn ? $"*** These users and passwords return: {string.Join(", ", returning)}."
+                : $"*** Not restored, since they may have been revoked: the logins of {string.Join(", ", returning)}. "
+                    + $"To get them back too, add {log.Option("revive-logins")}.");
+        }
+
         return changes.Count == 0 ? settings : document.With(changes).Encode();
     }
 
     private static string[] LoginsIn(string[] rules) => rules is ["on", ..] ? Array.FindAll(rules, RestoredUsers.IsLogin) : [];
 
-    private bool Confirm(List<string> returning)
-    {
-        log.Warn($"*** These users and passwords return, also if they were revoked on purpose: {string.Join(", ", returning)}.");
-        if (Question.IsAcceptedIfAsked(request, log, "Let them log in again? (type 'yes' to accept): ")) return true;
-        log.Bad($"[ERR] Nothing was changed. To restore only the data, leave {log.Option("with-settings")} out.");
-        return false;
-    }
+    // The user gets its rights back, and keeps the passwords that it has now. It stays off if it cannot log in now.
+    private static string[] WithOnlyPresentLogins(string[] rules, string[] own) => RestoredUsers.WithOwnPasswords(
+        [LoginsIn(own) is [] ? "off" : "on", .. rules[1..].Where(static rule => !RestoredUsers.IsLogin(rule))], own);
 }

@@ -33,6 +33,9 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     /// <summary>Gets the same just before the orders are sent.</summary>
     public Action<RecoveryPlan, IReadOnlyList<ObservedNode>>? BeforeOrders { get; init; }
 
+    /// <summary>Whether slots that lose their keys stay closed to applications, until a restore or the operator opens them.</summary>
+    public bool ClosesLostSlots { get; init; }
+
     /// <summary>Whether all shards have served at its end. It can fail nevertheless, as for a damaged replica.</summary>
     public bool DoAllServe { get; private set; }
 
@@ -174,7 +177,9 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
         RecoveryPlan taken = _plan;
         BeforeOrders?.Invoke(taken, _poll.Nodes);
-        _unrecorded.AddRange(taken.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Losses));
+        _unrecorded.AddRange(taken.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Losses)
+            .Select(loss => loss with { IsClosed = ClosesLostSlots }));
+        CloseLostSlots();
         RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));
         if (run.Run(new Plan(taken.Steps(PatienceMs)) { IsShown = true }) != 0)
             return log.Fail("What has been done stays so. To go on, run the command again.");
@@ -188,6 +193,22 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         Polling.Until(() => !Observe() || _plan.ShowsEffectOf(taken, _sent), PatienceMs);
         RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));
         return null;
+    }
+
+    // The nodes learn of the record too late, or only when they have the slots.
+    private void CloseLostSlots()
+    {
+        if (!ClosesLostSlots || _unrecorded.Count == 0) return;
+        string slots = string.Join(',', _unrecorded.Select(static loss => loss.Slots.Describe(',')));
+        foreach (ObservedNode node in _poll.Nodes.Where(static node => !node.IsDamaged))
+        {
+            using var client = new NodeClient([_poll.EndpointOf(node.Address)], request.Credentials, new CallTimeouts(SettleMs));
+            if (client.Call("CLUSTER", "FACTS", "CLOSE", slots).Error is { } error)
+                log.Warn($"[WARNING] At {node.Address}, applications may take the keys of slots {slots} for deleted: {error.Message}");
+        }
+
+        _afterwards.Add($"Applications get an error for slots {slots}, until their keys are back. To go on without those: "
+            + log.Commands.ForMachine("mend", "slots", "--accept-loss", slots).Text);
     }
 
     // As early as possible, since the command may be interrupted. That is before the orders, unless the shard of slot 0 has stopped.

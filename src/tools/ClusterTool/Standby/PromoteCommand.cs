@@ -24,14 +24,15 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         }
 
         Decision opening = StandbySteps.Open($"{side}", status, request.AcceptLoss, log.Commands);
-        if (opening is Done && !request.Fence) return Conclude(side, status);
+        bool fences = request.Fence ?? (opening is Done ? !IsSourceClosed(side, status) : opening is not Step { Action: "unseal" });
+        if (opening is Done && !fences) return Conclude(side, status, fences);
         log.Line(log.Commands.Role($"{side}", status));
         if (opening is Refused) return log.Fail($"{opening.Text} Nothing was changed.");
         if (status is { IsStandby: true, Stamp: > 0 })
             log.Line($"{StandbyText.Lag(status)}\n{log.Commands.Loss(status)} No transaction will be partial.");
         List<Step> steps = opening is Step first ? [first] : [];
-        if (request.Fence && opening is Step { Action: "unseal" }) log.Warn("[WARNING] Only a promoted standby can seal the other side.");
-        else if (request.Fence) steps.Add(StandbySteps.Fence($"{side}", status, request.Via ?? $"{side}"));
+        if (fences && opening is Step { Action: "unseal" }) log.Warn("[WARNING] Only a promoted standby can seal the other side.");
+        else if (fences) steps.Add(StandbySteps.Fence($"{side}", status, request.Via ?? $"{side}"));
         foreach (Step step in steps) log.Line(step.Text);
         ReopeningGuard? guard = BeforeOpening is null && opening is Step { Action: "unseal" }
             ? ReopeningGuard.Begin(side, status, request, log) : null;
@@ -40,8 +41,13 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (side.Status() is not { } now) return 1;
         side.Floors.ForEachBelow(LowerFloor);
-        return Conclude(side, now);
+        return Conclude(side, now, fences);
     }
+
+    // An earlier run may have ended before its fence. After a switch, the old side follows this one.
+    private static bool IsSourceClosed(Side side, StandbyStatus status) => Endpoint.TryParse(status.Source, out Endpoint source)
+        && side.Node!.TryRequest(out Reply described, out _, "CLUSTER", "STANDBY", "DESCRIBE", source.Host, $"{source.Port}")
+        && described.Find("standby")?.Integer == 1;
 
     // The other side is lost, so nothing else can take the writes. With an open move, the same order would be a real takeover.
     private void LowerFloor(ClusterNode primary, DurabilityStatus shard)
@@ -71,14 +77,14 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         return side.Perform(order);
     }
 
-    private int Conclude(Side side, StandbyStatus status)
+    private int Conclude(Side side, StandbyStatus status, bool fences)
     {
         CloseMovingKeys(side, warns: true);
         log.Report.Results.Add(status.Facts);
         log.Good($"[OK] {log.Commands.Role($"{side}", status)}");
         if (status.State == StandbyState.Promoted)
         {
-            if (request.Fence) log.Line($"Until the old side is sealed, this reports it: {log.Commands.Tool($"doctor {side}")}");
+            if (fences) log.Line($"Until the old side is sealed, this reports it: {log.Commands.Tool($"doctor {side}")}");
             log.Line("When the old side is back, this lists what it has beyond that: "
                 + log.Commands.Tool($"lost {side} {Invocation.Word(status.Source)}"));
         }

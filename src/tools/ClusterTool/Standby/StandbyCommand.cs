@@ -110,7 +110,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         }
 
         if (mustEmpty && hasRead && status is { IsWritable: true, Stamp: > 0 })
-            log.Warn($"[WARNING] {side} was promoted in place of this source. All that clients have written to it since will be lost.");
+            log.Warn($"[WARNING] {side} was promoted in place of this source, which lacks all that clients have written to it since.");
         if (!KeyGroups.TryParse(source.Find("key-groups")?.Text ?? "", out KeyGroups? groups, out string? error))
             return Refuse($"{error}.");
         if (!groups.Equals(own.Groups)) log.Note($"*** {side} will take the key groups of its source: '{groups}'.");
@@ -118,7 +118,10 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         log.Warn($"[WARNING] Until the new copy has ended, {side} cannot be promoted, and the source has the only copy of the data.");
         var empty = new Step("empty", $"Delete the {counts.Sum()} keys of {side}",
             StandbySteps.Follow($"{side}", $"{address}", status.IsStandby ? "REPLACE" : "FORCE"));
-        return new Plan([empty]) { Question = $"Delete all data of {side}? (type 'yes' to accept): " };
+        // A standby that has only fallen behind has no write that its source lacks.
+        bool keeps = counts.Sum() > 0 && !request.NoKeep && !(hasRead && status.IsStandby);
+        var keep = new PlanStep("keep", $"Save the keys of {side} as kept-* files", () => new KeptKeys(map, side, log).Save(status));
+        return new Plan(keeps ? [keep, empty] : [empty]) { Question = $"Delete all data of {side}? (type 'yes' to accept): " };
     }
 
     // FOLLOW refuses these too, but only after the keys are gone.

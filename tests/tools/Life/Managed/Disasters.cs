@@ -44,7 +44,7 @@ internal static class Disasters
         long standbyMs = StampOfStandby(life);
         life.ForgiveLoss(Math.Max(copiedMs, standbyMs));
         life.ForgiveLoss(Math.Max(savedMs, standbyMs), uncopied, () => survivor.Nodes[0]);
-        RequireWritable(life, life.Operator.Achieve(region, "recover --catch-up --yes"));
+        RequireWritable(life, life.Operator.Achieve(region, "recover --yes"));
         while (region.Members.Length < ClusterGoal.FewestMachines) MachineChanges.Enter(life, region.Add());
         foreach (Server server in lost) MachineChanges.DeclareLost(life, server);
         RenewStandby(life);
@@ -71,7 +71,7 @@ internal static class Disasters
         life.ExchangeRoles();
         Server terminal = standby.Any;
         if (key is not null) terminal.Hardware.Disk.Place(KeyFile, key);
-        string command = $"promote --catch-up --yes{(key is null ? "" : $" --key-file {KeyFile}")}";
+        string command = $"promote --yes{(key is null ? "" : $" --key-file {KeyFile}")}";
         RequireWritable(life, life.Operator.Achieve(() => terminal, () => command));
         outage.Dispose();
         ManagedLife.AwaitRepair(() => life.Call(source.Balancer, "CLUSTER", "STANDBY", "STATUS").Find("state")?.Text == "sealed" ? null

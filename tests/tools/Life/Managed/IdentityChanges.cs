@@ -105,7 +105,7 @@ internal static class IdentityChanges
         life.Episode.Note(Events.HistoryEnded);
         IDisposable second = MachineChanges.Lose(life, pair[1]);
         Ambient.Sleep(10_000);
-        life.Operator.Achieve(region, "recover --catch-up --yes");
+        life.Operator.Achieve(region, "recover --yes");
         while (region.Members.Length < ClusterGoal.FewestMachines) MachineChanges.Enter(life, region.Add());
         foreach (Server server in pair) MachineChanges.DeclareLost(life, server);
         return Undo.All([first, second]);

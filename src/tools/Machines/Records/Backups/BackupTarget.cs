@@ -143,14 +143,14 @@ internal static class BackupTarget
 
     public static bool IsInPackageFolder(string path) => IsWithin(path, PackageFolder);
 
-    /// <summary>The stored key and login; null if there are none.</summary>
-    public static BucketOptions? StoredOptions(MachineDirectory machine)
+    /// <summary>The stored key and login, whose names may have a prefix; null if there are none.</summary>
+    public static BucketOptions? StoredOptions(MachineDirectory machine, string prefix = "")
     {
-        if (machine.FindSecret(LoginSecret) is not { } login) return null;
+        if (machine.FindSecret(prefix + LoginSecret) is not { } login) return null;
         // The library of AWS reads this one itself.
         Ambient.SetVariable(
-            BundleVariable, machine.FindSecret(AuthoritySecret) is null ? null : machine.SecretFile(AuthoritySecret));
-        return OptionsOf(login) with { KeyFile = machine.SecretFile(KeySecret) };
+            BundleVariable, machine.FindSecret(prefix + AuthoritySecret) is null ? null : machine.SecretFile(prefix + AuthoritySecret));
+        return OptionsOf(login) with { KeyFile = machine.SecretFile(prefix + KeySecret) };
     }
 
     /// <summary>The options for a restore: what the user has given, and the stored key and login for the rest.</summary>

@@ -59,6 +59,6 @@ internal sealed record CatchUpOrder(OperationKind Kind, CopyPosition Copy, IRead
         string place = Kind == OperationKind.Promotion || !Newest.IsBucket ? $" {Invocation.Word(Newest.Name)}" : "";
         string slots = Copy.Slots.Count < Layout.SlotCount ? $" --only-slots {Copy.Slots.Describe(',')}" : "";
         return $"{Users} To add the newer keys, and list those that differ: "
-            + commands.MachineFrame.Around($"restore{place} --until {KeyLoss.EndOf}{Stamp + 1}-0{slots} {commands.MergeOption}");
+            + commands.MachineFrame.Around($"restore{place} --until {KeyLoss.EndOf}{Stamp + 1}-0{slots} --merge");
     }
 }

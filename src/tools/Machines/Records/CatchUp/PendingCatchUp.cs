@@ -27,8 +27,7 @@ internal static class PendingCatchUp
         Store(machine, order);
         if (nodes.Except(Pause(machine, nodes, $"{PauseMs}").Keys).FirstOrDefault() is not { } refusing) return;
         if (!isRenewal) End(machine, nodes);
-        throw new MachineException($"{refusing} has not paused its clients, which needs release 0.8.0. Try again, or leave out "
-            + $"{MachineVerbs.CatchUp} and go on with the older data.");
+        throw new MachineException($"{refusing} has not paused its clients, so nothing was changed. Try again.");
     }
 
     /// <summary>Whether all these nodes still have the pause. It ends with their process.</summary>
@@ -45,7 +44,7 @@ internal static class PendingCatchUp
     {
         if (On(machine) is not { } order) yield break;
         string address = machine.Settings.Address;
-        AdvisedCommand again = commands.ForMachine(order.Verb, MachineVerbs.CatchUp).If(Precondition.Chosen) with { Machine = address };
+        AdvisedCommand again = commands.ForMachine(order.Verb).If(Precondition.Chosen) with { Machine = address };
         yield return Finding.Risk(FindingCode.OperationFailed, address, $"The catch-up from {order.Newest.Title} has not begun.",
             $"The cluster lacks newer data. Clients wait for up to {PauseMs / 60_000} minutes, and then get the older data.",
             $"Unless its command is still running, repeat it on {address}: " + again);

@@ -29,7 +29,10 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
     public static int Run(OperationContext context)
     {
         context.Operation.RequireSignature(context.Machine);
-        return new CatchUpWork(context, () => BackupTarget.StoredOptions(context.Machine) ?? throw BackupTarget.MissingLogin()).Run();
+        bool isPromotion = context.Operation.Kind == OperationKind.Promotion;
+        return new CatchUpWork(context, () => Access() ?? throw BackupTarget.MissingLogin()).Run();
+
+        BucketOptions? Access() => isPromotion ? SourceBucket.StoredOptions(context.Machine) : BackupTarget.StoredOptions(context.Machine);
     }
 
     public int Run()

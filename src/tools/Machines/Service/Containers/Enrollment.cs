@@ -70,7 +70,7 @@ internal sealed class Enrollment(MachineDirectory machine, Membership membership
         }
         catch (MachineException e)
         {
-            throw new MachineException("The cluster does not serve now. If it has lost most of its volumes, run 'hexad recover --catch-up' "
+            throw new MachineException("The cluster does not serve now. If it has lost most of its volumes, run 'hexad recover' "
                 + $"on a member that has its data, and leave this container running. ({e.Message.TrimEnd('.')})");
         }
     }

@@ -19,7 +19,7 @@ internal static class IdentityFindings
         return Finding.Fault(FindingCode.AddressChanging, address, $"The cluster still has this machine at {known.Address}.",
             "It has yet to reach a majority of the machines.", "Start them. If all have new addresses, name one of these: "
             + commands.ForMachine("address", address, "--peer", Placeholder.Ip).If(Precondition.AddressChanged)
-            + ". If they are lost: " + commands.ForMachine(MachineVerbs.Recover, MachineVerbs.CatchUp).If(Precondition.GoneForGood));
+            + ". If they are lost: " + commands.ForMachine(MachineVerbs.Recover).If(Precondition.GoneForGood));
     }
 
     public static IEnumerable<Finding> Of(MachineDirectory machine, CommandText commands)

@@ -17,6 +17,8 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
 
     private readonly SortedDictionary<string, RegionLink> _links = new(StringComparer.Ordinal);
 
+    private readonly SourceBucketFollower _bucket = new(machine);
+
     // When each region was last seen to know this one.
     private readonly Dictionary<string, long> _knownAtMs = [];
 
@@ -150,7 +152,7 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
         [
             () => DeliverFence(round, view, other), () => FollowUsers(round, view, other), () => Learn(round, view),
             () => ExchangeMachines(round, view), () => CollectOperations(other),
-            () => NoteShape(round, view, other), () => DismissSupersededSwitches(round, view),
+            () => NoteShape(round, view, other), () => DismissSupersededSwitches(round, view), () => FollowBucket(round, view),
         ];
         List<string> failures = [];
         foreach (Action step in steps)
@@ -200,6 +202,12 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
         if (!leads || !view.TakesWrites) return;
         if (new UserFollower(OwnId, round.Node).Follow(view.Region.Id, other) is [_, ..] changed)
             round.Log.Line($"These users have been changed as in the region {view.Region.Name}: {string.Join(", ", changed)}.");
+    }
+
+    private void FollowBucket(Round round, RegionView view)
+    {
+        if (round.Status.IsStandby && view.IsSourceOf(round.Status) && _bucket.Follow(round.Node, view))
+            round.Log.Line($"This region has got the key and the login for the bucket of the region {view.Region.Name}.");
     }
 
     private void Learn(Round round, RegionView view)

@@ -9,5 +9,5 @@ internal static class MendAdvice
 
     /// <summary>The command that lets a shard go on with a mended node.</summary>
     public static AdvisedCommand RecoveryFrom(string node, CommandText commands) =>
-        commands.ForMachine(MachineVerbs.Recover, AdvisedFlags.RecoverFrom, node, MachineVerbs.CatchUp).If(Precondition.Chosen);
+        commands.ForMachine(MachineVerbs.Recover, AdvisedFlags.RecoverFrom, node).If(Precondition.Chosen);
 }

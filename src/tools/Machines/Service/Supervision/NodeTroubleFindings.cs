@@ -47,7 +47,7 @@ internal static class NodeTroubleFindings
             return Finding.Risk(FindingCode.DamagedCopy, node, problem, trouble.Error,
                 "The service replaces it once the cluster serves without it, so start all machines."
                 + "\n    If its shard stays stopped although another copy is good, go on with that one: "
-                + $"{commands.ForMachine(MachineVerbs.Recover, MachineVerbs.CatchUp)}\n    If no good copy is left: " + ways);
+                + $"{commands.ForMachine(MachineVerbs.Recover)}\n    If no good copy is left: " + ways);
         }
 
         if (trouble.HasUnfitData)
@@ -86,7 +86,7 @@ internal static class NodeTroubleFindings
 
     private static Remedy WaysForRecords(CommandText commands) =>
         "stop the clients, and let the cluster go on without its keys, with "
-        + commands.ForMachine(MachineVerbs.Recover, MachineVerbs.CatchUp).If(Precondition.Chosen)
+        + commands.ForMachine(MachineVerbs.Recover).If(Precondition.Chosen)
         + ". The service then sets its files aside. To load its data regardless, name their directory in "
         + Restore(commands, Placeholder.Folder, "--only-slots", Placeholder.Slots)
         + ". Or restore a backup, if there is one, which loses the writes that it lacks: " + RestoreOfBackup(commands);

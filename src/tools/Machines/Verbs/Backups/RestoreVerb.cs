@@ -32,6 +32,7 @@ internal static class RestoreVerb
         new("--only-definitions", "", "Copies no keys, only search indexes and function libraries"),
         new("--replace", "", "Overwrites existing keys"),
         new("--with-settings", "", "Also replaces the users and options with those of the backup"),
+        new("--revive-logins", "", "With --with-settings: also users and passwords that have been revoked since"),
         PauseChoice.Flag,
         new("--dry-run", "", "Shows the plan, and changes nothing"),
         Consent.Yes,

@@ -54,12 +54,19 @@ internal sealed class DataComparison(IReadOnlyList<CopyPosition> copies, IReadOn
     {
         foreach (CopyPosition copy in copies.Where(copy => copy.Era == 0 || copy.Era != _era))
             yield return $"The surviving copy{OfSlots(copy)} has no position in the present change log, so it cannot catch up.";
+        foreach (SourceReach reach in sources.Where(static it => it is { Fault: not null, IsOutOfReach: false }))
+            yield return $"No catch-up uses {reach.Source.Title}: {reach.Fault}";
+    }
+
+    /// <summary>Where newer data is, or may be, that no catch-up takes.</summary>
+    public IEnumerable<string> Doubts()
+    {
         if (Ranking is [{ Obstacle: { } obstacle } newest, ..])
             yield return $"No catch-up takes the newest data from {newest.Source.Title}. {obstacle}";
         foreach (SourceReach reach in sources)
         {
             string title = reach.Source.Title;
-            if (reach.Fault is not null) yield return $"There may be newer data in {title}, which cannot be compared: {reach.Fault}";
+            if (reach.IsOutOfReach) yield return $"There may be newer data in {title}, which cannot be compared: {reach.Fault}";
             else if (_era != 0 && reach.Ends.Where(end => end.Era > _era).Max(static end => (long?)end.Stamp) is { } stamp)
             {
                 yield return $"The history in {title} has diverged from that of the surviving copy, as by a recovery, a switch or a "

@@ -16,6 +16,9 @@ internal sealed record SourceReach(DataSource Source, (long Era, long Stamp)[] E
     /// <summary>Why it cannot be compared; null if it can.</summary>
     public string? Fault { get; init; }
 
+    /// <summary>Whether it may have newer data in spite of that, as a source may that does not answer.</summary>
+    public bool IsOutOfReach { get; init; }
+
     /// <summary>Why no catch-up can take its data, and how to keep that; null if one can.</summary>
     public string? Obstacle { get; init; }
 
@@ -23,10 +26,10 @@ internal sealed record SourceReach(DataSource Source, (long Era, long Stamp)[] E
     public long StampIn(long era) => Array.Find(Ends, end => end.Era == era).Stamp;
 }
 
-/// <summary>Asks all sources at once, and gives up on those that are slow.</summary>
+/// <summary>Asks all sources at once, and repeats the question to those that fail.</summary>
 internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> access)
 {
-    public const int TimeoutMs = 5000;
+    private const int PatientMs = 30_000, HastyMs = 5000, RetryMs = 2000;
 
     // A promotion waits this long for a source that is lost.
     private const int StoppedSourceMs = 1500;
@@ -34,9 +37,15 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
     private const string On = " on ";
 
     private readonly List<(DataSource Source, Task<SourceReach> Reach)> _asked = [];
+    private readonly long _startMs = Ambient.NowMs;
 
-    /// <summary>Takes a <see cref="BackupAssignment.Place"/>, and the id of the cluster that has written there.</summary>
-    public void AddBackup(string place, string cluster)
+    /// <summary>False if the operator has given up the sources that do not answer.</summary>
+    public bool IsPatient { get; init; }
+
+    private int TimeoutMs => IsPatient ? PatientMs : HastyMs;
+
+    /// <summary>Takes a <see cref="BackupAssignment.Place"/>, the id of its cluster, and which hosts of that cluster answer.</summary>
+    public void AddBackup(string place, string cluster, Func<string, bool> answers)
     {
         var source = new DataSource(SourceKind.Backup, place, cluster);
         int end = source.IsBucket ? -1 : place.LastIndexOf(On, StringComparison.Ordinal);
@@ -47,8 +56,13 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
         if (isReadable) Add(local, () => new(local, local.ReadBackup(access, line.Commands, static backup => backup.Ends)));
         if (!isElsewhere) return;
         string advice = $"this command there, or mount or copy it to {local.Name} on this machine first, with the same owner.";
-        Add(source, () => throw new MachineException(!isReadable ? $"Run {advice}"
-            : $"Only this machine's directory of that name is compared. Unless it is the same disk or a current copy, run {advice}"));
+        // A directory on a lost machine is as lost as that machine's copy.
+        Add(source, () => new(source, [])
+        {
+            IsOutOfReach = answers(place[(end + On.Length)..]),
+            Fault = !isReadable ? $"Run {advice}"
+                : $"Only this machine's directory of that name is compared. Unless it is the same disk or a current copy, run {advice}",
+        });
     }
 
     public void AddRegion(KnownRegion region)
@@ -57,9 +71,9 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
         Add(source, () =>
         {
             StandbyStatus status = source.AskRegion(line.Machine).Status;
-            if (!status.IsStandby) throw new MachineException("It is no standby, so its history has diverged from this one.");
-            if (status.Stamp == 0 || status.Cause == "diverged") throw new MachineException("Its copy is not complete.");
-            return new(source, [(CopyPosition.Of(status).Era, status.Stamp)]);
+            return !status.IsStandby ? new(source, []) { Fault = "It is no standby, so its history has diverged from this one." }
+                : status.Stamp == 0 || status.Cause == "diverged" ? new(source, []) { Fault = "Its copy is not complete." }
+                : new(source, [(CopyPosition.Of(status).Era, status.Stamp)]);
         });
     }
 
@@ -80,7 +94,7 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
             return newer is not [var newest, ..] ? new(source, []) : new(source, [(standby.Era, newest.Stamp)])
             {
                 Obstacle = "Not all its shards serve. To keep that data, do not promote this standby, but run "
-                    + $"'hexad {MachineVerbs.Recover} {MachineVerbs.CatchUp}' on {newest.Host}.",
+                    + $"'hexad {MachineVerbs.Recover}' on {newest.Host}.",
             };
         });
     }
@@ -88,8 +102,8 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
     public List<SourceReach> Await()
     {
         Ambient.Wait(Task.WhenAll(_asked.Select(static it => it.Reach)), TimeoutMs);
-        List<SourceReach> reaches = _asked.ConvertAll(static it => it.Reach.IsCompleted ? Ambient.ResultOf(it.Reach)
-            : new SourceReach(it.Source, []) { Fault = $"It has not answered within {TimeoutMs / 1000} seconds." });
+        List<SourceReach> reaches = _asked.ConvertAll(it => it.Reach.IsCompleted ? Ambient.ResultOf(it.Reach)
+            : new SourceReach(it.Source, []) { IsOutOfReach = true, Fault = $"It has not answered within {TimeoutMs / 1000} seconds." });
         return reaches.FindAll(static it => it is not { Source.Kind: SourceKind.Region, Ends: [], Fault: null });
     }
 
@@ -108,13 +122,19 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
 
     private void Add(DataSource source, Func<SourceReach> ask) => _asked.Add((source, Ambient.Start(() =>
     {
-        try
+        for (; ; Ambient.Sleep(RetryMs))
         {
-            return ask();
-        }
-        catch (Exception e) when (MachineException.IsExpected(e))
-        {
-            return new SourceReach(source, []) { Fault = e.Message };
+            try
+            {
+                return ask();
+            }
+            catch (Exception e) when (MachineException.IsExpected(e))
+            {
+                // The last attempt ends early enough for its error to be shown. Waiting mends no directory.
+                bool isLast = !IsPatient || source is { Kind: SourceKind.Backup, IsBucket: false }
+                    || Ambient.NowMs + HastyMs >= _startMs + PatientMs;
+                if (isLast) return new SourceReach(source, []) { IsOutOfReach = true, Fault = e.Message };
+            }
         }
     })));
 }

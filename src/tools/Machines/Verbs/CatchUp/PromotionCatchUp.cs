@@ -1,16 +1,18 @@
 using System.Linq;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
 
 /// <summary>Compares a standby with what is left of its source, with its backup, and with the other standbys.</summary>
-internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles)
+internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles, ClusterRequest request)
 {
     private const int AnswerMs = 3000;
 
-    private readonly CatchUpOffer _offer = new(line, OperationKind.Promotion);
+    private readonly CatchUpCommand _catchUp = new(line, OperationKind.Promotion);
     private CatchUpOrder? _order;
+    private LastWrites? _lastWrites;
 
     private bool IsOwnRegion => roles.Subject.Id == line.Machine.Settings.Cluster;
 
@@ -19,27 +21,23 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles)
     {
         if (roles.StatusOf(roles.Subject) is not { IsStandby: true } status) return;
         KnownRegion? source = roles.SourceOf(roles.Subject);
-        if (source is not null && roles.StatusOf(source) is { IsStandby: false })
+        if (source is not null && roles.StatusOf(source) is { IsStandby: false } && status is { LagMs: { } lagMs, NeedsOperator: false })
         {
-            if (status is { LagMs: { } lagMs, NeedsOperator: false })
-            {
-                line.Print($"The newest data is in the region {source.Name}, {StandbyText.Seconds(lagMs)} ahead, and this standby still "
-                    + $"follows it. To lose no write: {line.Typed($"switch {roles.LabelOf(roles.Subject)}")}");
-                return;
-            }
-
-            line.Print($"*** The region {source.Name} answers and may have newer data, but this standby does not follow it now. "
-                + "No catch-up takes data from it.");
+            line.Print($"The newest data is in the region {source.Name}, {StandbyText.Seconds(lagMs)} ahead, and this standby still "
+                + $"follows it. To keep that region as the standby: {line.Typed($"switch {roles.LabelOf(roles.Subject)}")}");
+            if (request.Fence == true && !_catchUp.IsSkipped) _lastWrites = new LastWrites(line, roles, source, request);
+            return;
         }
 
-        DataSourceObserver observer = _offer.NewObserver();
-        if (source is not null && roles.ProfileOf(source).BackupPlace is { } place) observer.AddBackup(place, source.Id);
+        DataSourceObserver observer = _catchUp.NewObserver();
+        if (source is not null && roles.ProfileOf(source).BackupPlace is { } place)
+            observer.AddBackup(place, source.Id, host => roles.Answers(source, host));
         foreach (KnownRegion other in roles.Others.Where(other => other != source)) observer.AddRegion(other);
         var copy = CopyPosition.Of(status);
         // A node that has restarted alone shows its position, but not the facts by which a region counts as answering.
         if (source is not null && roles.StatusOf(source) is null)
             observer.AddStoppedSource(source, [.. source.FirstNodes(), .. roles.NodesOf(source)], copy);
-        _order = _offer.Compare([copy], observer.Await());
+        _order = _catchUp.Compare([copy], observer.Await(), source is null ? null : DoubtAbout(source));
         if (_order is not null && !IsOwnRegion)
             throw new MachineException($"Nothing was changed. To catch up, run this command on {roles.NodeOf(roles.Subject).Host}.");
     }
@@ -47,12 +45,13 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles)
     /// <summary>Precedes the order that opens the region.</summary>
     public void BeforeOpening()
     {
+        _lastWrites?.Await();
         if (_order is null) return;
         Endpoint[] living = [.. QuickCalls.Ask(line.Machine, roles.NodesOf(roles.Subject), AnswerMs, ["PING"]).Keys];
         PendingCatchUp.Begin(line.Machine, _order, living);
     }
 
-    /// <inheritdoc cref="CatchUpOffer.Finish"/>
+    /// <inheritdoc cref="CatchUpCommand.Finish"/>
     public int Finish(int exitCode)
     {
         // This machine's region may have stopped, and its records are not those of the promoted one.
@@ -66,6 +65,13 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles)
             PendingCatchUp.End(line.Machine, roles.NodesOf(roles.Subject));
         }
 
-        return _offer.Finish(exitCode);
+        return _catchUp.Finish(exitCode);
     }
+
+    // A standby has a key from its set-up if its source had a bucket then, and learns the address a moment later.
+    private string? DoubtAbout(KnownRegion source) =>
+        roles.StatusOf(source) is { IsStandby: false } && request.Fence == true
+            ? $"The region {source.Name} answers and may have newer data, but this standby does not follow it now."
+        : !roles.HasProfileOf(source) && line.Machine.FindSecret(BackupTarget.KeySecret) is not null
+            ? $"The backup of {source.Name} may have newer data, but this standby has not learned where that is." : null;
 }

@@ -8,13 +8,14 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>Compares the copies with which <c>recover</c> goes on. That can take several rounds, each of which begins a new era.</summary>
-internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
+internal sealed class RecoveryCatchUp(CommandLine line, CatchUpCommand catchUp)
 {
     private const int AnswerMs = 3000;
 
     // The positions from before the takeovers of earlier rounds.
     private List<CopyPosition> _taken = [];
     private List<SourceReach>? _sources;
+    private string? _doubt;
     private long? _era;
 
     /// <summary>Precedes the question of a round.</summary>
@@ -22,7 +23,7 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
     {
         if (_era is null) AdoptPending(nodes);
         _era ??= nodes.Max(static node => StandbyStatus.EraOf(node.Info["changes_stream"])) ?? 0;
-        Compare(CopiesIn(plan.Incidents, nodes), plan, nodes);
+        Compare(CopiesIn(plan.Incidents, nodes), nodes);
     }
 
     /// <summary>Precedes the orders of a round.</summary>
@@ -31,7 +32,7 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
         if (PendingCatchUp.On(line.Machine) is { } pending && !StillHolds(pending, plan, nodes)) GiveUp(pending, nodes);
         // Lost slots get their orders last, when the era that has their keys has ended.
         _taken = CopiesIn(plan.Incidents, nodes);
-        if (Compare(_taken, plan, nodes) is { } order) PendingCatchUp.Begin(line.Machine, order, EndpointsOf(nodes));
+        if (Compare(_taken, nodes) is { } order) PendingCatchUp.Begin(line.Machine, order, EndpointsOf(nodes));
     }
 
     private static Endpoint[] EndpointsOf(IEnumerable<ObservedNode> nodes) =>
@@ -67,24 +68,23 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpOffer offer)
     }
 
     // A standby gets what it lacks from its source.
-    private CatchUpOrder? Compare(List<CopyPosition> copies, RecoveryPlan plan, IReadOnlyList<ObservedNode> nodes) =>
+    private CatchUpOrder? Compare(List<CopyPosition> copies, IReadOnlyList<ObservedNode> nodes) =>
         copies is [] || nodes.Any(static node => node.Info["facts_role"] is not (null or "none" or "promoted")) ? null
-        : offer.Compare(copies, _sources ??= ObserveSources(nodes),
-            plan.Incidents.Select(static incident => incident.WhyNoCatchUp).OfType<string>().FirstOrDefault());
+        : catchUp.Compare(copies, _sources ??= ObserveSources(nodes), _doubt);
 
     private List<SourceReach> ObserveSources(IReadOnlyList<ObservedNode> nodes)
     {
-        DataSourceObserver observer = offer.NewObserver();
+        DataSourceObserver observer = catchUp.NewObserver();
         try
         {
             Dictionary<string, string> entries = ReadEntries(nodes);
             if (BackupAssignment.Parse(entries.GetValueOrDefault(BackupAssignment.Entry)) is { IsOn: true } backup)
-                observer.AddBackup(backup.Place, line.Machine.Settings.Cluster);
+                observer.AddBackup(backup.Place, line.Machine.Settings.Cluster, host => nodes.Any(node => node.Host == host));
             KnownRegion.AllIn(entries).ForEach(observer.AddRegion);
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            line.Warn($"Whether a backup or a standby has newer data is unknown: {e.Message}");
+            _doubt = $"Whether a backup or a standby has newer data is unknown: {e.Message}";
         }
 
         return observer.Await();

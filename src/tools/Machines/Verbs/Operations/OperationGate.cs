@@ -11,7 +11,7 @@ namespace Hexad.Machines;
 /// <summary>Applies the <see cref="Conflicts"/> for a verb: it waits, asks or refuses. It also asks the other regions.</summary>
 internal sealed class OperationGate(CommandLine line, NodeSession node, OperationKind wanted)
 {
-    private const int PollMs = 500, OutageMs = 60_000;
+    private const int PollMs = 500, FailoverMs = 15_000, OutageMs = 60_000;
 
     private readonly HashSet<(Conflict, OperationKind, string Id)> _announced = [];
 
@@ -28,8 +28,14 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
     public static void Guard(CommandLine line, NodeSession node, OperationKind wanted, ManagedCluster cluster)
     {
         var gate = new OperationGate(line, node, wanted) { Others = static observation => observation.BesideGoal };
-        // Without a quorum the change fails too, and explains that.
-        if (gate.Pass() is not null) cluster.RequireForChanges(() => gate.Pass()?.NoneBegun ?? []);
+        // Without a quorum the change fails before it asks for its conditions, and explains that.
+        gate.Pass();
+        cluster.RequireForChanges(() =>
+        {
+            OperationObservation? observation = null;
+            return Polling.Until(() => (observation = gate.Pass()) is not null, FailoverMs, PollMs) ? observation!.NoneBegun
+                : throw new MachineException($"Nothing was changed, since the running operations cannot be read: {line.Typed("status")}");
+        });
     }
 
     /// <summary>Returns an observation in which nothing is in the way, or null if the committed operations cannot be read.</summary>
@@ -80,6 +86,12 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
     {
         ILookup<Conflict, Operation> conflicts = others.ToLookup(other => Conflicts.With(other, wanted, Heartbeats.UnixMsFor(other)));
         RequireNoRefusal(conflicts[Conflict.Refuse]);
+        if (conflicts[Conflict.Refuse].FirstOrDefault() is { } failed)
+        {
+            var status = new OperationStatus(failed, Heartbeats.UnixMsFor(failed)) { PrintedOn = line.Machine.Settings.Address };
+            throw new MachineException($"{status.Warning} Nothing was changed.\n    {status.ToFinding(line.Commands)!.Remedy}");
+        }
+
         foreach (Operation awaited in Unannounced(Conflict.Wait))
         {
             line.Print($">>> Waiting until the {awaited.Title} has ended...");

@@ -165,7 +165,7 @@ internal sealed class RegionObservation
             if (!Answers(other))
             {
                 Remedy ifGone = "If that whole region is gone for good";
-                AdvisedCommand promotion = commands.ForMachine(MachineVerbs.Promote, MachineVerbs.CatchUp).If(Precondition.Chosen);
+                AdvisedCommand promotion = commands.ForMachine(MachineVerbs.Promote).If(Precondition.Chosen);
                 if (isStandby && !SeesWriter)
                     ifGone += ", let this one take the writes with '" + promotion + "'. Then";
                 // A missing source, a missing standby and a pending fence are risks of their own.

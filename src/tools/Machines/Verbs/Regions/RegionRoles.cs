@@ -76,6 +76,8 @@ internal sealed class RegionRoles
     public RegionProfile ProfileOf(KnownRegion region) =>
         RegionProfile.Parse(ViewOf(Subject)?.Entries.GetValueOrDefault(RegionProfile.CopyPrefix + region.Id), region.Id);
 
+    public bool HasProfileOf(KnownRegion region) => ViewOf(Subject)?.Entries.ContainsKey(RegionProfile.CopyPrefix + region.Id) == true;
+
     public string LabelOf(KnownRegion region) => _observation.LabelOf(region);
 
     public string Describe(KnownRegion region) => $"{region.Name} ({(region == _observation.Own ? "this region" : region.Addresses)})";

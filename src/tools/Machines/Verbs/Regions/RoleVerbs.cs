@@ -21,7 +21,8 @@ internal static class RoleVerbs
     private static readonly Flag AcceptLoss = new("--accept-loss", "", "Continues even if the initial copy is incomplete");
     private static readonly Flag NoFence = new("--no-fence", "", "Leaves the former source writable, as for a drill");
     private static readonly Flag Beside = new("--beside", "REGION", "Continues even if that region is still writable after a drill");
-    private static readonly Flag Replace = new("--replace", "", "Deletes all its keys first, for a new copy");
+    private static readonly Flag Replace = new("--replace", "", "Replaces all its keys by a new copy, after saving them as kept-* files");
+    private static readonly Flag NoKeep = new("--no-keep", "", "With --replace: saves no keys");
     private static readonly Flag Of = new(MachineVerbs.Of, "REGION|HOST:PORT", "Its source (default: the region that takes the writes)");
     private static readonly Flag ListLost = new(MachineVerbs.ListLost, "", "Only lists its writes that the promoted region lacks");
 
@@ -33,16 +34,16 @@ internal static class RoleVerbs
     { Example = "west --dry-run\nwest" };
 
     public static readonly MachineCommand Promote = new(MachineVerbs.Promote, Argument, $"""
-        Makes a standby region writable after its source is lost. It first shows which writes it may lack.
+        Makes a standby region writable after its source is lost. It first takes the newest data that it can find.
         The former source is made to refuse writes as soon as it can be reached. A running switch ends.
         {WhichRegion}
-        """, [CatchUpOffer.Flag, CatchUpOffer.KeyFile, AcceptLoss, NoFence, Beside, Via, ToolCall.Patience, .. ToolCall.Flags], RunPromote)
-    { Example = "--dry-run\nwest --catch-up" };
+        """, [.. CatchUpCommand.Flags, AcceptLoss, NoFence, Beside, Via, ToolCall.Patience, .. ToolCall.Flags], RunPromote)
+    { Example = "--dry-run\nwest\nwest --no-catch-up" };
 
     public static readonly MachineCommand Standby = new(MachineVerbs.Standby, Argument, $"""
         Makes a region a standby again, as after a promotion. 'hexad create --standby-of' sets up a new one.
         {WhichRegion}
-        """, [ListLost, Replace, Of, ToolCall.Patience, .. ToolCall.Flags], RunStandby)
+        """, [ListLost, Replace, NoKeep, Of, ToolCall.Patience, .. ToolCall.Flags], RunStandby)
     { Example = "east --list-lost\neast --replace" };
 
     private static int RunSwitch(CommandLine line)
@@ -93,10 +94,10 @@ internal static class RoleVerbs
     }
 
     private static string Promotion(CommandLine line, RegionRoles roles, KnownRegion standby) =>
-        line.Typed($"promote {roles.LabelOf(standby)} {MachineVerbs.CatchUp}");
+        line.Typed($"promote {roles.LabelOf(standby)}");
 
     private static string LackOfShard(RegionRoles roles, KnownRegion region) => $"A shard of {region.Name} has not responded. "
-        + $"Start its machines. If they are lost, run 'hexad recover --catch-up' on {roles.NodeOf(region).Host}.";
+        + $"Start its machines. If they are lost, run 'hexad recover' on {roles.NodeOf(region).Host}.";
 
     // Names what is left to do after a region was to get the writes.
     private static int Conclude(CommandLine line, RegionRoles roles, int exitCode)
@@ -138,6 +139,7 @@ internal static class RoleVerbs
         var roles = new RegionRoles(line);
         KnownRegion region = roles.Subject;
         var tool = ToolCall.Of(line, [AcceptLoss], roles.Commands);
+        tool = tool with { Request = tool.Request with { Fence = false } };
         if (!line.Has(NoFence.Name))
         {
             foreach (KnownRegion rival in roles.Others.Where(other => roles.TakesWrites(other) && !roles.CanSeal(region, other)))
@@ -167,7 +169,7 @@ internal static class RoleVerbs
         KnownRegion[] decided = line.Has(NoFence.Name) ? [region] : [region, .. roles.Others];
         // Such a region needs no opening, but a switch may be about to seal it.
         if (roles.TakesWrites(region) && !tool.Request.DryRun) switches.Supersede(decided);
-        var catchUp = new PromotionCatchUp(line, roles);
+        var catchUp = new PromotionCatchUp(line, roles, tool.Request);
         catchUp.Review();
         var promotion = new PromoteCommand(tool.Request, tool.Log) { BeforeOpening = PrepareOpening };
         return Conclude(line, roles, catchUp.Finish(promotion.Run(roles.ClientPortOf(region))));
@@ -226,7 +228,7 @@ internal static class RoleVerbs
             throw MachineException.Usage($"{ListLost.Name} and {Replace.Name} are separate commands.");
         var roles = new RegionRoles(line);
         KnownRegion region = roles.Subject;
-        var tool = ToolCall.Of(line, [Replace], roles.Commands);
+        var tool = ToolCall.Of(line, [Replace, NoKeep], roles.Commands);
         if (line.Has(ListLost.Name)) return tool.Run("lost", roles.ClientPortOf(NextSource(line, roles)), $"{roles.ClientPortOf(region)}");
 
         (string name, string address) = SourceToFollow(line, roles);

@@ -20,11 +20,13 @@ internal static class LostKeys
             AdvisedCommand restore = loss.BackupPosition is { } position
                 ? commands.ForMachine("restore", "--only-slots", slots, "--merge", "--until", KeyLoss.EndOf + position)
                 : commands.ForMachine("restore", Placeholder.Backup, "--only-slots", slots, "--merge");
-            Finding found = Finding.Risk(FindingCode.KeysLost, slots, $"Slots {slots} lack their former keys.",
+            Finding found = Finding.Risk(FindingCode.KeysLost, slots,
+                $"Slots {slots} lack their former keys{(loss.IsClosed ? ", and are closed to applications" : "")}.",
                 $"'recover' has given them up at {TimeText.Of(loss.UnixMs)}, and no restore has brought them back.",
                 "To get them from a backup: " + restore.If(Precondition.Chosen) + "\n    To go on without them, which changes no data: "
                 + commands.ForMachine("mend", "slots", AcceptFlag, slots).If(Precondition.Chosen));
-            yield return isCache ? found with { Severity = Severity.Note } : found;
+            yield return isCache ? found with { Severity = Severity.Note }
+                : loss.IsClosed ? found with { Severity = Severity.Fault } : found;
         }
     }
 

@@ -15,22 +15,23 @@ internal static class RecoverVerb
     public static readonly MachineCommand Command = new(MachineVerbs.Recover, "", """
         Restarts shards that have lost their quorum, from the best surviving copy.
         It explains why each has stopped and which writes each option would lose, and asks before it changes anything.
-        It also reports whether the backup or a standby has newer data.
-        """, [CatchUpOffer.Flag, CatchUpOffer.KeyFile, From, ToolCall.Patience, .. ToolCall.Flags], Run)
-    { Example = "--dry-run\n--catch-up\n--from 10.0.0.3:6381" };
+        If the backup or a standby has newer data, it takes that.
+        """, [.. CatchUpCommand.Flags, From, ToolCall.Patience, .. ToolCall.Flags], Run)
+    { Example = "--dry-run\n--no-catch-up\n--from 10.0.0.3:6381" };
 
     private static int Recover(CommandLine line, ToolCall tool)
     {
-        var offer = new CatchUpOffer(line, OperationKind.Recovery);
-        var catchUp = new RecoveryCatchUp(line, offer);
+        var catchUp = new CatchUpCommand(line, OperationKind.Recovery);
+        var rounds = new RecoveryCatchUp(line, catchUp);
         ClusterRequest request = tool.Request with { Command = MachineVerbs.Recover };
         var recovery = new RecoverCommand(request, tool.Log, ToolCall.AnyMember(line), TransferCommands.RestoreSlots)
         {
-            Review = catchUp.Review,
-            BeforeOrders = catchUp.BeforeOrders,
+            Review = rounds.Review,
+            BeforeOrders = rounds.BeforeOrders,
+            ClosesLostSlots = !line.Machine.Settings.IsCache,
         };
         int exitCode = recovery.Run();
-        return int.Max(exitCode, offer.Finish(recovery.DoAllServe ? 0 : exitCode));
+        return int.Max(exitCode, catchUp.Finish(recovery.DoAllServe ? 0 : exitCode));
     }
 
     private static int Run(CommandLine line)

@@ -63,7 +63,7 @@ internal sealed class JoinCommand(CommandLine line)
             foreach (string silent in _silentMachines)
                 line.Print($"Warning: The machine {silent} does not answer. If it runs, open {MachinePorts.Ranges(settings)} there.");
             if (_silentMachines.Length > 1)
-                line.Print("If they are lost, this join may have to wait until you have run 'hexad recover --catch-up' on a member.");
+                line.Print("If they are lost, this join may have to wait until you have run 'hexad recover' on a member.");
         }
 
         if (predecessor is not null) SuccessorOption.Check(invitation, predecessor);

@@ -121,7 +121,7 @@ internal static class StatusCommand
             Remedy startThis = "To start this machine: " + commands.ForMachine("service", "start");
             string logs = ContainerSettings.Of(machine) is null ? machine.PathOf("node-*/node.log") : "the logs of their containers";
             Remedy startAll = $"Start all machines, and see {logs}. If some are lost: "
-                + commands.ForMachine(MachineVerbs.Recover, MachineVerbs.CatchUp).If(Precondition.GoneForGood);
+                + commands.ForMachine(MachineVerbs.Recover).If(Precondition.GoneForGood);
             return runs ? Finding.Fault(code, "", Problem, reason, startAll)
                 : Finding.Fault(FindingCode.ServiceStopped, address, Problem, reason, startThis);
         }

@@ -13,50 +13,51 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>The terminal's part of a catch-up, for <c>recover</c> and <c>promote</c>.</summary>
-internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
+internal sealed class CatchUpCommand(CommandLine line, OperationKind kind)
 {
-    public static readonly Flag Flag =
-        new(MachineVerbs.CatchUp, "", "Takes newer keys and users from the backup or a standby, while clients wait");
+    public static readonly Flag Skip = new("--no-catch-up", "", "Goes on with the surviving copy, even if another source has newer data");
 
-    public static readonly Flag KeyFile = new("--key-file", "FILE", "The key for the backup's bucket (default: this cluster's)");
+    private static readonly Flag
+        Take = new("--catch-up", "", "Takes newer keys and users from the backup or a standby, while clients wait (default)"),
+        Partial = new("--partial-catch-up", "", "Catches up from the sources that it can use, even if another may have newer data"),
+        KeyFile = new("--key-file", "FILE", "The key for the backup's bucket (default: the stored one)");
+
+    public static readonly Flag[] Flags = [Take, Skip, Partial, KeyFile];
 
     private readonly ClusterLog _log = line.Log(line.Commands);
     private readonly HashSet<string> _shown = [];
-
-    // Null until there is something to ask.
-    private bool? _isAccepted = line.Has(Flag.Name) ? true : null;
     private CatchUpOrder? _passedOver;
-    private CommandText _commands = line.Commands;
+
+    public bool IsSkipped { get; } = line.Has(Skip.Name);
 
     private bool IsDryRun => line.Has(ToolCall.DryRun.Name);
 
-    public DataSourceObserver NewObserver() => new(line, Access);
+    private bool GivesSourcesUp => IsSkipped || line.Has(Partial.Name);
 
-    /// <summary>Prints what is new in a comparison, and asks at most once. Returns the accepted order, or null.</summary>
-    /// <exception cref="MachineException">A catch-up is wanted, and there is an <paramref name="obstacle"/>.</exception>
-    public CatchUpOrder? Compare(IReadOnlyList<CopyPosition> copies, IReadOnlyList<SourceReach> sources, string? obstacle = null)
+    private bool UsesSourceBucket => kind == OperationKind.Promotion && !line.Has(KeyFile.Name) && SourceBucket.IsStoredOn(line.Machine);
+
+    public DataSourceObserver NewObserver() => new(line, Access) { IsPatient = !GivesSourcesUp };
+
+    /// <summary>Prints what is new in a comparison. Returns the order of the catch-up, or null if there is to be none.</summary>
+    /// <param name="copies">Those with which the command goes on.</param>
+    /// <param name="sources">The other places with data.</param>
+    /// <param name="doubt">Why yet another may have newer data; null if none may.</param>
+    /// <exception cref="MachineException">Newer data may be left behind, and nobody has accepted that.</exception>
+    public CatchUpOrder? Compare(IReadOnlyList<CopyPosition> copies, IReadOnlyList<SourceReach> sources, string? doubt)
     {
-        if (copies is [] || sources is []) return null;
         var comparison = new DataComparison(copies, sources, line.Commands);
         if (_shown.Count == 0) line.Report.Results.AddRange(comparison.Results);
         foreach (string text in comparison.Lines()) ShowOnce(text, _log.Line);
         foreach (string text in comparison.Warnings()) ShowOnce($"*** {text}", _log.Warn);
-        if (comparison.OrderFor(kind) is not { } order) return null;
-        // What keeps a cluster from catching up also keeps it from pausing applications.
-        _commands = _commands with { CanPause = obstacle is null };
-        if (obstacle is not null)
-        {
-            if (_isAccepted == true) throw new MachineException($"{obstacle}\nNothing was changed.");
-            ShowOnce($"*** {obstacle}", _log.Warn);
-            _passedOver = order;
-            return null;
-        }
-
-        _isAccepted ??= true;
-        _passedOver = _isAccepted.Value ? null : order;
-        if (_isAccepted.Value) ShowOnce($"Clients will wait until the cluster has caught up with {order.Newest.Title}.", _log.Line);
-        else ShowOnce($"*** Without {Flag.Name}, the cluster goes on with the older keys and users.", _log.Warn);
-        return _isAccepted.Value ? order : null;
+        CatchUpOrder? order = comparison.OrderFor(kind);
+        string option = (order is null || IsSkipped ? Skip : Partial).Name;
+        Consent.Require(line, [.. comparison.Doubts().Append(doubt).OfType<string>().Where(_shown.Add)
+            .Select(text => new Loss(LossCode.NewerDataUnreachable, text, option, GivesSourcesUp))]);
+        _passedOver = IsSkipped ? order : null;
+        if (order is null) return null;
+        if (IsSkipped) ShowOnce($"*** With {Skip.Name}, the cluster goes on with the older keys and users.", _log.Warn);
+        else ShowOnce($"Clients will wait until the cluster has caught up with {order.Newest.Title}.", _log.Line);
+        return IsSkipped ? null : order;
     }
 
     /// <summary>Follows the takeover or promotion, and takes its exit code. It also resumes the catch-up of an earlier command.</summary>
@@ -66,15 +67,14 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         CatchUpOrder? pending = PendingCatchUp.On(line.Machine) is { } stored && stored.Kind == kind ? stored : null;
         if (exitCode != 0)
         {
-            if (pending is not null) _log.Warn($"*** Clients wait for the catch-up. To go on: {line.Typed($"{line.Verb} {Flag.Name}")}");
+            if (pending is not null) _log.Warn($"*** Clients wait for the catch-up. To go on: {line.Typed(line.Verb)}");
             return exitCode;
         }
 
-        if (_isAccepted ?? pending is not null)
-            return Submit(pending);
+        if (!IsSkipped) return Submit(pending);
         if (pending is not null) PendingCatchUp.End(line.Machine, NodeSession.AllNodesOf(line.Machine));
         if ((pending ?? _passedOver) is not { } order) return 0;
-        _log.Warn($"*** The cluster lacks the newer data in {order.Newest.Title}. {order.LateAdvice(_commands)}");
+        _log.Warn($"*** The cluster lacks the newer data in {order.Newest.Title}. {order.LateAdvice(line.Commands)}");
         return 0;
     }
 
@@ -83,7 +83,8 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         if (_shown.Add(text)) print(text);
     }
 
-    private BucketOptions Access() => BackupTarget.ForRestore(line.Directory, line.Value(KeyFile.Name), usesInstanceRole: false);
+    private BucketOptions Access() => UsesSourceBucket ? SourceBucket.StoredOptions(line.Machine)!
+        : BackupTarget.ForRestore(line.Directory, line.Value(KeyFile.Name), usesInstanceRole: false);
 
     private int Submit(CatchUpOrder? pending)
     {
@@ -104,7 +105,7 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
         line.ShowProgress("Catching up");
         var run = new OperationRun(line, node, _log) { WorkHere = context => new CatchUpWork(context, Access).Run() };
         string[] key = line.Value(KeyFile.Name) is { } file ? [KeyFile.Name, Path.GetFullPath(file)] : [];
-        Operation fresh = run.New(kind, [Flag.Name, .. key]);
+        Operation fresh = run.New(kind, key);
         Operation wanted = (former ?? fresh) with { Command = fresh.Command, Owner = fresh.Owner, Place = PlaceOf(order) };
         if (wanted.Place == OperationPlace.Terminal) _log.Note(PauseChoice.RiskOfTerminal);
         try
@@ -136,6 +137,7 @@ internal sealed class CatchUpOffer(CommandLine line, OperationKind kind)
     {
         null => OperationPlace.AnyMachine,
         { IsBucket: false } => OperationPlace.OneMachine,
+        _ when UsesSourceBucket => OperationPlace.AnyMachine,
         _ when BackupTarget.IsStoredAccess(line.Machine, line.Value(KeyFile.Name), usesInstanceRole: false) => OperationPlace.AnyMachine,
         _ => OperationPlace.Terminal,
     };

@@ -1,0 +1,26 @@
+using Hexad.Commands;
+using Hexad.Wire.Bus;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Serving;
+
+/// <summary>Slots that have lost their keys. Applications would take those for deleted, so only the management user may use them.</summary>
+public sealed class ClosedSlots(NodeState node, SessionTable sessions)
+{
+    private SlotSet? _slots;
+
+    public void Set(SlotSet slots)
+    {
+        _slots = slots.Count > 0 ? slots : null;
+        node.Set(NodeConditions.SlotsClosed, _slots is not null);
+    }
+
+    /// <summary>The error for a call that names a key in one of them; otherwise null.</summary>
+    public string? RefusalOf(Session session, CommandRow row, in Arguments call)
+    {
+        if (_slots is null || session.User is null || sessions.IsManagement(session)) return null;
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+            if ((keys.Flags & KeyFlags.NotKey) == 0 && _slots.Has(node.KeySlots.Of(call[keys.Position]).Value)) return Refusals.IsLost;
+        return null;
+    }
+}

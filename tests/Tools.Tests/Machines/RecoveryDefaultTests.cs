@@ -1,0 +1,142 @@
+using System.Linq;
+using System.Text.RegularExpressions;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Life;
+using Hexad.Simulator.Virtual;
+using Xunit;
+using static Hexad.Tools.Tests.CatchUpTests;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>What <c>recover</c>, <c>promote</c> and <c>standby</c> keep in a script that gives them no other option than --yes.</summary>
+[Trait("length", "long")]
+public sealed class RecoveryDefaultTests
+{
+    private const int East = 1, Survivor = 3, West = 4;
+
+    [Fact]
+    public void Recover_refuses_without_the_bucket_and_waits_for_one_that_returns() => Play(static machines =>
+    {
+        Form(machines, "");
+        LoseTheNewerCopies(machines);
+        machines.World.Buckets["backups"].Fault = BucketFault.Unavailable;
+        new LossTrial(machines, Survivor, "recover", LossCode.NewerDataUnreachable, "--no-catch-up")
+        {
+            IsUnchanged = () => Assert.Contains("has stopped", machines.Type(Survivor, "recover --dry-run --no-catch-up")),
+        }.Refuse();
+
+        VirtualTool recovery = machines.Begin(Survivor, "recover --yes");
+        Ambient.Sleep(15_000);
+        machines.World.Buckets["backups"].Fault = BucketFault.None;
+        AssertExit(0, recovery);
+        AssertNewer(machines, Survivor);
+    });
+
+    [Fact]
+    public void A_silent_standby_does_not_cost_the_newer_data_of_the_backup() => Play(static machines =>
+    {
+        Form(machines, "");
+        FormRegion(machines, West, $"create --standby-of {machines.Type(East, "token")}");
+        Ambient.Sleep(15_000);
+        for (int number = West; number < West + 3; number++) machines.Reboot(number);
+        LoseTheNewerCopies(machines);
+        string refusal = machines.Type(Survivor, "recover --yes", exitCode: 1);
+        Assert.EndsWith("\nhexad recover --yes --partial-catch-up", refusal);
+        Assert.Contains("caught up with the backup", machines.Type(Survivor, "recover --yes --partial-catch-up"));
+        Assert.Equal("new", machines.Type(Survivor, "cli -e get added"));
+    });
+
+    [Fact]
+    public void A_standby_catches_up_from_a_backup_that_is_younger_than_itself() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        WriteOlder(machines);
+        machines.Type(East, $"backup {MeantRestoreTests.NewBucket(machines)}");
+        Ambient.SetVariable("AWS_ACCESS_KEY_ID", null);
+        Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", null);
+        Ambient.Sleep(15_000);
+        for (int number = West; number < West + 3; number++) machines.Reboot(number);
+        WriteNewer(machines);
+        for (int number = East; number < West; number++) machines.Reboot(number);
+        Start(machines, 4, 5, 6);
+        Assert.Contains("caught up with the backup", machines.Type(West, "promote --yes"));
+        AssertNewer(machines, West);
+    });
+
+    [Fact]
+    public void A_failed_catch_up_has_deleted_no_key_that_can_expire() => Play(static machines =>
+    {
+        Form(machines, "");
+        machines.Type(East, "cli -e set session kept ex 100000");
+        LoseTheNewerCopies(machines);
+        var paused = PausedWorker.Begin(machines, Survivor, "recover --yes", "RESTORE");
+        Assert.Equal("kept", machines.Type(Survivor, "cli -e get session"));
+        paused.Resume();
+        paused.AwaitEnd(machines, Survivor);
+        AssertNewer(machines, Survivor);
+    });
+
+    [Fact]
+    public void Promote_loses_no_acknowledged_write_of_a_source_that_still_runs() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        VirtualTool writer = machines.Begin(East, "cli -e -r 100000 -i 0.002 incr count");
+        Ambient.Sleep(1000);
+        machines.Type(West, "promote --yes");
+        Ambient.Sleep(10_000);
+        writer.Kill();
+        string last = Regex.Matches(writer.Output, @"(?m)^\d+$")[^1].Value;
+        Assert.Equal(last, machines.Type(West, "cli -e get count"));
+        Assert.Contains("0 changes", machines.Type(East, "standby --list-lost"));
+    });
+
+    [Fact]
+    public void A_new_copy_first_saves_the_writes_that_its_source_lacks() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        machines.Type(West, "promote --no-fence --yes");
+        machines.Type(West, "cli -e set only-west 1");
+        Match kept = Regex.Match(machines.Type(West, "standby --of east --replace --yes"), @"10\.1\.0\.(\d):\d+ keeps .* in (\S+)\.");
+        Assert.Equal("0", machines.Type(West, "cli -e exists only-west"));
+        Assert.Contains(kept.Groups[2].Value, machines.Type(West, "status", exitCode: 1));
+
+        (int number, string path) = (int.Parse(kept.Groups[1].Value), kept.Groups[2].Value);
+        machines[East].Disk.Place("/kept.rdb", machines[number].Disk.Peek(path));
+        machines.Type(East, "restore /kept.rdb --merge --yes");
+        Assert.Equal("1", machines.Type(East, "cli -e get only-west"));
+        machines.Type(number, $"discard {path}");
+        machines.Type(West, "status --wait 60 --json");
+    });
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2, Traits = ["stage", "soak"])]
+    public void The_slots_of_a_lost_shard_stay_closed_until_the_operator_opens_them(int survivor) => Play(machines =>
+    {
+        string[] keys = [.. Enumerable.Range(0, 30).Select(static i => $"key:{i}")];
+        machines.Form();
+        machines.Type(1, $"cli -e mset {string.Join(" old ", keys)} old");
+        machines.Type(1, "cli -e acl setuser shop on >shop ~* +@all");
+        Ambient.Sleep(3000);
+        foreach (int number in Enumerable.Range(1, 3).Except([survivor])) machines.Reboot(number);
+        Ambient.Sleep(20_000);
+        string opening = Regex.Match(machines.Type(survivor, "recover --yes"), "hexad (mend slots .*)").Groups[1].Value;
+
+        string[] lost = [.. keys.Where(key => machines.Type(survivor, $"cli -e exists {key}") == "0")];
+        string kept = keys.Except(lost).First();
+        Assert.Equal("old", AsApplication($"get {kept}"));
+        foreach (string call in (string[])[$"get {lost[0]}", $"set {lost[0]} new", $"mget {kept} {lost[0]}", $"mset {kept} a {lost[0]} b",
+            $"eval return(redis.call('incr','{lost[0]}')) 0"]) Assert.Contains("have not been restored", AsApplication(call));
+        Ambient.Sleep(6 * 60_000);
+        Assert.Contains("have not been restored", AsApplication($"get {lost[0]}"));
+        Assert.Contains("closed to applications", machines.Type(survivor, "status", exitCode: 1));
+
+        machines.Type(survivor, opening);
+        Ambient.Sleep(2000);
+        Assert.Equal(("old", "OK"), (AsApplication($"get {kept}"), AsApplication($"set {lost[0]} new")));
+
+        string AsApplication(string call) => machines.Type(survivor, $"cli --no-auth-warning --user shop --pass shop {call}");
+    });
+}
