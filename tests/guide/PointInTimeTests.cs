@@ -71,7 +71,7 @@ public sealed class PointInTimeTests : ContentsScene
         }
 
         string written = Write("third");
-        if (isPurged) Succeed("changes", nodes[0].Address, "purge", $"{StampOf(written) + 1}");
+        if (isPurged) Succeed("changes", nodes[0].Address, "purge", $"{StampOf(written) + 1}", "--cluster-accept-gap");
         Empty(nodes);
         Outcome refused = Tool([.. restore, "--cluster-before-flush"]);
         Assert.True(refused.Code == 1, $"{refused}");
@@ -193,7 +193,7 @@ public sealed class PointInTimeTests : ContentsScene
 
         Call(source, 0, "SET", "in", "the gap");
         string inGap = Now(source[0]);
-        Succeed("changes", source[0].Address, "purge", inGap.Split('-')[0]);
+        Succeed("changes", source[0].Address, "purge", inGap.Split('-')[0], "--cluster-accept-gap");
         using (var backup = new Backup(source[0], History))
         {
             Assert.Contains("has a gap", backup.Await("covers the times"));
@@ -206,7 +206,7 @@ public sealed class PointInTimeTests : ContentsScene
             Assert.Contains("does not cover", Tool("restore", target[0].Address, History, "--cluster-until", inGap).Output);
             Succeed("restore", source[0].Address, History, "--cluster-until", first, "--cluster-replace");
             Assert.Equal(2, backup.Await("covers the times").Split("has a gap").Length - 1);
-            Succeed("changes", source[0].Address, "off");
+            Succeed("changes", source[0].Address, "off", "--cluster-accept-gap");
             backup.Await("The change log is off");
             AssertBackupWithoutLogWarns(source);
             Succeed("changes", source[0].Address, "on");

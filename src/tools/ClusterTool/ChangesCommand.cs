@@ -38,11 +38,11 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
         }
 
         ClusterNode[] logging = [.. map.Masters.Where(node => InfoText.Number(states[node], "changes_enabled") == 1)];
-        if (action != "on" && logging is [var first, ..])
-            StandbyGuard.WarnOfHistory(states[first], action == "off" ? long.MaxValue : before.Value, log);
+        if (action != "on" && logging is [var first, ..]
+            && !LossCheck.Passes(request, log, [.. GapsOf(states[first], action == "off" ? long.MaxValue : before.Value)])) return 1;
         return action == "on" ? SwitchOn(map, states, logging)
             : action == "off" ? SwitchOff(logging)
-            : Purge(states, logging, before.Value);
+            : Purge(logging, before.Value);
     }
 
     /// <summary>Runs a command that forms a cluster of the listed nodes, and then switches the log on if the request asks for it.</summary>
@@ -131,12 +131,20 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
         Steps(logging, "Switch the log of changes off", "OFF") with { Question = logging.Length == 0 ? null : "Delete the whole history?" },
         "The log of changes is off.");
 
-    private int Purge(Dictionary<ClusterNode, string> states, ClusterNode[] logging, long before)
+    // What the readers lose with the history before a time.
+    private IEnumerable<Loss> GapsOf(string changes, long beforeMs)
+    {
+        if (LagCommand.HasStandby(changes) && InfoText.Number(changes, "changes_standby_position") < beforeMs)
+            yield return Gap("A standby still needs this history. It will stop, and follow again only after a new copy of all keys.");
+        if (InfoText.Field(changes, "changes_backup_position") is { } position && CNumber.Integer(position.Split('-')[0]) + 1 < beforeMs)
+            yield return Gap("The continuous backup has not read up to that time. It will have a gap until its next snapshot.");
+
+        Loss Gap(string description) => new(LossCode.HistoryNotRead, description, log.Option("accept-gap"), request.AcceptGap);
+    }
+
+    private int Purge(ClusterNode[] logging, long before)
     {
         if (logging.Length == 0) return Stop("The log of changes is off.");
-        if (InfoText.Field(states[logging[0]], "changes_backup_position") is { } position
-            && CNumber.Integer(position.Split('-')[0]) + 1 < before)
-            log.Warn("[WARNING] The continuous backup has not read up to that time. It will have a gap until its next snapshot.");
         Plan plan = Steps(logging, "Purge the log of changes", "PURGE", $"{before}");
         return Apply(plan with { Question = $"Delete the history before {TimeText.Of(before)}, and the rest of the files that have it?" },
             $"No change before {TimeText.Of(before)} is served. Each node deletes its files half a minute after it has rewritten them.");

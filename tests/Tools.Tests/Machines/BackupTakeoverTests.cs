@@ -81,7 +81,7 @@ public sealed class BackupTakeoverTests
         Ambient.Sleep(6000);
         machines.Type(1, "cli incr count");
         Ambient.Sleep(2000);
-        machines.Type(1, $"cli --cluster changes 10.1.0.1:6380 purge {Ambient.UnixMs - 500} --cluster-yes");
+        machines.Type(1, $"cli --cluster changes 10.1.0.1:6380 purge {Ambient.UnixMs - 500} --cluster-yes --cluster-accept-gap");
         machines.Type(2, "backup s3://east/shop");
         Assert.Matches("(?s)has a gap.*1 are equal", machines.Type(2, "restore --pattern count --dry-run"));
     });

@@ -88,7 +88,10 @@ public sealed class OperatingVerbTests
         machines.Type(4, $"{Regex.Match(machines.Type(4, "standby east --list-lost"), "standby east .*--replace").Value} --yes");
         Assert.Equal("kept", machines.Type(1, "cli keys *"));
 
-        machines.Type(4, "changes off --yes");
+        new LossTrial(machines, 4, "changes off", ClusterTool.LossCode.HistoryNotRead, "--accept-gap")
+        {
+            IsUnchanged = () => Assert.Contains("changes_enabled:1", machines.Type(4, "cli info changes")),
+        }.RefuseAndFollow();
         Assert.Contains("on one of its machines: hexad changes on", machines.Type(1, "standby --replace --yes", exitCode: 1));
     });
 

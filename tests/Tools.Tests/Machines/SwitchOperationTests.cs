@@ -127,7 +127,7 @@ public sealed class SwitchOperationTests
         RunUntil(paused.Worker, "AFTER");
         tool.SetPaused(false);
         Assert.Contains("meanwhile", AssertExit(1, tool));
-        Assert.Contains("has promoted", machines.Type(East, $"{OpenEast} --cluster-dry-run"));
+        Assert.Contains("--cluster-no-fence", machines.Type(East, OpenEast, exitCode: 1));
         paused.Resume();
         Assert.Equal((false, true), (IsOpen(machines, East), IsOpen(machines, West)));
         machines.Type(East, ToWest);

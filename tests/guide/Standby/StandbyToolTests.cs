@@ -148,7 +148,7 @@ public sealed class StandbyToolTests : RegionScene
         Assert.Equal(1, Call(standby, "EXISTS", "own").Integer);
         Follow(standby, source, "--cluster-replace");
 
-        source.Succeed("changes", source.Address, "off");
+        source.Succeed("changes", source.Address, "off", "--cluster-accept-gap");
         source.Succeed("changes", source.Address, "on");
         Call(source, "SET", "key", "2");
         AwaitComplaint(standby, "make a backup of it first");

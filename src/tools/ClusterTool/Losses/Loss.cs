@@ -12,7 +12,7 @@ public enum LossCode
     // Of imports and exports.
 
     // Of recoveries and restores.
-    NewerDataUnreachable, KeysReturn,
+    NewerDataUnreachable, KeysReturn, TwoSidesWrite, HistoryNotRead,
 }
 
 /// <summary>Data or service that a command would lose, since it has no safe way. See <see cref="LossCheck"/>.</summary>

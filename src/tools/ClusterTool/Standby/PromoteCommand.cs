@@ -34,8 +34,9 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         if (fences && opening is Step { Action: "unseal" }) log.Warn("[WARNING] Only a promoted standby can seal the other side.");
         else if (fences) steps.Add(StandbySteps.Fence($"{side}", status, request.Via ?? $"{side}"));
         foreach (Step step in steps) log.Line(step.Text);
-        ReopeningGuard? guard = BeforeOpening is null && opening is Step { Action: "unseal" }
-            ? ReopeningGuard.Begin(side, status, request, log) : null;
+        bool needsGuard = BeforeOpening is null && opening is Step { Action: "unseal" };
+        if (needsGuard && !LossCheck.Passes(request, log, ReopeningGuard.LossesOf(side, status, request, log))) return 1;
+        ReopeningGuard? guard = needsGuard ? ReopeningGuard.Begin(side, status, request, log) : null;
         var plan = new Plan(steps) { Question = "Do that? (type 'yes' to accept): ", IsShown = true };
         int exitCode = new PlanRun(request, log) { Perform = order => Perform(side, order, guard) }.Run(plan);
         if (exitCode != 0 || request.DryRun) return exitCode;

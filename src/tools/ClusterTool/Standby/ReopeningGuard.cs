@@ -17,7 +17,7 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
 
     private StandbyStatus? _shown;
 
-    /// <summary>Warns if the standby is open already. Returns null if no service can be running a switch from this source.</summary>
+    /// <summary>Warns if the standby may be open. Returns null if no service can be running a switch from this source.</summary>
     public static ReopeningGuard? Begin(Side source, StandbyStatus seal, ClusterRequest request, ClusterLog log)
     {
         var guard = new ReopeningGuard(source, seal, request, log);
@@ -25,11 +25,18 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
         guard._shown = guard.StandbyNow();
         if (guard._shown is null)
             log.Warn($"[WARNING] {seal.Successor} does not answer. A switch may have promoted it, and then both sides will accept writes.");
-        else if (guard._shown is { IsWritable: true })
-            log.Warn($"[WARNING] The switch has promoted {seal.Successor}, so both sides will accept writes. {guard.WayOn}");
-        else if (SwitchFence.MayBeOpen(guard._shown))
+        else if (!guard._shown.IsWritable && SwitchFence.MayBeOpen(guard._shown))
             log.Warn($"[WARNING] {seal.Successor} has stopped following, and may be about to accept writes. {guard.WayOn}");
         return guard;
+    }
+
+    /// <summary>Reopening a source beside a successor that takes writes loses those of one of them.</summary>
+    public static Loss[] LossesOf(Side source, StandbyStatus seal, ClusterRequest request, ClusterLog log)
+    {
+        var guard = new ReopeningGuard(source, seal, request, log);
+        if (guard.StandbyNow() is not { IsWritable: true }) return [];
+        string description = $"A command has promoted {seal.Successor}, so both sides will accept writes. {guard.WayOn}";
+        return [new Loss(LossCode.TwoSidesWrite, description, log.Option("no-fence"), request.Fence == false)];
     }
 
     private string WayOn =>

@@ -48,11 +48,4 @@ public static class StandbyGuard
             log.Warn("[WARNING] The shards of a standby apply changes at different times, so its backup can have half of a transaction.");
         return true;
     }
-
-    /// <summary>Warns before the history of a source goes: all of it, or what lies before a time.</summary>
-    public static void WarnOfHistory(string changes, long beforeMs, ClusterLog log)
-    {
-        if (LagCommand.HasStandby(changes) && InfoText.Number(changes, "changes_standby_position") < beforeMs)
-            log.Warn("[WARNING] A standby still needs this history. It will stop, and follow again only after a new copy of all keys.");
-    }
 }

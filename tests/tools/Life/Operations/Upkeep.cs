@@ -83,7 +83,7 @@ internal static class Upkeep
     {
         (Side side, string name) = (life.Source, $"group{life.Episode.Number}");
         life.Episode.Note(Events.HistoryEnded);
-        life.Operator.Achieve(side, () => $"changes {side.Any} off");
+        life.Operator.Achieve(side, () => $"changes {side.Any} off --cluster-accept-gap");
         if (!life.Settings.IsSingleShard) life.Operator.Achieve(side, () => $"key-groups {side.Any} add {name}={name}:");
         Ambient.Sleep(life.Dice.Between(10, 3000));
         life.Operator.Achieve(side, () => $"changes {side.Any} on");
