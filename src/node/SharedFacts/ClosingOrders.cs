@@ -1,4 +1,5 @@
 using System.Linq;
+using Hexad.Calls;
 using Hexad.Control;
 using Hexad.Core;
 using Hexad.Durability;
@@ -7,41 +8,53 @@ using Hexad.Wire.Bus;
 
 namespace Hexad.SharedFacts;
 
-/// <summary>Sets the node's <see cref="ClosedSlots"/> from each <see cref="KeyLoss"/>, and from CLUSTER FACTS CLOSE.</summary>
-internal sealed class ClosingOrders(NodeState node, ClosedSlots closed)
+/// <summary>Sets the node's <see cref="ClosedSlots"/> from each <see cref="KeyLoss"/>: the recorded ones, and announced ones.</summary>
+internal sealed class ClosingOrders(NodeState node, ClosedSlots closed, CallsModule calls, Amendments amendments)
 {
-    private const int LocalMs = 5 * 60_000;
+    private const int AnnouncedMs = 5 * 60_000;
+    private const string Entry = SharedDocument.ToolPrefix + KeyLoss.Entry;
 
-    private SlotSet _recorded = new(), _local = new();
-    private MonotonicMs _localUntil;
+    private string? _entry;
+    private KeyLoss[] _announced = [];
+    private MonotonicMs _announcedUntil;
+    private bool _isRecording;
 
-    public bool HasLocal => _local.Count > 0;
+    public bool HasAnnounced => _announced.Length > 0;
 
     public void Follow(SharedDocument document)
     {
-        string? entry = document[SharedDocument.ToolPrefix + KeyLoss.Entry];
-        if (entry is null && _recorded.Count == 0) return;
-        KeyLoss[] losses = [.. KeyLoss.AllIn(entry).Where(static loss => loss.IsClosed)];
-        _recorded = Layout.SetOf(Enumerable.Range(0, Layout.SlotCount).Where(slot => losses.Any(loss => loss.Slots.Has(slot))));
+        if (document[Entry] == _entry) return;
+        _entry = document[Entry];
         Apply();
     }
 
-    /// <summary>For a recovery, which may need the slots to store its record. That takes over, unless the recovery has died.</summary>
-    public void CloseLocally(SlotSet slots)
+    /// <summary>For a recovery that is about to give slots away. It may need them to store its record, and may die before.</summary>
+    public void Announce(KeyLoss[] losses)
     {
-        (_local, _localUntil) = (slots, node.Now.Monotonic + LocalMs);
+        (_announced, _announcedUntil) = (losses, node.Now.Monotonic + AnnouncedMs);
         Apply();
     }
 
     public void Upkeep()
     {
-        if (HasLocal && _localUntil <= node.Now.Monotonic) CloseLocally(new SlotSet());
+        if (!HasAnnounced) return;
+        if (_announcedUntil <= node.Now.Monotonic) Announce([]);
+        else if (!_isRecording && calls.Serves(0)) Record();
+    }
+
+    private void Record()
+    {
+        _isRecording = true;
+        var amendment = new Amendment { Values = { [Entry] = KeyLoss.With(_entry, _announced) }, IfValues = { [Entry] = _entry } };
+        // The next upkeep repeats it, unless the record has arrived.
+        amendments.SendForTool(amendment, _ => _isRecording = false, _ => _isRecording = false);
     }
 
     private void Apply()
     {
-        var all = Enumerable.Range(0, Layout.SlotCount);
-        _local = Layout.SetOf(all.Where(slot => _local.Has(slot) && !_recorded.Has(slot)));
-        closed.Set(Layout.SetOf(all.Where(slot => _local.Has(slot) || _recorded.Has(slot))));
+        KeyLoss[] recorded = [.. KeyLoss.AllIn(_entry)];
+        _announced = [.. _announced.Where(loss => !recorded.Any(it => it.UnixMs == loss.UnixMs && it.Slots.Overlaps(loss.Slots.Bits)))];
+        SlotSet[] sets = [.. recorded.Concat(_announced).Where(static loss => loss.IsClosed).Select(static loss => loss.Slots)];
+        closed.Set(Layout.SetOf(Enumerable.Range(0, Layout.SlotCount).Where(slot => sets.Any(set => set.Has(slot)))));
     }
 }

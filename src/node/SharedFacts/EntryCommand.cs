@@ -5,9 +5,9 @@ using System.Text;
 using Hexad.Calls;
 using Hexad.Clustering;
 using Hexad.Commands;
+using Hexad.Control;
 using Hexad.Durability;
 using Hexad.Serving;
-using Hexad.Wire.Bus;
 using Hexad.Wire.Resp;
 
 namespace Hexad.SharedFacts;
@@ -92,14 +92,14 @@ public static class EntryCommand
         }
     }
 
-    // CLOSE slots, with the rights of PAUSE.
+    // CLOSE losses, with the rights of PAUSE.
     private static void Close(ref CommandContext call, Session session, NodeState node, FactsModule facts, string[] arguments)
     {
-        if (arguments is not [var ranges] || SlotSet.Parse(ranges, ',') is not { } slots) call.Reply.Error(ErrorReplies.Syntax);
+        if (arguments is not [var entry] || KeyLoss.AllIn(entry).ToArray() is not [_, ..] losses) call.Reply.Error(ErrorReplies.Syntax);
         else if (FactsCommands.WhyNoRightToUsers(session, node, false) is { } refusal) call.Reply.Error(refusal);
         else
         {
-            facts.Closings.CloseLocally(slots);
+            facts.Closings.Announce(losses);
             call.Reply.Simple("OK"u8);
         }
     }

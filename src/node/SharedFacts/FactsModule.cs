@@ -60,7 +60,7 @@ public sealed class FactsModule : IModule
         node.WantedCopies = () => _manager.Goal?.Replicas + 1;
         Fences = new ConnectionFences(serving, _copy);
         Pauses = new PauseOrders(node, serving.ApplicationPause);
-        Closings = new ClosingOrders(node, serving.ClosedSlots);
+        Closings = new ClosingOrders(node, serving.ClosedSlots, calls, _amendments);
         var grants = new Grants(users);
         _reporter = new GrantReporter(node, serving, calls, standby, grants);
         Registry = new Registry(node, calls, _copy, _amendments, new ReportedGrants(calls, _copy, _amendments, grants));
@@ -101,7 +101,7 @@ public sealed class FactsModule : IModule
     /// <inheritdoc/>
     public MonotonicMs NextWake =>
         _isActive || _return.IsClosed || _amendments.HasRefused || _observations is { HasWaiting: true } || Pauses.IsPaused
-        || Closings.HasLocal
+        || Closings.HasAnnounced
             ? _upkeepAt : new(long.MaxValue);
 
     internal Registry Registry { get; }

@@ -1,7 +1,9 @@
 using System.Linq;
+using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Life;
 using Hexad.Simulator.Virtual;
 using Xunit;
@@ -100,6 +102,7 @@ public sealed class RecoveryDefaultTests
         machines.Type(West, "cli -e set only-west 1");
         Match kept = Regex.Match(machines.Type(West, "standby --of east --replace --yes"), @"10\.1\.0\.(\d):\d+ keeps .* in (\S+)\.");
         Assert.Equal("0", machines.Type(West, "cli -e exists only-west"));
+        machines.Type(West, "status --wait 60");
         Assert.Contains(kept.Groups[2].Value, machines.Type(West, "status", exitCode: 1));
 
         (int number, string path) = (int.Parse(kept.Groups[1].Value), kept.Groups[2].Value);
@@ -107,7 +110,8 @@ public sealed class RecoveryDefaultTests
         machines.Type(East, "restore /kept.rdb --merge --yes");
         Assert.Equal("1", machines.Type(East, "cli -e get only-west"));
         machines.Type(number, $"discard {path}");
-        machines.Type(West, "status --wait 60 --json");
+        Ambient.Sleep(10_000);
+        machines.Type(West, "status");
     });
 
     [Theory]
@@ -128,7 +132,8 @@ public sealed class RecoveryDefaultTests
         string kept = keys.Except(lost).First();
         Assert.Equal("old", AsApplication($"get {kept}"));
         foreach (string call in (string[])[$"get {lost[0]}", $"set {lost[0]} new", $"mget {kept} {lost[0]}", $"mset {kept} a {lost[0]} b",
-            $"eval return(redis.call('incr','{lost[0]}')) 0"]) Assert.Contains("have not been restored", AsApplication(call));
+            $"eval return(redis.call('incr','{lost[0]}')) 0", "keys *", "dbsize"])
+            Assert.Contains("have not been restored", AsApplication(call));
         Ambient.Sleep(6 * 60_000);
         Assert.Contains("have not been restored", AsApplication($"get {lost[0]}"));
         Assert.Contains("closed to applications", machines.Type(survivor, "status", exitCode: 1));
@@ -138,5 +143,32 @@ public sealed class RecoveryDefaultTests
         Assert.Equal(("old", "OK"), (AsApplication($"get {kept}"), AsApplication($"set {lost[0]} new")));
 
         string AsApplication(string call) => machines.Type(survivor, $"cli --no-auth-warning --user shop --pass shop {call}");
+    });
+
+    [Fact]
+    public void The_slots_stay_closed_if_recover_dies_before_its_record() => Play(static machines =>
+    {
+        machines.Form();
+        machines.Type(1, "cli -e acl setuser shop on >shop ~* +@all");
+        Ambient.Sleep(3000);
+        // The one machine without a copy of slot 0.
+        string shard = machines.Type(1, "cli -p 6380 cluster slots").Split("\n0\n")[^1];
+        int survivor = Enumerable.Range(1, 3)
+            .Single(number => !Regex.Matches(shard, @"10\.1\.0\.\d").Take(2).Any(it => it.Value == machines[number].Address));
+        foreach (int number in Enumerable.Range(1, 3).Except([survivor])) machines.Reboot(number);
+        Ambient.Sleep(20_000);
+        VirtualTool recovery = machines.Begin(survivor, "recover --yes");
+        recovery.BeforeSend = (_, request) =>
+        {
+            if (!recovery.Output.Contains("Waiting for the nodes") || !Encoding.Latin1.GetString(request).Contains(KeyLoss.Entry)) return;
+            recovery.SetPaused(true);
+            recovery.Wait(() => !recovery.IsPaused, -1);
+        };
+        Assert.True(Polling.Until(() => recovery.IsPaused, 120_000), recovery.Output);
+        recovery.Kill();
+        Ambient.Sleep(6 * 60_000);
+        // This key has slot 0.
+        Assert.Contains("have not been restored", machines.Type(survivor, "cli --no-auth-warning --user shop --pass shop get 3560"));
+        Assert.Contains("closed to applications", machines.Type(survivor, "status", exitCode: 1));
     });
 }

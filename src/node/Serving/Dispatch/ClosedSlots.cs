@@ -15,12 +15,18 @@ public sealed class ClosedSlots(NodeState node, SessionTable sessions)
         node.Set(NodeConditions.SlotsClosed, _slots is not null);
     }
 
-    /// <summary>The error for a call that names a key in one of them; otherwise null.</summary>
+    /// <summary>The error for a call that names a key in one of them, or that reads keys without naming any; otherwise null.</summary>
     public string? RefusalOf(Session session, CommandRow row, in Arguments call)
     {
         if (_slots is null || session.User is null || sessions.IsManagement(session)) return null;
+        bool namesKey = false;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
-            if ((keys.Flags & KeyFlags.NotKey) == 0 && _slots.Has(node.KeySlots.Of(call[keys.Position]).Value)) return Refusals.IsLost;
-        return null;
+        {
+            if ((keys.Flags & KeyFlags.NotKey) != 0) continue;
+            if (_slots.Has(node.KeySlots.Of(call[keys.Position]).Value)) return Refusals.IsLost;
+            namesKey = true;
+        }
+
+        return !namesKey && (row.Flags & (Flags.ReadOnly | Flags.RunsScript)) == Flags.ReadOnly ? Refusals.IsLost : null;
     }
 }

@@ -61,10 +61,11 @@ public static class NodeFindings
 
         if (path.Contains("kept-region-", StringComparison.Ordinal))
         {
+            AdvisedCommand discard = commands.ForMachine("discard", commands.Quoted(path)).If(Precondition.Chosen);
+            Remedy deletion = commands.IsOnMachine ? $"run on {node.Host}: " + (discard with { Machine = node.Host }) : "delete it.";
             return Finding.Risk(FindingCode.KeptData, address, $"Node {address} keeps the keys from before its new copy in {path}.",
                 "They may have writes that the source lacks.",
-                "To get those, restore the file in the region that takes the writes. Then, or if nobody needs them, delete it on "
-                + $"{node.Host}.");
+                "To get those, restore the file in the region that takes the writes. Then, or if nobody needs them, " + deletion);
         }
 
         AdvisedCommand restore = commands.ForMissingKeys(address, commands.Quoted(path));

@@ -90,6 +90,9 @@ public static class Conflicts
     public static Conflict With(Operation other, OperationKind wanted, long unixMs) => Between(other.Kind, wanted) switch
     {
         _ when other.HasEnded => Conflict.None,
+        // Such a catch-up cannot go on, since clients may have written. A restore is the way to its data.
+        _ when wanted == Restore && CatchUps.Contains(other.Kind) && other is { State: OperationState.Failed, Pause: PauseStage.None } =>
+            Conflict.None,
         Conflict.Wait when other.NeedsOperator(unixMs) => other.Id == "" ? Conflict.Warn : Conflict.Refuse,
         var conflict => conflict,
     };

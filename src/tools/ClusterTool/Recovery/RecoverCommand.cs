@@ -199,24 +199,33 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private void CloseLostSlots()
     {
         if (!ClosesLostSlots || _unrecorded.Count == 0) return;
-        string slots = string.Join(',', _unrecorded.Select(static loss => loss.Slots.Describe(',')));
-        foreach (ObservedNode node in _poll.Nodes.Where(static node => !node.IsDamaged))
-        {
-            using var client = new NodeClient([_poll.EndpointOf(node.Address)], request.Credentials, new CallTimeouts(SettleMs));
-            if (client.Call("CLUSTER", "FACTS", "CLOSE", slots).Error is { } error)
-                log.Warn($"[WARNING] At {node.Address}, applications may take the keys of slots {slots} for deleted: {error.Message}");
-        }
-
+        string slots = UnrecordedSlots();
+        TellNodes("CLOSE", KeyLoss.With(null, _unrecorded)!);
         _afterwards.Add($"Applications get an error for slots {slots}, until their keys are back. To go on without those: "
             + log.Commands.ForMachine("mend", "slots", "--accept-loss", slots).Text);
     }
+
+    private void TellNodes(params string[] words)
+    {
+        foreach (ObservedNode node in _poll.Nodes.Where(static node => !node.IsDamaged))
+        {
+            using var client = new NodeClient([_poll.EndpointOf(node.Address)], request.Credentials, new CallTimeouts(SettleMs));
+            if (client.Call(["CLUSTER", "FACTS", .. words]).Error is { } error)
+                log.Warn($"[WARNING] {node.Address} may not know which of the slots {UnrecordedSlots()} are closed: {error.Message}");
+        }
+    }
+
+    private string UnrecordedSlots() => string.Join(',', _unrecorded.Select(static loss => loss.Slots.Describe(',')));
 
     // As early as possible, since the command may be interrupted. That is before the orders, unless the shard of slot 0 has stopped.
     private void RecordLosses(Endpoint? member)
     {
         if (_unrecorded.Count == 0 || member is null) return;
         var cluster = new GoalStore(member, request.Credentials, log.Commands) { PatienceMs = 0 };
-        if (cluster.AmendLosses(entry => KeyLoss.With(entry, _unrecorded)) is null) _unrecorded.Clear();
+        if (cluster.AmendLosses(entry => KeyLoss.With(entry, _unrecorded)) is not null) return;
+        // A node that has never seen the record would not notice its end. A read brings its copy up to date.
+        if (ClosesLostSlots) TellNodes("GET", KeyLoss.Entry);
+        _unrecorded.Clear();
     }
 
     private int End()

@@ -77,12 +77,21 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         foreach (Step step in steps) log.Line(step.Text);
         int exitCode = new PlanRun(request, log) { Perform = side.Perform }.Run(plan with { Steps = steps, IsShown = true });
         if (exitCode != 0 || request.DryRun) return exitCode;
-        if (side.Status() is not { } now) return 1;
+        if (side.Status() is not { } now || !EndLosses(side)) return 1;
         log.Report.Results.Add(now.Facts);
         log.Good($"[OK] {log.Commands.Role($"{side}", now)} {StandbyText.Lag(now)}");
         log.Line((log.Commands.UsesVerbs ? "Options are not copied. To compare them and the users: "
             : "Users and options are not copied. To compare them: ") + log.Commands.Tool($"doctor {side}"));
         return 0;
+    }
+
+    // The copy has the keys of all slots, also of those that a recovery has emptied and closed.
+    private bool EndLosses(Side side)
+    {
+        // A user without this right has no cluster of machines, and only those record losses.
+        bool hasLosses = side.Node!.TryRequest(out Reply facts, out _, "CLUSTER", "FACTS", "COPY", KeyLoss.Entry)
+            && facts.Find(KeyLoss.Entry) is not null;
+        return !hasLosses || side.Ask(out _, "CLUSTER", "FACTS", "AMEND", "DEL", KeyLoss.Entry);
     }
 
     /// <summary>The steps before the cluster can follow; null after a refusal, which is printed.</summary>

@@ -50,17 +50,15 @@ internal sealed class DataComparison(IReadOnlyList<CopyPosition> copies, IReadOn
         }
     }
 
-    public IEnumerable<string> Warnings()
-    {
-        foreach (CopyPosition copy in copies.Where(copy => copy.Era == 0 || copy.Era != _era))
-            yield return $"The surviving copy{OfSlots(copy)} has no position in the present change log, so it cannot catch up.";
-        foreach (SourceReach reach in sources.Where(static it => it is { Fault: not null, IsOutOfReach: false }))
-            yield return $"No catch-up uses {reach.Source.Title}: {reach.Fault}";
-    }
+    public IEnumerable<string> Warnings() => sources.Where(static it => it is { Fault: not null, IsOutOfReach: false })
+        .Select(static it => $"No catch-up uses {it.Source.Title}: {it.Fault}");
 
     /// <summary>Where newer data is, or may be, that no catch-up takes.</summary>
     public IEnumerable<string> Doubts()
     {
+        bool hasData = sources.Any(static it => it.Ends is not []);
+        foreach (CopyPosition copy in copies.Where(copy => hasData && (copy.Era == 0 || copy.Era != _era)))
+            yield return $"The surviving copy{OfSlots(copy)} has no position in the present change log, so it cannot catch up.";
         if (Ranking is [{ Obstacle: { } obstacle } newest, ..])
             yield return $"No catch-up takes the newest data from {newest.Source.Title}. {obstacle}";
         foreach (SourceReach reach in sources)

@@ -13,7 +13,7 @@ internal static class RebalanceVerb
 
     public static readonly MachineCommand Command = new(MachineVerbs.Rebalance, "",
         "Moves slots until all shards have about the same load. Clients and repairs go on meanwhile.",
-        [By, ToolCall.DryRun, VerbRun.Json], Run)
+        [By, .. ToolCall.Flags], Run)
     { Example = "--by memory --dry-run" };
 
     private static int Run(CommandLine line)

@@ -34,7 +34,7 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
     {
         Heartbeats = _heartbeats,
         Others = seen => seen.Recorded.Exists(it => it.IsRepeatedBy(wanted) && !_heartbeats.NeedsOperator(it)) ? []
-            : seen.Unfinished.Where(it => !IsResumed(it) || !seen.Recorded.Exists(own => own.Id == it.Id)),
+            : seen.Unfinished.Where(it => !(IsResumed(it) || IsSuperseded(it)) || !seen.Recorded.Exists(own => own.Id == it.Id)),
     };
 
     /// <summary>Waits or asks until nothing is in the way; false if the cluster commits nothing.</summary>
@@ -64,6 +64,10 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
     }
 
     private bool IsResumed(Operation stored) => stored.Id == wanted.Id || stored.IsRepeatedBy(wanted);
+
+    // Applications stay paused from the failed restore to the one that overwrites all its work.
+    private bool IsSuperseded(Operation stored) => (stored.Kind, wanted.Kind) is (OperationKind.Restore, OperationKind.Restore)
+        && _heartbeats.NeedsOperator(stored) && RestoreOrder.In(wanted).Supersedes(RestoreOrder.In(stored), hadKeys: true);
 
     // What the verb has made of the record counts, unless a worker has stored more since.
     private Operation Resuming(Operation? former) =>

@@ -24,7 +24,7 @@ internal static class RotateCommand
             new("--finish", "", "Revokes the old password or CA, once all clients have the new one"),
             OldClients.Option,
             new("--forget-other-regions", "", "Leaves out the other regions from now on, since they are gone for good"),
-            .. TheftCommand.Flags, VerbRun.Json,
+            .. TheftCommand.Flags, Consent.Yes, VerbRun.Json,
         ],
         static line => TheftCommand.IsMeant(line) ? new TheftCommand(line).Run() : Run(line))
     { Example = "password\npassword --finish" };
