@@ -36,6 +36,12 @@ public sealed class User(string name, UserRights rights) : SessionUser
     /// <inheritdoc/>
     public override bool MayReadKey(ReadOnlySpan<byte> key) => Rights.KnowsKey(key, KeyAccess.Read);
 
+    /// <inheritdoc/>
+    public override bool MayReadAllData => Rights.MayReadAllData;
+
+    /// <inheritdoc/>
+    public override bool MayRun(CommandRow row) => Rights.AllowsCommand(row);
+
     /// <summary>The user as a line of a configuration or of an ACL file.</summary>
     public override string ToString() => $"user {name} {Rights}";
 }
@@ -112,6 +118,10 @@ public sealed class UserRights
 
     /// <summary>Whether a selector allows this command, whatever its arguments.</summary>
     public bool AllowsCommand(CommandRow row) => _selectors.Exists(selector => selector.Allows(row, default));
+
+    /// <summary>Whether a selector allows GET on all keys, or there is the right to a command that shows all writes.</summary>
+    public bool MayReadAllData => AllowsCommand(_commands["monitor"u8]) || AllowsCommand(_commands["psync"u8])
+        || _selectors.Exists(it => it.AllowsReadingAllKeys && it.AllowsAllDatabases && it.Allows(_commands["get"u8], default));
 
     /// <summary>The names of the flags that are set.</summary>
     public string[] Flags

@@ -18,8 +18,8 @@ public static class ReportCommand
         ref CommandContext call, Session session, NodeState node, ServingModule serving, ClusterModule? cluster,
         SlotMigrations? slotMigrations, WebModule web)
     {
-        ReportAnswer answer = call.Count == 2 ? new ReportAnswer(NodeReport.Of(node, serving, cluster, slotMigrations, web))
-            : Part(call, session, web);
+        ReportAnswer answer = call.Count != 2 ? Part(call, session, web)
+            : new ReportAnswer(RedactedReport.For(session.User, NodeReport.Of(node, serving, cluster, slotMigrations, web)));
         if (answer.Json is { } json) call.Reply.Bulk(Encoding.UTF8.GetBytes(json));
         else call.Reply.Error(Encoding.UTF8.GetBytes(answer.Error));
     }

@@ -19,13 +19,15 @@ internal static class StatusPage
     /// <summary>The text of the page.</summary>
     public static string Text(
         NodeState node, ServingModule serving, ReplicationModule replication, ClusterModule? cluster, SlotMigrations? slotMigrations,
-        WebModule web, string? login) => NodeReport.Write(json =>
+        WebModule web, Viewer viewer) => NodeReport.Write(json =>
     {
+        string? login = viewer.Password.Length > 0 ? viewer.User.Name : null;
+        string own = NodeReport.Of(node, serving, cluster, slotMigrations, web);
         json.WriteNumber("at", node.Now.Wall.Value);
         json.WriteBoolean("hasKeyBrowser", node.Options.DashboardKeyBrowser);
         json.WriteStartArray("nodes");
-        if (cluster is not { IsStarted: true }) Write(json, node, serving, replication, cluster, slotMigrations, web);
-        else foreach (ClusterNode member in cluster.Machine.Nodes.All) Write(json, node, serving, cluster, slotMigrations, web, member);
+        if (cluster is not { IsStarted: true }) Write(json, node, serving, replication, RedactedReport.For(viewer.User, own));
+        else foreach (ClusterNode member in cluster.Machine.Nodes.All) Write(json, node, serving, cluster, web, member, own, viewer);
         json.WriteEndArray();
         if (cluster is not null) json.WriteBoolean("isHealthy", cluster.Machine.IsHealthy);
         var observation = new OwnObservation(node, serving, cluster, web, web.Peers);
@@ -72,9 +74,7 @@ internal static class StatusPage
     }
 
     // A server that is not in a cluster.
-    private static void Write(
-        Utf8JsonWriter json, NodeState node, ServingModule serving, ReplicationModule replication, ClusterModule? cluster,
-        SlotMigrations? slotMigrations, WebModule web)
+    private static void Write(Utf8JsonWriter json, NodeState node, ServingModule serving, ReplicationModule replication, string report)
     {
         json.WriteStartObject();
         json.WriteString("address", $"port {(node.Options.Port != 0 ? node.Options.Port : node.Options.TlsPort)}");
@@ -82,13 +82,13 @@ internal static class StatusPage
         json.WriteBoolean("isMyself", true);
         if (serving.LongScripts.IsServing) json.WriteBoolean("isBusy", true);
         json.WritePropertyName("report");
-        json.WriteRawValue(NodeReport.Of(node, serving, cluster, slotMigrations, web), skipInputValidation: true);
+        json.WriteRawValue(report, skipInputValidation: true);
         json.WriteEndObject();
     }
 
     private static void Write(
-        Utf8JsonWriter json, NodeState node, ServingModule serving, ClusterModule? cluster, SlotMigrations? slotMigrations, WebModule web,
-        ClusterNode member)
+        Utf8JsonWriter json, NodeState node, ServingModule serving, ClusterModule cluster, WebModule web, ClusterNode member,
+        string ownReport, Viewer viewer)
     {
         json.WriteStartObject();
         json.WriteString("id", member.Id.ToString());
@@ -101,7 +101,7 @@ internal static class StatusPage
         json.WriteString("slots", member.Slots.Describe(' '));
         json.WriteString("health", member.IsFailed ? "failed" : member.IsSuspected ? "suspected" : member.InHandshake ? "joining" : "ok");
         json.WriteBoolean("isMyself", member.IsMyself);
-        if (cluster!.Routing.IsDurable(member)) json.WriteBoolean("isDurable", true);
+        if (cluster.Routing.IsDurable(member)) json.WriteBoolean("isDurable", true);
         IPeerReport? peer = web.Peers.Of(member);
         if (member.IsMyself ? serving.LongScripts.IsServing : peer is { Fault.IsBusy: true }) json.WriteBoolean("isBusy", true);
         if (peer is not null)
@@ -111,10 +111,10 @@ internal static class StatusPage
         }
 
         if (peer?.Json is not null) json.WriteNumber("ageMs", node.Now.Monotonic - peer.ReceivedAt);
-        if ((member.IsMyself ? NodeReport.Of(node, serving, cluster, slotMigrations, web) : peer?.Json) is { } report)
+        if ((member.IsMyself ? ownReport : peer?.Json) is { } report)
         {
             json.WritePropertyName("report");
-            json.WriteRawValue(report, skipInputValidation: true);
+            json.WriteRawValue(RedactedReport.For(viewer.User, report), skipInputValidation: true);
         }
 
         json.WriteEndObject();

@@ -25,12 +25,16 @@ internal sealed class WebAccess(NodeState node, UserTable users, Permissions per
 
     private const string Scheme = "Basic ";
 
+    private bool ClientsNeedTls => node.Options is { Port: 0, TlsPort: > 0 } and ({ PrimaryPortPlain: 0 } or { PrimaryPortTlsOnly: true });
+
     /// <summary>Why the request is refused; null if its viewer may run the command.</summary>
     public WebResponse? Refusal(HttpRequest request, Link link, string command, out Viewer? viewer)
     {
         viewer = null;
         // Before the login, so that no browser asks for a password and sends it in plain text.
         if (node.Options.MetricsTlsOnly && !link.UsesTls) return Forbidden("Use https:// at this port: metrics-tls-only is set.");
+        bool needsNoPassword = command == Metrics && !users.RequiresLogin && request["Authorization"].Length == 0;
+        if (ClientsNeedTls && !link.UsesTls && !link.IsLocal && !needsNoPassword) return ToHttps(request);
         if (request.IsCrossOrigin) return Forbidden("Requests of other web sites are refused.");
         if (users.AreUnconfirmed) return new WebResponse("503 Service Unavailable", Refusals.IsUnconfirmed + "\n");
         string credentials = request["Authorization"];
@@ -57,6 +61,15 @@ internal sealed class WebAccess(NodeState node, UserTable users, Permissions per
         : request["X-Requested-With"].Length == 0 ? Forbidden("A request for keys needs the header X-Requested-With.") : null;
 
     private static WebResponse Forbidden(string reason) => new("403 Forbidden", reason + "\n");
+
+    // The header has the port under which the viewer reaches this node, which may be another than metrics-port.
+    private static WebResponse ToHttps(HttpRequest request)
+    {
+        const string Reason = "Use https:// at this port, since the clients of this node must use TLS.";
+        string url = $"https://{request["Host"]}{request.Path}{(request.Query.Length > 0 ? "?" : "")}{request.Query}";
+        return request["Host"].Length == 0 || url.AsSpan().ContainsAnyExceptInRange('!', '~') ? Forbidden(Reason)
+            : new WebResponse("307 Temporary Redirect", Reason + "\n", Headers: $"Location: {url}\r\n");
+    }
 
     private Viewer? Authenticate(string credentials, Link link)
     {

@@ -129,8 +129,7 @@ public sealed class WebPages(
     private WebResponse Status(Viewer viewer)
     {
         web.Peers.Watch();
-        string? login = viewer.Password.Length > 0 ? viewer.User.Name : null;
-        string text = StatusPage.Text(node, serving, replication, cluster, slotMigrations, web, login);
+        string text = StatusPage.Text(node, serving, replication, cluster, slotMigrations, web, viewer);
         return new WebResponse("200 OK", text, "application/json");
     }
 

@@ -83,6 +83,7 @@ internal static class CommandLogCommands
     internal static void Write(ReplyWriter reply, Session session, CommandLog log, long count)
     {
         if (count < 0 || count > CountOf(session, log)) count = CountOf(session, log);
+        bool showsData = session.User?.MayReadAllData != false;
         reply.Array(count);
         for (int i = 0; count > 0; i++)
         {
@@ -93,10 +94,18 @@ internal static class CommandLogCommands
             reply.Integer(logged.Id);
             reply.Integer(logged.UnixSeconds);
             reply.Integer(logged.Amount);
-            reply.Array(logged.ArgumentCount);
-            for (var arguments = new ElementReader(logged.Arguments); !arguments.IsAtEnd;) reply.Bulk(arguments.Bytes());
+            WriteArguments(reply, logged, showsData);
             reply.Bulk(logged.Peer.IsNone ? "" : logged.Peer.ToString());
             reply.Bulk(logged.Name);
         }
+    }
+
+    // The log may have cut a call short, so its keys are not known any more.
+    private static void WriteArguments(ReplyWriter reply, in LoggedCall logged, bool showsData)
+    {
+        int count = showsData ? logged.ArgumentCount : Math.Min(logged.ArgumentCount, 2);
+        var arguments = new ElementReader(logged.Arguments);
+        reply.Array(count);
+        for (int i = 0; i < count; i++) reply.Bulk(showsData || i == 0 ? arguments.Bytes() : "(redacted)"u8);
     }
 }

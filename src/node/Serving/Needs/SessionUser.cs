@@ -1,4 +1,5 @@
 using System;
+using Hexad.Commands;
 
 namespace Hexad.Serving;
 
@@ -28,4 +29,10 @@ public abstract class SessionUser
 
     /// <summary>Whether it may read this key.</summary>
     public abstract bool MayReadKey(ReadOnlySpan<byte> key);
+
+    /// <summary>Whether it can read every key of every database, so that the calls of others reveal nothing to it.</summary>
+    public abstract bool MayReadAllData { get; }
+
+    /// <summary>Whether it may run this command, whatever its arguments.</summary>
+    public abstract bool MayRun(CommandRow row);
 }
