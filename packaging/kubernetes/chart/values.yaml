@@ -104,6 +104,8 @@ serviceMonitor:
   enabled: false
   interval: 30s
   labels: {}
+  # With auth.secret and tls.secret it uses HTTPS, and expects this name in the certificate. Empty means RELEASE-client.NAMESPACE.svc.
+  serverName: ""
 
 # A limit of two CPUs or more sets io-threads, up to 8.
 resources:

@@ -62,6 +62,7 @@ service:
 
 serviceMonitor:
   # For the Prometheus Operator. It logs in as the user "monitor", with the Secret's entry monitor-password.
+  # With tls.required it uses HTTPS, and the Secret needs a pod's /data/ca.crt as the entry ca.crt.
   enabled: false
   interval: 30s
   labels: {}

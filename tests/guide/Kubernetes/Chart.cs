@@ -78,7 +78,23 @@ public sealed class ServiceMonitor
 
         public string Interval { get; set; } = "";
 
+        public string? Scheme { get; set; }
+
+        public Trust? TlsConfig { get; set; }
+
         public Login? BasicAuth { get; set; }
+    }
+
+    public sealed class Trust
+    {
+        public string? ServerName { get; set; }
+
+        public Authority Ca { get; set; } = new();
+    }
+
+    public sealed class Authority
+    {
+        public V1SecretKeySelector Secret { get; set; } = new();
     }
 
     public sealed class Login

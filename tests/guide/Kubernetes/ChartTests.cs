@@ -71,6 +71,8 @@ public sealed partial class ChartTests
         V1Service scraped = objects.OfType<V1Service>().Single(service =>
             monitor.Selector.MatchLabels.All(label => service.GetLabel(label.Key) == label.Value));
         Assert.Contains(scraped.Spec.Ports, port => port.Name == monitor.Endpoints[0].Port);
+        Assert.Equal(("https", "t"), (monitor.Endpoints[0].Scheme, monitor.Endpoints[0].TlsConfig?.Ca.Secret.Name));
+        Assert.StartsWith("hexad-client.", monitor.Endpoints[0].TlsConfig!.ServerName, StringComparison.Ordinal);
     }
 
     [Fact]

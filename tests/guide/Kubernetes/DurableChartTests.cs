@@ -37,7 +37,8 @@ public sealed class DurableChartTests
         IList<string> ofPod = PodOf(objects).Containers[0].Args;
         Assert.Contains("--node-memory=319mb", ofPod);
         Assert.Contains("--user=monitor=monitoring", ofPod);
-        Assert.Single(objects.OfType<ServiceMonitor>());
+        ServiceMonitor.MonitorEndpoint scrape = Assert.Single(objects.OfType<ServiceMonitor>()).Spec.Endpoints[0];
+        Assert.Equal(("https", "s", "ca.crt"), (scrape.Scheme, scrape.TlsConfig?.Ca.Secret.Name, scrape.TlsConfig?.Ca.Secret.Key));
         IEnumerable<IList<string>> ofHooks = objects.OfType<V1Job>().Select(static job => job.Spec.Template.Spec.Containers[0].Args);
         foreach (IList<string> arguments in ofHooks.Append(ofPod))
         {

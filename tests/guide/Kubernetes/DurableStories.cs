@@ -100,7 +100,8 @@ public sealed class DurableStories
         release.Change("install", "tls.required=true", "tls.secret=certificate", "tls.privateAuthority=true", "users.shop=application",
             "users.monitor=monitoring");
         string login = Convert.ToBase64String(Encoding.UTF8.GetBytes($"monitor:{release.Secrets["monitor-password"]}"));
-        Assert.Contains("redis_up 1", story.Pods[1].Get("metrics", "/metrics", $"Basic {login}")?.Text);
+        string trusted = story.Pods[0].Exec("cat /data/ca.crt").Output;
+        Assert.Contains("redis_up 1", story.Pods[1].Get("metrics", "/metrics", $"Basic {login}", trusted)?.Text);
         release.Step("update with one pod Pending", () =>
         {
             tenant.MakePending(0);
@@ -192,8 +193,9 @@ public sealed class DurableStories
         const string Command = "hexad rotate --stolen hexad-2.hexad-pods.tasks.svc";
         release.Tenant.MakePending(2);
         string code = Regex.Match(release.Type(0, Command, exitCode: 1), "--confirm [0-9a-f]+").Value;
-        string output = release.Type(0, $"{Command} {code}");
-        release.SetSecret("password", Regex.Match(output, "rediss://default:([0-9a-f]+)@").Groups[1].Value);
+        release.Type(0, $"{Command} {code}");
+        string output = release.Type(0, "hexad connect --show-password --json");
+        release.SetSecret("password", Regex.Match(output, "\"password\": ?\"([0-9a-f]+)").Groups[1].Value);
         release.SetSecret("join-key", Guid.NewGuid().ToString("N"));
         release.Tenant.Await(() => release.Story.Pods[0].Exec("cat /etc/hexad/secrets/join-key").Output.Trim()
             == release.Secrets["join-key"], "the pod has the new Secret");

@@ -4,6 +4,8 @@ using System.IO;
 using System.Linq;
 using System.Net;
 using System.Net.Http;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
@@ -65,22 +67,36 @@ internal sealed class Pod
     public Outcome Exec(string line) => ImageRoot.Exec(ProcessId, _main!.User, [.. _main.Assignments, "sh", "-c", line]);
 
     /// <summary>The status and the text of a page; null if there is no answer.</summary>
-    public (HttpStatusCode Status, string Text)? Get(string port, string path, string? authorization = null)
+    public (HttpStatusCode Status, string Text)? Get(string port, string path, string? authorization = null, string? authority = null)
     {
         int number = Main.Ports.Single(named => named.Name == port).ContainerPort;
-        using var request = new HttpRequestMessage(HttpMethod.Get, new UriBuilder("http", Address, number, path).Uri);
+        using HttpClient? secure = authority is null ? null : Trusting(authority);
+        Uri address = new UriBuilder(secure is null ? "http" : "https", Address, number, path).Uri;
+        using var request = new HttpRequestMessage(HttpMethod.Get, address);
         request.Headers.ConnectionClose = true;
         if (authorization is not null) request.Headers.Add("Authorization", authorization);
         try
         {
             // At its timeout, the synchronous Send can return a response that it has disposed.
-            using HttpResponseMessage response = Http.SendAsync(request).GetAwaiter().GetResult();
+            using HttpResponseMessage response = (secure ?? Http).SendAsync(request).GetAwaiter().GetResult();
             return (response.StatusCode, response.Content.ReadAsStringAsync().Result);
         }
         catch (Exception fault) when (fault is HttpRequestException or OperationCanceledException)
         {
             return null;
         }
+    }
+
+    // It checks the authority and not the name, since the certificates of these tests name no pod.
+    private static HttpClient Trusting(string authority)
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.ImportFromPem(authority);
+        var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.SslOptions.CertificateChainPolicy = policy;
+        handler.SslOptions.RemoteCertificateValidationCallback =
+            static (_, _, _, errors) => errors is SslPolicyErrors.None or SslPolicyErrors.RemoteCertificateNameMismatch;
+        return new HttpClient(handler);
     }
 
     private void Live()

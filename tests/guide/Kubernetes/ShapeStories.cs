@@ -202,11 +202,14 @@ public sealed class ShapeStories
     {
         ServiceMonitor.MonitorEndpoint endpoint =
             Chart.Parse(story.Tenant.Helm("get", "manifest", "hexad").Output).OfType<ServiceMonitor>().Single().Spec.Endpoints.Single();
-        string login = string.Join(':', new[] { endpoint.BasicAuth!.Username, endpoint.BasicAuth.Password }.Select(key =>
-            Encoding.UTF8.GetString(story.Tenant.Site.Core.ReadNamespacedSecret(key.Name, story.Tenant.Name).Data[key.Key])));
+        string[] secrets = [.. new[] { endpoint.BasicAuth!.Username, endpoint.BasicAuth.Password, endpoint.TlsConfig!.Ca.Secret }
+            .Select(key => story.Tenant.Site.Core.ReadNamespacedSecret(key.Name, story.Tenant.Name).Data[key.Key])
+            .Select(static bytes => Encoding.UTF8.GetString(bytes))];
+        string login = $"{secrets[0]}:{secrets[1]}";
         string authorization = "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(login));
         string? metrics = null;
-        story.Tenant.Await(() => (metrics = story.Pods[0].Get(endpoint.Port, endpoint.Path, authorization)?.Text) is not null, "metrics");
+        story.Tenant.Await(
+            () => (metrics = story.Pods[0].Get(endpoint.Port, endpoint.Path, authorization, secrets[2])?.Text) is not null, "metrics");
         Assert.Contains("\nhexad_durability_on 1\n", metrics, StringComparison.Ordinal);
     }
 }

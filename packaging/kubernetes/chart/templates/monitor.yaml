@@ -14,6 +14,15 @@ spec:
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
       {{- if .Values.auth.secret }}
+      {{- with .Values.tls.secret }}
+      scheme: https
+      tlsConfig:
+        serverName: {{ default (printf "%s-client.%s.svc" $.Release.Name $.Release.Namespace) $.Values.serviceMonitor.serverName | quote }}
+        ca:
+          secret:
+            name: {{ quote . }}
+            key: ca.crt
+      {{- end }}
       basicAuth:
         username:
           name: {{ .Release.Name }}-monitor

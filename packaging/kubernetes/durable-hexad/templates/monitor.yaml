@@ -13,6 +13,15 @@ spec:
     - port: metrics
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
+      {{- if .Values.tls.required }}
+      # Prometheus connects by IP address, and so gets a certificate of the cluster's own authority.
+      scheme: https
+      tlsConfig:
+        ca:
+          secret:
+            name: {{ include "durable.secret" . | quote }}
+            key: ca.crt
+      {{- end }}
       basicAuth:
         username:
           name: {{ .Release.Name }}-monitor
