@@ -10,6 +10,9 @@ public static class AuditText
     public static string Of(string action, Session client) =>
         $"Audit: {action}, by {NameOf(client.User?.Name ?? UserTable.DefaultName)} from {client.PeerText}";
 
+    /// <summary>The line for what a standby has repeated.</summary>
+    public static string OfSource(string action) => $"Audit: {action}, as the source of this standby has";
+
     /// <summary>The action of creating or changing a user.</summary>
     public static string Set(string user) => $"set the user {NameOf(user)}";
 

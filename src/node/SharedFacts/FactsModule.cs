@@ -41,6 +41,7 @@ public sealed class FactsModule : IModule
     private readonly ReturnGate _return;
     private readonly ManagerInfo _manager;
     private readonly GrantReporter _reporter;
+    private readonly UserFollowing _following;
     private readonly ObservationStore? _observations;
     private MonotonicMs _upkeepAt = new(long.MaxValue), _exchangeAt;
     private int _openExchanges;
@@ -68,12 +69,14 @@ public sealed class FactsModule : IModule
         OwnSettings = new NodeSettings(node, users, calls, optionsChanged);
         Gate = new StartGate(users, cluster, calls, _amendments, _copy);
         users.Shared = Settings = new SharedSettings(serving, users, calls, _amendments, _copy);
+        _following = new UserFollowing(node, serving, users, calls, standby, _copy, Settings);
         if (serving.ShardObserver is { } observer) _observations = new ObservationStore(node, cluster, _copy, _amendments, observer.Calls);
         changes.Use(Registry);
         changes.Ended += PublishLog;
         calls.Handle(Report.Topic, Answer);
         calls.Handle(DocumentOwner.Topic, _owner.Serve);
         calls.Handle(NodeSettings.CheckTopic, OwnSettings.Check);
+        calls.Handle(SourceLink.UsersTopic, _following.List);
         cluster.Routing.RecordDecided += _ => _inheritance.Look();
         cluster.Operated += FollowMembership;
         Registry.Added += ExchangeSoon;
@@ -155,6 +158,7 @@ public sealed class FactsModule : IModule
     public void Begin(Action then)
     {
         if (_node.SharesSettings) OwnSettings.ApplyUsers(Document);
+        _following.ApplyHere();
         if (_node.SharesSettings || _copy.IsDamaged) Gate.Close();
         Pauses.Follow(Document);
         Closings.Follow(Document);
@@ -178,6 +182,7 @@ public sealed class FactsModule : IModule
         _amendments.RetryRefused();
         _copy.Save();
         _reporter.Upkeep();
+        _following.Upkeep();
         Pauses.Upkeep();
         Closings.Upkeep();
         _observations?.Upkeep();

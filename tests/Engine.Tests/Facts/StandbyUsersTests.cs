@@ -1,3 +1,4 @@
+using System;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Standby;
 using Xunit;
@@ -5,10 +6,10 @@ using static Hexad.Engine.Tests.Standby.Region;
 
 namespace Hexad.Engine.Tests.Facts;
 
-/// <summary>What a source knows about the users of a standby that was set up by hand.</summary>
+/// <summary>How the users of a standby that was set up by hand follow their source, and what that knows about them.</summary>
 public sealed class StandbyUsersTests
 {
-    private const string Question = "CLUSTER READERS USERS", Nothing = "*0\r\n";
+    private const string Question = "CLUSTER READERS USERS", Nothing = "*0\r\n", Refused = "-WRONGPASS";
 
     private readonly TwoRegions _both = new TwoRegions(sourceShards: 2, shards: 1, change: Scenes.Configure).Follow();
 
@@ -19,11 +20,56 @@ public sealed class StandbyUsersTests
     [InlineData("SETUSER report -get")]
     public void A_revocation_is_listed_until_the_standby_has_it_too(string change)
     {
+        // This login may not fence the source, and so gets no users.
+        Change(_both.Source, "SETUSER link on nopass %R~* +xchanges");
+        SetOnStandby("standby-user link");
+        foreach (NetHost host in _both.Source.Hosts) _both.Source.Ask(host, "CLIENT KILL TYPE normal");
         MakeCommonUser();
         Change(_both.Source, change);
         Assert.EndsWith("revoked\r\n$6\r\nreport\r\n", Surplus());
         Change(_both.Standby, change);
         Assert.Equal(Nothing, Surplus());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Changes_of_users_reach_each_node_of_the_standby_and_outlast_its_restart(bool areShared)
+    {
+        if (areShared) Assert.Equal(Ok, _both.Standby.Ask(_both.Standby[0], "CLUSTER SETTINGS ON"));
+        Change(_both.Standby, "SETUSER local on >one +ping");
+        Change(_both.Source, "SETUSER report on >one ~* +get +ping");
+        AssertReplies(("AUTH report one", Ok), ("ACL DRYRUN report get a", Ok));
+        Change(_both.Source, "SETUSER report <one >two -get");
+        AssertReplies(("AUTH report one", Refused), ("AUTH report two", Ok), ("ACL DRYRUN report get a", "$"), ("AUTH local one", Ok));
+
+        foreach (NetHost host in _both.Standby.Hosts) host.Kill();
+        foreach (NetHost host in _both.Standby.Hosts) host.Boot();
+        _both.Net.Run(10_000);
+        AssertReplies(("AUTH report one", Refused), ("AUTH report two", Ok));
+        Change(_both.Source, "DELUSER report");
+        AssertReplies(("AUTH report two", Refused));
+        Assert.DoesNotContain("report", Surplus());
+    }
+
+    // That is what an outdated configuration file does at a start.
+    [Fact]
+    public void A_password_that_the_source_has_revoked_does_not_return()
+    {
+        foreach (string change in (string[])[">one", "<one >two", "<two >three"]) Change(_both.Source, $"SETUSER report on {change}");
+        Change(_both.Standby, "SETUSER report on resetpass >two");
+        AssertReplies(("AUTH report two", Refused));
+    }
+
+    [Fact]
+    public void The_nodes_of_a_standby_keep_their_own_login_until_they_have_another()
+    {
+        foreach (Region region in (Region[])[_both.Source, _both.Standby]) Change(region, "SETUSER node on >one ~* &* +@all");
+        SetOnStandby("masteruser node masterauth one");
+        Change(_both.Source, "SETUSER node <one >two -psync");
+        AssertReplies(("AUTH node one", Ok), ("AUTH node two", Ok), ("ACL DRYRUN node psync ? -1", Ok));
+        SetOnStandby("masterauth two");
+        AssertReplies(("AUTH node one", Refused), ("AUTH node two", Ok));
     }
 
     [Fact]
@@ -54,10 +100,22 @@ public sealed class StandbyUsersTests
         Assert.Equal(Nothing, Surplus());
     }
 
+    private void AssertReplies(params (string Call, string Start)[] expected)
+    {
+        foreach (NetHost host in _both.Standby.Hosts)
+            Assert.All(expected, it => Assert.StartsWith(it.Start, _both.Standby.Ask(host, it.Call), StringComparison.Ordinal));
+    }
+
+    private void SetOnStandby(string options)
+    {
+        foreach (NetHost host in _both.Standby.Hosts) Assert.Equal(Ok, _both.Standby.Ask(host, $"CONFIG SET {options}"));
+        _both.Net.Run(4000);
+    }
+
     private void Change(Region region, string change)
     {
         foreach (NetHost host in region.Hosts) Assert.DoesNotMatch("^-", region.Ask(host, $"ACL {change}"));
-        _both.Net.Run(2000);
+        _both.Net.Run(4000);
     }
 
     private string Surplus() => _both.Source.Ask(_both.Source[1], Question);

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Hexad.Control;
 using Hexad.Machines;
 using Xunit;
 

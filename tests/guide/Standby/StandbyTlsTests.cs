@@ -32,8 +32,8 @@ public sealed class StandbyTlsTests : TransferScene
         Patience.Until(() => standby.Ask("GET", "copied") == "1", "the copy has arrived", explanation: () => standby.Log);
 
         Order(source, "ACL", "SETUSER", "far", "resetpass", ">second-secret");
-        // One connection pulls the changes. A second reports the users, and may not have opened yet.
-        Assert.Matches("^[12]$", Ask(source, "CLIENT", "KILL", "USER", "far"));
+        // One connection pulls the changes. Two more report and ask for the users, and may not have opened yet.
+        Assert.Matches("^[123]$", Ask(source, "CLIENT", "KILL", "USER", "far"));
         Assert.Equal("OK", Ask(source, "SET", "pulled", new string('v', 9_000_000)));
         Patience.Until(() => standby.Ask("INFO", "standby").Contains("refuses the login"), "the standby says why it has stopped");
         File.WriteAllText(file, "second-secret\n");

@@ -109,12 +109,12 @@ public sealed class StandbyToolTests : RegionScene
         Region source = StartSource(shards, replicas, shape), standby = Start(shards, replicas, shape);
         Refuses(source, "is not the standby of", Switch(source, standby));
         Follow(standby, source);
-        source.Succeed("call", source.Address, "ACL", "SETUSER", "shop", "on", ">secret");
+        standby.Succeed("call", standby.Address, "ACL", "SETUSER", "shop", "on", ">secret");
         source.Succeed("call", source.Address, "CONFIG", "SET", "lazyfree-lazy-expire", "yes", "maxmemory", "1gb");
         Refuses(standby, "exist on one only: shop.", "doctor", standby.Address);
         Refuses(standby, "options differ between the two sides: lazyfree-lazy-expire.", "doctor", standby.Address);
         Refuses(source, "exist on one only: shop.", Switch(source, standby));
-        standby.Succeed("call", standby.Address, "ACL", "SETUSER", "shop", "on", ">secret");
+        source.Succeed("call", source.Address, "ACL", "SETUSER", "shop", "on", ">secret");
         Refuses(source, "could not follow", [.. Switch(source, standby), "--cluster-via", $"127.0.0.1:{FreePorts.Take()}"]);
         Refuses(source, "a cluster that is no standby", [.. Switch(source, standby), "--cluster-via", source.Balancer.Address]);
         Assert.Equal("OK", Call(source, "SET", "key", "1").Text);

@@ -5,6 +5,7 @@
 //                         PART member ticket offset             the next bytes of a change that is too large for a page
 //                         COPY era slots id token               CopyPieces
 //                         GRANTS name list-in-base64            1 if what its users allow is stored, or else 0
+//                         USERS                                 the lines of ACL LIST; none for a user who may not fence the source
 //                         WAIT                                  the reply to the last request, if that was +WAIT
 //
 // Each gets a reply within a second, so silence means a dead peer. The standby has one request open, which is all the flow control.

@@ -87,6 +87,9 @@ public sealed class SharedSettings : ISharedSettings
 
     internal void KeepLocal(Session session) => _local.Add(session);
 
+    /// <summary>A change that a standby repeats. <paramref name="done"/> gets an error, or null.</summary>
+    internal void ChangeAsSource(SettingsPlan plan, Action<string?> done) => Enqueue(plan, client: null, done);
+
     /// <summary>Shares these users and options. Other users are deleted.</summary>
     internal void SwitchOn(Session session, Dictionary<string, string?> entries, bool replacesShared) => Run(session, (document, values) =>
     {
@@ -149,12 +152,20 @@ public sealed class SharedSettings : ISharedSettings
         }
 
         session.Wait();
-        var audit = new UserAudit(_serving.State, session);
-        NodeAdvice advice = _serving.State.Options.Advice;
-        _changes.Enqueue(new SettingsChange(_calls, _amendments, _copy, UnlessOvertaken(plan), audit, advice, error =>
+        Enqueue(plan, session, error =>
         {
             if (error is null) session.EndWait(success ?? (static reply => reply.Ok()));
             else session.EndWait(reply => reply.Error(Encoding.Latin1.GetBytes(error.Replace('\r', ' ').Replace('\n', ' '))));
+        });
+    }
+
+    private void Enqueue(SettingsPlan plan, Session? client, Action<string?> done)
+    {
+        var audit = new UserAudit(_serving.State, client);
+        NodeAdvice advice = _serving.State.Options.Advice;
+        _changes.Enqueue(new SettingsChange(_calls, _amendments, _copy, UnlessOvertaken(plan), audit, advice, error =>
+        {
+            done(error);
             _changes.Dequeue();
             if (_changes.TryPeek(out SettingsChange? next)) next.Begin();
         }));

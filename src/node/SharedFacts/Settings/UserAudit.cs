@@ -7,8 +7,8 @@ using Hexad.Serving.Seam;
 
 namespace Hexad.SharedFacts;
 
-/// <summary>Logs the users that a client changes in the shared settings, by whichever command.</summary>
-internal sealed class UserAudit(NodeState node, Session client)
+/// <summary>Logs the users that a client changes in the shared settings, by whichever command. Null is the source of a standby.</summary>
+internal sealed class UserAudit(NodeState node, Session? client)
 {
     public void Committed(SharedDocument before, Dictionary<string, string?> values) => Log("", before, values);
 
@@ -23,7 +23,8 @@ internal sealed class UserAudit(NodeState node, Session client)
         {
             if (!entry.StartsWith(SettingEntries.User, StringComparison.Ordinal) || before[entry] == rules) continue;
             string user = entry[SettingEntries.User.Length..];
-            node.Host.Log(LogLevel.Notice, AuditText.Of(prefix + (rules is null ? AuditText.Deleted(user) : AuditText.Set(user)), client));
+            string action = prefix + (rules is null ? AuditText.Deleted(user) : AuditText.Set(user));
+            node.Host.Log(LogLevel.Notice, client is null ? AuditText.OfSource(action) : AuditText.Of(action, client));
         }
     }
 }

@@ -81,7 +81,8 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         log.Report.Results.Add(now.Facts);
         log.Good($"[OK] {log.Commands.Role($"{side}", now)} {StandbyText.Lag(now)}");
         log.Line((log.Commands.UsesVerbs ? "Options are not copied. To compare them and the users: "
-            : "Users and options are not copied. To compare them: ") + log.Commands.Tool($"doctor {side}"));
+            : "Users and options are not copied, but later changes of users follow. To compare them: ")
+            + log.Commands.Tool($"doctor {side}"));
         return 0;
     }
 

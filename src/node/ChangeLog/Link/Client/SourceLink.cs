@@ -14,6 +14,9 @@ namespace Hexad.ChangeLog;
 /// </summary>
 public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint address, Action<SourceProblem> troubled) : IDisposable
 {
+    /// <summary>The RPC with which a source gets the reply to <see cref="ListUsers"/>.</summary>
+    public const string UsersTopic = "facts.users";
+
     // A pull costs the source as much as a thousand changes, and an idle one makes it write marks.
     private const int PullEveryMs = 200;
     private const int FirstRetryMs = 100, LastRetryMs = 2_000;
@@ -74,6 +77,9 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
 
     /// <summary>Reports what the users allow. <paramref name="done"/> gets false if the source has yet to store that.</summary>
     public void ReportGrants(string name, string grants, Action<bool> done) => Begin(new GrantsRequest(name, grants, done), default);
+
+    /// <summary>Asks the pinned source for the lines of ACL LIST. There are none if it does not show them.</summary>
+    public void ListUsers(Action<string[]> done) => Begin(new UsersRequest(done) { Pin = Pin }, default);
 
     /// <summary>Asks what the source is, whatever the pin says, and what it has in some slots.</summary>
     public void Describe(SlotRanges slots, Action<SourceDescription> done) => Begin(new DescribeRequest(slots, done), default);

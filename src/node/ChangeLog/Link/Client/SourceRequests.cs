@@ -91,6 +91,24 @@ internal sealed class GrantsRequest(string name, string grants, Action<bool> don
     public override void Deliver() => done(!_isPending);
 }
 
+/// <summary>The users of the source.</summary>
+internal sealed class UsersRequest(Action<string[]> done) : SourceRequest
+{
+    private string[] _lines = [];
+
+    public override string[] Words => ["USERS"];
+
+    public override int MaxReplyBytes => 2 * SharedDocument.MaxBytes;
+
+    public override ReplyOutcome Decode(ReadOnlySpan<byte> reply, SourceDescription source)
+    {
+        _lines = Encoding.Latin1.GetString(reply).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return ReplyOutcome.Complete;
+    }
+
+    public override void Deliver() => done(_lines);
+}
+
 /// <summary>A page, and then the parts of its large change. Those that have come outlast a connection.</summary>
 internal sealed class PullRequest(SlotRanges slots, ChangePosition after, string name, Action<PulledPage> done) : SourceRequest
 {

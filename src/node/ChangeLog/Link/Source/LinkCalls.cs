@@ -113,6 +113,7 @@ internal sealed class LinkCalls
             ["COPY", var era, var slots, var id, var token, .. { Length: <= 1 } name] =>
                 Copy(call, NumberOf(era), SlotsOf(slots), NumberOf(id), NumberOf(token), name.FirstOrDefault("")),
             ["GRANTS", var name, var list] => NoteGrants(call, name, list),
+            ["USERS"] => ListUsers(call),
             _ => Syntax,
         };
         if (error is null) _open.Add(session, call);
@@ -181,6 +182,15 @@ internal sealed class LinkCalls
         if (!Convert.TryFromBase64String(list, bytes, out int length)) return Syntax;
         bool isStored = _changes.Readers.Registry.NoteGrants(name, Encoding.Latin1.GetString(bytes, 0, length));
         Finish(call, [isStored ? (byte)'1' : (byte)'0'], error: null);
+        return null;
+    }
+
+    // They have the hashes of the passwords, which are not for every reader of changes.
+    private string? ListUsers(Call call)
+    {
+        var request = new RpcRequest(SourceLink.UsersTopic, Body: []) { IsRepeatable = true };
+        if (call.Session.User?.MayRun(_node.Commands.FindFull("cluster|fence"u8)!) == false) Finish(call, [], error: null);
+        else call.Rpc = _calls.RequestFromSlot(0, request, response => Finish(call, response.Body, response.Error));
         return null;
     }
 

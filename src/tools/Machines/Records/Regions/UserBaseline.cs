@@ -36,7 +36,7 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
         ILookup<bool, string> byPending = lines[1..].ToLookup(static line => line.StartsWith(PendingMark));
         return new UserBaseline(id, generation, ByName(byPending[false]))
         {
-            Pending = [.. byPending[true].Select(static line => ListedUser.Parse(line[1..]))],
+            Pending = [.. byPending[true].Select(static line => UserOf(line[1..]))],
             UnknownWords = string.Join(' ', unknown.Prepend("")),
         };
     }
@@ -57,7 +57,10 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
     public string Encode() => string.Join('\n', Users.Values.Select(static user => user.Line).Order(StringComparer.Ordinal)
         .Concat(Pending.Select(static user => PendingMark + user.Line)).Prepend($"{SourceId} {Generation}{UnknownWords}"));
 
-    public static Dictionary<string, ListedUser> ByName(IEnumerable<string> lines) => lines.Select(ListedUser.Parse)
+    public static Dictionary<string, ListedUser> ByName(IEnumerable<string> lines) => lines.Select(UserOf)
         .Where(static user => user.Name != MachineDirectory.User).DistinctBy(static user => user.Name)
         .ToDictionary(static user => user.Name);
+
+    private static ListedUser UserOf(string line) =>
+        ListedUser.Parse(line) ?? throw new MachineException("A list of users has an invalid line.");
 }

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Machines;
 

@@ -2,24 +2,27 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Hexad.Machines;
+namespace Hexad.Control;
 
 /// <summary>A line of ACL LIST, in the three parts that regions merge separately.</summary>
 /// <param name="Name">The user's name.</param>
 /// <param name="IsOn">Whether it may log in.</param>
 /// <param name="Logins">The sorted <c>#hash</c> of each password, or <c>nopass</c>.</param>
 /// <param name="Permissions">All other rules.</param>
-internal sealed record ListedUser(string Name, bool IsOn, string Logins, string Permissions)
+public sealed record ListedUser(string Name, bool IsOn, string Logins, string Permissions)
 {
     private const string NoPassword = "nopass";
 
     public string Line => $"user {Name} {Switch} {Logins} {Permissions}";
 
+    public string[] EachLogin => Split(Logins);
+
     private string Switch => IsOn ? "on" : "off";
 
-    public static ListedUser Parse(string line) => Split(line) is ["user", var name, ("on" or "off") and var state, .. var rules]
+    /// <summary>Null if the line is invalid.</summary>
+    public static ListedUser? Parse(string line) => Split(line) is ["user", var name, ("on" or "off") and var state, .. var rules]
         ? new(name, state == "on", Sorted(rules.Where(IsLogin)), string.Join(' ', rules.Where(static rule => !IsLogin(rule))))
-        : throw new MachineException("A list of users has an invalid line.");
+        : null;
 
     /// <summary>
     /// What a user of a standby becomes when that of its source has changed. Null is no user. What the standby has changed stays, and a
@@ -41,6 +44,8 @@ internal sealed record ListedUser(string Name, bool IsOn, string Logins, string 
         return new ListedUser(own.Name, own.IsOn == before.IsOn ? source.IsOn : own.IsOn, logins,
             own.Permissions == before.Permissions ? source.Permissions : own.Permissions);
     }
+
+    public ListedUser WithLogins(IEnumerable<string> logins) => this with { Logins = Sorted(logins) };
 
     /// <summary>The rules of ACL SETUSER that lead here. They name only what differs, so that a revocation meanwhile stays.</summary>
     public List<string> RulesFrom(ListedUser? present, string sourceLine = "")

@@ -1,0 +1,56 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Control;
+
+namespace Hexad.SharedFacts;
+
+/// <summary>What a manually configured standby knows about the users of its source.</summary>
+/// <param name="Pairing">It changes when the cluster becomes a standby anew.</param>
+/// <param name="First">The users at the first contact. Differences from before it may be on purpose, and stay.</param>
+/// <param name="Present">Those at the last contact.</param>
+/// <param name="Revoked">The latest logins that the source has taken away, each as a user's name, a space and the login.</param>
+internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUser[] Present, string[] Revoked)
+{
+    public const string Entry = "source-users";
+
+    private const int MaxRevoked = 1000;
+    private const char FirstMark = '0', PresentMark = '=', RevokedMark = '-';
+
+    public static SourceUsers? Parse(string? text)
+    {
+        if (text?.Split('\n', StringSplitOptions.RemoveEmptyEntries) is not [var pairing, .. var lines]) return null;
+        ILookup<char, string> marked = lines.ToLookup(static line => line[0], static line => line[1..]);
+        return new SourceUsers(pairing, UsersIn(marked[FirstMark]), UsersIn(marked[PresentMark]), [.. marked[RevokedMark]]);
+    }
+
+    public static ListedUser[] UsersIn(IEnumerable<string> lines) =>
+        [.. lines.Select(ListedUser.Parse).OfType<ListedUser>().DistinctBy(static user => user.Name)];
+
+    public string Encode() => string.Join('\n', First.Select(static user => FirstMark + user.Line)
+        .Concat(Present.Select(static user => PresentMark + user.Line)).Concat(Revoked.Select(static it => RevokedMark + it))
+        .Prepend(Pairing));
+
+    public SourceUsers With(ListedUser[] users) =>
+        this with { Present = users, Revoked = [.. Revoked.Concat(LoginsOf(Present)).Except(LoginsOf(users)).TakeLast(MaxRevoked)] };
+
+    /// <summary>The users of a standby that change, if it has followed up to <paramref name="before"/>. Null is no user.</summary>
+    public IEnumerable<(string Name, ListedUser? Own, ListedUser? Next)> ChangesFor(ListedUser[] before, ListedUser[] standby)
+    {
+        (Dictionary<string, ListedUser> former, Dictionary<string, ListedUser> present) = (ByName(before), ByName(Present));
+        (Dictionary<string, ListedUser> owned, HashSet<string> revoked) = (ByName(standby), [.. Revoked]);
+        foreach (string name in owned.Keys.Union(present.Keys))
+        {
+            ListedUser? own = owned.GetValueOrDefault(name);
+            ListedUser? next = ListedUser.Merge(former.GetValueOrDefault(name), present.GetValueOrDefault(name), own);
+            // After a start, a node has the users of its files, which may be from any time.
+            next = next?.WithLogins(next.EachLogin.Where(login => !revoked.Contains($"{name} {login}")));
+            if (next != own) yield return (name, own, next);
+        }
+    }
+
+    private static Dictionary<string, ListedUser> ByName(ListedUser[] users) => users.ToDictionary(static user => user.Name);
+
+    private static IEnumerable<string> LoginsOf(ListedUser[] users) =>
+        users.SelectMany(static user => user.EachLogin, static (user, login) => $"{user.Name} {login}");
+}

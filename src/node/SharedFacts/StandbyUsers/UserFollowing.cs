@@ -1,0 +1,143 @@
+// The users of a manually configured standby follow its source. On machines, the service does that.
+//
+// The standby's primary of slot 0 asks that of the source, and stores SourceUsers in the document. With shared settings, the same
+// amendment changes the users. Otherwise each node changes its own, also after a start.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Access;
+using Hexad.Calls;
+using Hexad.ChangeLog;
+using Hexad.ChangeRules;
+using Hexad.Control;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Options;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Standby;
+
+namespace Hexad.SharedFacts;
+
+/// <summary>Repeats in a standby how the users of its source change. What the standby has changed itself stays.</summary>
+internal sealed class UserFollowing(
+    NodeState node, ServingModule serving, UserTable users, CallsModule calls, StandbyModule standby, NodeCopy copy,
+    SharedSettings settings)
+{
+    private const int RoundMs = 1_000;
+
+    private SourceLink? _link;
+    private SourceUsers? _applied;
+    private MonotonicMs _roundAt;
+    private bool _isStoring;
+    private string? _refusal;
+
+    /// <summary>Answers <see cref="SourceLink.UsersTopic"/> in a source.</summary>
+    public void List(IncomingRpc rpc)
+    {
+        if (users.AreUnconfirmed) rpc.Fail("TRYAGAIN The users of this node may be outdated");
+        else rpc.RespondAtOnce(Encoding.Latin1.GetBytes(string.Join('\n', users.All)));
+    }
+
+    public void Upkeep()
+    {
+        if (node.Options.Advice == NodeAdvice.OnMachine) return;
+        _link?.Tick();
+        if (node.Now.Monotonic < _roundAt) return;
+        _roundAt = node.Now.Monotonic + RoundMs;
+        ApplyHere();
+        bool leads = calls.OwnerOf(0) is { IsMyself: true } && node.Phase == NodePhase.Ready;
+        Ask(leads && standby.Role.Role.IsStandby() ? standby.Role.Source : null);
+        if (leads && !standby.Role.Role.IsStandby() && copy.Document[SourceUsers.Entry] is not null) Store(Forget);
+    }
+
+    /// <summary>Changes the users of this node, unless they are shared.</summary>
+    public void ApplyHere()
+    {
+        if (SourceUsers.Parse(copy.Document[SourceUsers.Entry]) is not { } source) return;
+        ListedUser[] before = _applied?.Pairing == source.Pairing ? _applied.Present : source.First;
+        _applied = source;
+        if (SettingEntries.AreShared(copy.Document)) return;
+        foreach ((string name, UserRights? rights) in Changes(source, before, users.All.Select(static user => $"{user}")))
+        {
+            if (rights is null) users.Delete(name);
+            else users.Set(name, rights);
+            node.Host.Log(LogLevel.Notice, AuditText.OfSource(rights is null ? AuditText.Deleted(name) : AuditText.Set(name)));
+        }
+    }
+
+    private static string? Forget(SharedDocument document, Dictionary<string, string?> values) => values[SourceUsers.Entry] = null;
+
+    private void Ask(StandbySource? source)
+    {
+        Endpoint address = source is null ? Endpoint.None : new Endpoint(source.Host, source.Port);
+        SourcePin? pin = source is null ? null : new SourcePin(source.Identity, source.Era);
+        if (_link is not null && (_link.Address != address || _link.Pin != pin))
+        {
+            _link.Dispose();
+            _link = null;
+        }
+
+        if (source is null) return;
+        _link ??= new SourceLink(node, serving, address, static _ => { }) { Pin = pin };
+        string pairing = $"{source.Reader} {source.Identity}";
+        if (!_link.IsBusy) _link.ListUsers(lines => Take(pairing, SourceUsers.UsersIn(lines)));
+    }
+
+    private void Take(string pairing, ListedUser[] present)
+    {
+        if (present is [] || !standby.Role.Role.IsStandby()) return;
+        Dictionary<string, string?> changes = [];
+        Plan(copy.Document, changes);
+        if (changes.Count > 0) Store(Plan);
+
+        string? Plan(SharedDocument document, Dictionary<string, string?> values)
+        {
+            SourceUsers known = SourceUsers.Parse(document[SourceUsers.Entry]) is { } stored && stored.Pairing == pairing ? stored
+                : new SourceUsers(pairing, present, present, []);
+            SourceUsers next = known.With(present);
+            if (next.Encode() is var text && text != document[SourceUsers.Entry]) values[SourceUsers.Entry] = text;
+            if (!SettingEntries.AreShared(document)) return null;
+            IEnumerable<string> lines = document.Under(SettingEntries.User).Select(static user => $"user {user.Name} {user.Value}");
+            foreach ((string name, UserRights? rights) in Changes(next, known.Present, lines))
+                values[SettingEntries.User + name] = rights?.ToString();
+            return null;
+        }
+    }
+
+    private void Store(SettingsPlan plan)
+    {
+        if (_isStoring) return;
+        _isStoring = true;
+        settings.ChangeAsSource(plan, error =>
+        {
+            if (error is not null && error != _refusal) node.Host.Log(LogLevel.Warning, $"The users do not follow the source yet: {error}");
+            (_isStoring, _refusal) = (false, error);
+        });
+    }
+
+    private List<(string Name, UserRights? Rights)> Changes(SourceUsers source, ListedUser[] before, IEnumerable<string> ownLines)
+    {
+        List<(string, UserRights?)> changes = [];
+        foreach ((string name, ListedUser? own, ListedUser? merged) in source.ChangesFor(before, SourceUsers.UsersIn(ownLines)))
+        {
+            ListedUser? next = name == users.NodeLogin.Name && own is not null ? KeepingLogin(own, merged) : merged;
+            if (next == own || !UserTable.IsName(name) || (next is null && name == UserTable.DefaultName)) continue;
+            UserRights? rights = next is null ? null : users.PlanFrom(null, next.RulesFrom(null), out _);
+            // A later release may have rules that this one lacks.
+            changes.Add((name, next is null ? null : rights ?? new UserRights(node.Commands, allChannelsByDefault: false)));
+        }
+
+        return changes;
+    }
+
+    // The nodes of the standby must still reach each other. Their password goes once masterauth has another.
+    private ListedUser? KeepingLogin(ListedUser own, ListedUser? merged)
+    {
+        if (own.EachLogin is ["nopass"]) return own;
+        string? used = users.NodeLogin.Digest is { } digest ? "#" + Convert.ToHexStringLower(digest) : null;
+        return used is null || !own.EachLogin.Contains(used) ? merged
+            : own.WithLogins((merged?.EachLogin ?? []).Where(static login => login[0] == '#').Union([used]));
+    }
+}
