@@ -47,10 +47,9 @@ public sealed class SecurityNoticeTests
         FillAndClearSlowLogs(terminal, ForMachines("hexad cli --cluster call ADDRESS:6380 slowlog reset"));
         terminal.Require(Advised("hexad rotate secrets"));
         terminal.Require(Advised("hexad rotate password"));
-        terminal.Require(Advised("hexad rotate password --finish --close-old-clients"));
+        terminal.Require(Advised("hexad rotate password --finish"));
         terminal.Require($"web=$({ForMachines("hexad add-user NAME --rotate")})");
         terminal.Require(ForMachines("hexad add-user NAME --rotate --finish"));
-        terminal.Require(ForMachines("hexad cli --cluster call ADDRESS:6380 client kill user NAME"));
 
         terminal.Require("hexad status --wait 120 && eventually waiting 0");
         foreach ((string user, string old) in users)

@@ -83,7 +83,7 @@ public sealed partial class DocumentationTests : PageScene
         eval "$(hint 'Use the commands')"
         $(hint 'Connect a client') | grep 26379
         dashboard=$(hint Dashboard)
-        curl -s -u "default:${dashboard##* }" "${dashboard%%,*}" | grep '<title>Hexad'
+        curl -s -u "default:$(cat ${dashboard##* })" "${dashboard%%,*}" | grep '<title>Hexad'
         make try > printed
         make try-stop
         make try > printed

@@ -413,6 +413,17 @@ public sealed class ContainerTests
     });
 
     [Fact]
+    public void A_rotation_prints_no_mounted_password() => Play(1, static pods =>
+    {
+        const string Password = "the-mounted-one";
+        pods.StartAll();
+        Ambient.Sleep(15_000);
+        ChangeSecrets(pods, Password, "hexad-0123456789abcdefghij");
+        Assert.All(["rotate password", "rotate password --json"], command => Assert.DoesNotContain(Password, pods.Type(0, command)));
+        Assert.Equal("PONG", pods.Type(0, $"cli -e --user default --pass {Password} --no-auth-warning ping"));
+    });
+
+    [Fact]
     public void A_theft_revokes_the_join_key() => Play(3, static pods =>
     {
         pods.StartAll();

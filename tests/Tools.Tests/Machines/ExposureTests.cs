@@ -27,8 +27,30 @@ public sealed class ExposureTests
         machines.Join(3);
         machines.Type(1, "status --wait");
         Assert.Contains("ignores the other arguments", again.Output);
-        Assert.DoesNotMatch($@"hexad:\w+:\d+:|{Secret(machines, "password")}", again.Output + joined.Output);
-        Assert.Contains("hexad join hexad:", first.Output);
+        Assert.DoesNotMatch($@"hexad:\w+:\d+:|{Secret(machines, "password")}", first.Output + again.Output + joined.Output);
+    });
+
+    [Fact]
+    public void Only_a_terminal_gets_secrets_and_a_log_gets_the_commands_that_show_them() => Play(static machines =>
+    {
+        string created = machines.Type(1, "create");
+        Assert.DoesNotMatch(@"hexad:\w+:\d+:", created);
+        Assert.Contains("'hexad token' prints", created);
+        AssertHidden(created);
+        AssertHidden(machines.Type(1, "rotate password"));
+        string code = machines.Type(1, "rotate --stolen none", exitCode: 1).Split("--confirm ")[^1].Split()[0];
+        AssertHidden(machines.Type(1, $"rotate --stolen none --confirm {code}"));
+
+        string typed = AssertExit(0, LeavingTests.AtTerminal(machines, 2, "", "create"));
+        Assert.Contains("hexad join hexad:", typed);
+        Assert.Contains(machines.FileOn(2, "secrets/password")!.Trim(), typed);
+
+        void AssertHidden(string output)
+        {
+            Assert.DoesNotContain(Secret(machines, "password"), output);
+            Assert.Contains("'hexad connect --show-password'", output);
+            Assert.Contains(Secret(machines, "password"), machines.Type(1, "connect --show-password"));
+        }
     });
 
     [Fact]

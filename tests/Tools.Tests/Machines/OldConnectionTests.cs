@@ -12,13 +12,15 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class OldConnectionTests
 {
+    private const int SpreadMs = 20_000;
+
     private static readonly ConnectOptions Options =
         new() { Tls = new ClientTls(new() { VerifiesServer = false }, null), ReplyTimeoutMs = 5000 };
 
     [Theory]
     [InlineData("create --sharded --replicas 1")]
     [InlineData("create")]
-    public void Clients_with_the_old_password_are_counted_once_and_closed_only_on_request(string init) => Play(machines =>
+    public void Clients_with_the_old_password_are_counted_once_and_closed_unless_they_are_to_stay(string init) => Play(machines =>
     {
         Form(machines, 1, init);
         string old = Secret(machines, "password");
@@ -30,12 +32,57 @@ public sealed class OldConnectionTests
         Assert.StartsWith("WRONGPASS", stale[0].Call("AUTH", "wrong").Text);
         machines.Type(1, "rotate password --close-old-clients", exitCode: 1);
 
-        Assert.Contains($"{stale.Count} clients are still connected", machines.Type(1, "rotate password --finish"));
+        Assert.Contains($"{stale.Count} clients are still connected", machines.Type(1, "rotate password --finish --keep-old-clients"));
+        Ambient.Sleep(SpreadMs);
         Assert.Equal("OK", stale[0].Call("SET", "k", "v").Text);
-        Assert.Contains($"Disconnected {stale.Count} clients", machines.Type(2, "rotate password --finish --close-old-clients"));
+        Assert.Contains($"Disconnected {stale.Count} clients", machines.Type(2, "rotate password --finish"));
         stale.ForEach(AssertEnded);
         Assert.Equal("v", renewed.Call("GET", "k").Text);
-        Assert.Contains("No client is connected", machines.Type(3, "rotate password --finish"));
+        Assert.Contains("No client is connected", machines.Type(3, "rotate password --finish --close-old-clients"));
+    });
+
+    [Fact]
+    public void The_connections_of_a_user_end_with_its_password_unless_ACL_SETUSER_has_taken_that() => Play(static machines =>
+    {
+        Form(machines, 1, "create");
+        List<Connection> leaked = OpenEveryKind("web", NewPassword(machines, "web"));
+        Connection replaced = LogIn(2, 6379, "web", NewPassword(machines, "web --new-password"));
+        leaked.ForEach(AssertEnded);
+
+        // Each service closes them once more, in case the verb has not reached it.
+        Ambient.Sleep(SpreadMs);
+        Connection renewed = LogIn(3, 6379, "web", NewPassword(machines, "web --rotate"));
+        Assert.Contains("1 client is still", machines.Type(1, "add-user web --rotate --finish --keep-old-clients"));
+        Ambient.Sleep(SpreadMs);
+        Assert.Equal("PONG", replaced.Call("PING").Text);
+        Assert.Contains("Disconnected 1 client ", machines.Type(1, "add-user web --rotate --finish"));
+        AssertEnded(replaced);
+
+        Ambient.Sleep(SpreadMs);
+        machines.Type(1, "cli -e acl setuser web resetpass >chosen");
+        Ambient.Sleep(SpreadMs);
+        Assert.Equal("PONG", renewed.Call("PING").Text);
+    });
+
+    [Fact]
+    public void They_also_end_on_a_standby_that_was_out_of_reach() => Play(static machines =>
+    {
+        machines.Type(1, "create");
+        string password = NewPassword(machines, "web");
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
+        machines.Type(4, "status --wait");
+        Connection leaked = LogIn(4, 6379, "web", password);
+        Cut(1);
+        NewPassword(machines, "web --new-password");
+        Cut(-1);
+        Ambient.Sleep(SpreadMs);
+        AssertEnded(leaked);
+
+        void Cut(int by)
+        {
+            machines.World.World.Network.Cut(machines[1], machines[4], by);
+            machines.World.World.Network.Cut(machines[4], machines[1], by);
+        }
     });
 
     [Theory]
@@ -112,6 +159,9 @@ public sealed class OldConnectionTests
         Assert.Equal("OK", connection.Call("AUTH", user, password).Text);
         return connection;
     }
+
+    private static string NewPassword(SimulatedMachines machines, string arguments) =>
+        machines.Type(1, $"add-user {arguments}").Split('\n')[0];
 
     private static List<Connection> OpenEveryKind(string user, string password)
     {

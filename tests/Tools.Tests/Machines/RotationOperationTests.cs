@@ -71,7 +71,7 @@ public sealed class RotationOperationTests
         OperationFaults.Form(machines, SingleShard);
         machines.Type(1, "rotate password");
         PausedWorker paused = PausedWorker.Begin(machines, 1, "rotate password --finish", "SEALED");
-        string printed = machines.Type(2, "rotate password");
+        string printed = AtTerminal(machines, 2, "rotate password");
         string[] both = Accepted(machines, 2, Password);
         paused.Resume();
         Assert.Equal(2, both.Length);
@@ -102,7 +102,7 @@ public sealed class RotationOperationTests
         OperationFaults.Form(machines, SingleShard);
         PausedWorker paused = BeginUntil(machines, "rotate password", 1);
         string code = machines.Type(2, "rotate --stolen none", exitCode: 1).Split("--confirm ")[^1].Split()[0];
-        string printed = machines.Type(2, $"rotate --stolen none --confirm {code}");
+        string printed = AtTerminal(machines, 2, $"rotate --stolen none --confirm {code}");
         paused.Resume();
         AssertExit(1, paused.Terminal);
         Assert.Contains(Assert.Single(Accepted(machines, 1, Password)), printed);
@@ -129,7 +129,7 @@ public sealed class RotationOperationTests
         paused.Resume();
         Assert.True(paused.Terminal.WaitForExit(60_000));
         Assert.Contains(old, Accepted(machines, 2, Password));
-        string repeated = machines.Type(1, "rotate password");
+        string repeated = AtTerminal(machines, 1, "rotate password");
         Assert.Contains(Assert.Single(Accepted(machines, 2, Password), password => password != old), repeated);
     });
 
@@ -150,7 +150,7 @@ public sealed class RotationOperationTests
         foreach (int number in (int[])[2, 5])
             Assert.Contains(Warning, AssertExit(1, LeavingTests.AtTerminal(machines, number, "no", Finish)));
         Assert.Equal(2, Accepted(machines, 2, Password).Length);
-        Assert.Contains(Accepted(machines, 2, Password)[0], machines.Type(5, "rotate password"));
+        Assert.Contains(Accepted(machines, 2, Password)[0], AtTerminal(machines, 5, "rotate password"));
         Assert.DoesNotContain(Warning, machines.Type(2, Finish));
 
         Lose(machines, BeginUntil(machines, "rotate password", 1), losesMachine: false);
@@ -158,6 +158,9 @@ public sealed class RotationOperationTests
         Assert.Single(Accepted(machines, 2, Password));
         Assert.DoesNotContain(Warning, machines.Type(2, Finish));
     });
+
+    private static string AtTerminal(SimulatedMachines machines, int number, string command) =>
+        AssertExit(0, LeavingTests.AtTerminal(machines, number, "", command));
 
     // The one in use comes first.
     private static string[] Accepted(SimulatedMachines machines, int number, string name) =>

@@ -68,6 +68,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("PING", []) => [],
         (AuditLog.Request, [var action]) => AuditLog.Answer(machine, action, origin),
         (OldClientRequests.Request, [var action]) => OldClientRequests.Answer(machine, action),
+        (OldClientRequests.Request, [var action, var user]) => OldClientRequests.Answer(machine, action, user),
         ("CLUSTER", []) => [machine.Settings.Cluster],
         (BlueprintWriter.HostNamesRequest, []) => [.. machine.Settings.HostNames],
         ("STATE", []) => membership.State.Encode(),

@@ -50,7 +50,7 @@ internal static class Rotations
         {
             life.Tell($"{absent} is away");
             life.Insist(region.Balancer, "DBSIZE");
-            string[] commands = name == MachineSecrets.NodePassword ? ["rotate secrets"] : [$"rotate {name}", $"rotate {name} --finish"];
+            string[] commands = name == MachineSecrets.NodePassword ? ["rotate secrets"] : [$"rotate {name}", Finish(name)];
             foreach (string command in commands)
             {
                 life.Operator.Achieve(() => life.Dice.Of(present), () => command);
@@ -103,6 +103,9 @@ internal static class Rotations
 
     public static string? SecretOf(Server server, string name) => server.Read($"secrets/{name}")?.TrimEnd();
 
+    // The applications take the new password only for new connections.
+    private static string Finish(string name) => $"rotate {name} --finish{(name == MachineSecrets.Password ? " --keep-old-clients" : "")}";
+
     private static string InTwoSteps(ManagedLife life, string name)
     {
         string old = SecretOf(life.Members[0], name)!;
@@ -111,7 +114,7 @@ internal static class Rotations
         life.Operator.Achieve(() => server = life.AnyRegion.Any, () => $"rotate {name}");
         Ambient.Sleep(life.Dice.Between(10, 1500));
         life.UpdateClients(server);
-        life.Operator.Achieve(() => server = life.AnyRegion.Any, () => $"rotate {name} --finish");
+        life.Operator.Achieve(() => server = life.AnyRegion.Any, () => Finish(name));
         life.UpdateClients(server);
         RequireGone(life, old);
         return old;

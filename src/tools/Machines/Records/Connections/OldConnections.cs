@@ -9,13 +9,11 @@ namespace Hexad.Machines;
 /// <summary>The connections to this machine's nodes that an earlier secret has opened. A node that is down has none.</summary>
 internal sealed class OldConnections(MachineDirectory machine)
 {
-    private const string ClientUser = "default";
+    /// <summary>The address and port of each client whose password this user no longer has.</summary>
+    public string[] Clients(string user) =>
+        [.. CallNodes("REVOKED", user).SelectMany(static peers => peers.Elements).Select(static peer => peer.Text)];
 
-    /// <summary>The address and port of each client whose password the applications' user no longer has.</summary>
-    public string[] Clients() =>
-        [.. CallNodes("REVOKED", ClientUser).SelectMany(static peers => peers.Elements).Select(static peer => peer.Text)];
-
-    public void CloseClients() => CallNodes("CLOSE-REVOKED", ClientUser);
+    public void CloseClients(string user) => CallNodes("CLOSE-REVOKED", user);
 
     /// <summary>Ends the logins with an earlier password of the nodes. Replicas and readers of changes go on where they were.</summary>
     public void CloseRevokedLinks() => CallNodes("CLOSE-REVOKED", MachineDirectory.User);

@@ -17,6 +17,7 @@ internal sealed class UserFollower(string ownId, NodeSession node)
         string? stored = node.Facts.Get(UserBaseline.Entry);
         UserBaseline? ofSource = UserBaseline.Parse(source.Facts.Get(UserBaseline.Entry));
         if (IsCatchingUp(source)) return [];
+        Dictionary<string, string> endedLogins = source.Facts.ReadCopy(EndedLogins.Prefix);
         Reply listed = source.Call("ACL", "LIST");
         Dictionary<string, ListedUser> theirs = UserBaseline.UsersIn(listed);
         Dictionary<string, ListedUser> ours = UserBaseline.UsersIn(node.Call("ACL", "LIST"));
@@ -25,13 +26,18 @@ internal sealed class UserFollower(string ownId, NodeSession node)
         if (ofSource?.SourceId == ownId && ofSource.Generation > (baseline?.Generation ?? -1)) baseline = ofSource.Settled(theirs);
         if (baseline is null) return [];
         baseline = baseline with { SourceId = sourceId, Generation = Math.Max(baseline.Generation, (ofSource?.Generation ?? 0) + 1) };
-        if ((baseline with { Users = theirs }).Encode() == stored) return [];
+        if ((baseline with { Users = theirs }).Encode() == stored)
+        {
+            EndedLogins.Copy(endedLogins, node.Facts);
+            return [];
+        }
 
         // Without this, a user that an interrupted round has made would count as made here, and outlive its deletion in the source.
         string plan = (baseline with { Pending = [.. theirs.Values.Except(baseline.Users.Values)] }).Encode();
         if (!node.Facts.TrySet(UserBaseline.Entry, stored, plan)) return [];
         List<string> changed = Apply(baseline.Users, theirs, [.. listed.Elements.Select(static it => it.Text)]);
         node.Facts.TrySet(UserBaseline.Entry, plan, (baseline with { Users = theirs }).Encode());
+        EndedLogins.Copy(endedLogins, node.Facts);
         return changed;
     }
 

@@ -1,8 +1,10 @@
+using System.Collections.Generic;
 using Hexad.Client;
+using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
-/// <summary>Keeps the <see cref="RevokedPasswords"/> in this machine's files current.</summary>
+/// <summary>Keeps the <see cref="RevokedPasswords"/> in this machine's files current, and closes the <see cref="EndedLogins"/>.</summary>
 internal static class RevocationDuty
 {
     private const int RefreshMs = 5000;
@@ -10,7 +12,26 @@ internal static class RevocationDuty
     public static Duty DutyOf(MachineDirectory machine, SecretStore store)
     {
         var nodes = new LocalNodes(machine);
-        return new Duty("passwords", RefreshMs, _ => Refresh(machine, nodes, store)) { Resources = nodes };
+        Dictionary<(Endpoint Node, string Entry), string> closed = [];
+        return new Duty("passwords", RefreshMs, _ => Run()) { Resources = nodes };
+
+        void Run()
+        {
+            foreach (Endpoint node in machine.Nodes) CloseEndedLogins(nodes, node, closed);
+            Refresh(machine, nodes, store);
+        }
+    }
+
+    // A node that does not answer is asked again in the next round.
+    private static void CloseEndedLogins(LocalNodes nodes, Endpoint node, Dictionary<(Endpoint Node, string Entry), string> closed)
+    {
+        if (nodes.TryCall(node, "CLUSTER", "FACTS", "COPY", EndedLogins.Prefix) is not { } entries) return;
+        foreach ((string entry, string value) in new ClusterFacts(_ => entries).ReadCopy())
+        {
+            if (closed.GetValueOrDefault((node, entry)) == value) continue;
+            if (nodes.TryCall(node, "CLUSTER", "CONNECTIONS", "CLOSE-REVOKED", entry[EndedLogins.Prefix.Length..]) is not null)
+                closed[(node, entry)] = value;
+        }
     }
 
     private static void Refresh(MachineDirectory machine, LocalNodes nodes, SecretStore store)

@@ -5,31 +5,36 @@ using Hexad.Client;
 
 namespace Hexad.Machines;
 
-/// <summary>The end of <c>rotate password --finish</c>: the clients that are still connected with the old password.</summary>
+/// <summary>The clients that are still connected with a password that a verb has taken away.</summary>
 internal static class OldClients
 {
-    public static readonly Flag Option =
-        new("--close-old-clients", "", "With password --finish: closes the connections that the old password has opened");
+    public static readonly Flag Close =
+        new("--close-old-clients", "", "With --finish: closes the connections that the old password has opened (default)");
+
+    public static readonly Flag Keep = new("--keep-old-clients", "", "With --finish: leaves the connections of the old password open");
 
     private const int MaxNamedHosts = 5;
 
     public static void CheckOption(CommandLine line)
     {
-        if (line.Has(Option.Name) && !(line.Argument == MachineSecrets.Password && line.Has("--finish")))
-            throw MachineException.Usage($"{Option.Name} is only for '{line.Typed("rotate password --finish")}'.");
+        if (line.Has(Close.Name) && line.Has(Keep.Name)) throw MachineException.Usage($"Give either {Close.Name} or {Keep.Name}.");
+        bool endsPassword = line.Argument == MachineSecrets.Password && line.Has("--finish");
+        if (!endsPassword && Array.Find([Close.Name, Keep.Name], line.Has) is { } flag)
+            throw MachineException.Usage($"{flag} is only for '{line.Typed("rotate password --finish")}'.");
     }
 
-    /// <summary>Prints how many there are on these machines. With <see cref="Option"/>, it closes them, or fails.</summary>
-    public static void Report(CommandLine line, IEnumerable<Endpoint> services)
+    /// <summary>Closes those of a user on these machines, or with <see cref="Keep"/> counts them. Returns what to print.</summary>
+    public static string End(CommandLine line, NodeSession node, string user, IEnumerable<Endpoint> services, string closingVerb)
     {
-        bool closes = line.Has(Option.Name);
+        bool closes = !line.Has(Keep.Name);
         string action = closes ? OldClientRequests.Close : OldClientRequests.Count;
+        string[] arguments = user == OldClientRequests.ImpliedUser ? [action] : [action, user];
         List<string> hosts = [], failures = [];
         foreach (Endpoint service in services)
         {
             try
             {
-                hosts.AddRange(Peers.Call(line.Machine, service, OldClientRequests.Request, action));
+                hosts.AddRange(Peers.Call(line.Machine, service, OldClientRequests.Request, arguments));
             }
             catch (MachineException e)
             {
@@ -37,21 +42,22 @@ internal static class OldClients
             }
         }
 
+        string advice = $"To disconnect them, run '{line.Typed(closingVerb)}'.";
+        bool isOrdered = closes && EndedLogins.TryAdd(line.Machine, node, user);
         line.Report.Add("old-clients", ("count", hosts.Count), ("hosts", hosts.Distinct()), ("closed", closes));
-        if (hosts.Count > 0) line.Print(Describe(line, hosts));
-        else if (failures.Count == 0) line.Print("No client is connected with the old password.");
-        if (closes && failures.Count > 0) throw new MachineException(string.Join('\n', failures));
-        foreach (string failure in failures) line.Warn(failure);
+        foreach (string failure in failures)
+            line.Warn($"{failure} {(isOrdered ? "That machine disconnects them when it is back." : advice)}");
+        if (hosts.Count > 0) return closes ? Describe(hosts, closes) : $"{Describe(hosts, closes)}\n{advice}";
+        return $"No client is connected with the old password{(failures.Count > 0 ? " to the machines that answer" : "")}.";
     }
 
-    private static string Describe(CommandLine line, List<string> hosts)
+    private static string Describe(List<string> hosts, bool areClosed)
     {
         string[] distinct = [.. hosts.Distinct().Order(StringComparer.Ordinal)];
         string origins = string.Join(", ", distinct.Take(MaxNamedHosts))
             + (distinct.Length > MaxNamedHosts ? $" and {distinct.Length - MaxNamedHosts} more" : "");
         string clients = hosts.Count == 1 ? "1 client" : $"{hosts.Count} clients";
-        if (line.Has(Option.Name)) return $"Disconnected {clients} with the old password, from {origins}.";
-        return $"{clients} {(hosts.Count == 1 ? "is" : "are")} still connected with the old password, from {origins}.\n"
-            + $"To disconnect them, run '{line.Typed($"rotate password --finish {Option.Name}")}'.";
+        return areClosed ? $"Disconnected {clients} with the old password, from {origins}."
+            : $"{clients} {(hosts.Count == 1 ? "is" : "are")} still connected with the old password, from {origins}.";
     }
 }

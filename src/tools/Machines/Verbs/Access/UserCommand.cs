@@ -19,14 +19,14 @@ internal static class UserCommand
         [
             new(Role, "ROLE", $"One of: {UserRole.Names} (default: application)"),
             new(Rotate, "", "Adds a password to an existing user. The old ones stay valid"),
-            new(Finish, "", $"With {Rotate}: removes all passwords but the newest"),
-            new(NewPassword, "", "Replaces all passwords of an existing user at once, and keeps its rights"),
+            new(Finish, "", $"With {Rotate}: removes all passwords but the newest, and disconnects their clients"),
+            OldClients.Keep,
+            new(NewPassword, "", "Replaces all passwords of an existing user at once, and disconnects its clients"),
             Consent.Yes,
         ], Run)
     { Example = "web\nexporter --role monitoring\nweb --rotate" };
 
     private const string Role = "--role", Rotate = "--rotate", Finish = "--finish";
-    private const string OldPasswordsEnd = "The old passwords open no new connection. Those that are open stay.\n";
     private const string OnlyOnStandby = "This region is a standby, and its source does not get this change. "
         + "If the users follow the source, run the command there.";
 
@@ -66,6 +66,7 @@ internal static class UserCommand
         if (((string[])[Role, Rotate, NewPassword]).Count(line.Has) > 1)
             throw MachineException.Usage($"Give only one of {Role}, {Rotate} and {NewPassword}.");
         if (line.Has(Finish) && !line.Has(Rotate)) throw MachineException.Usage($"{Finish} needs {Rotate}.");
+        if (line.Has(OldClients.Keep.Name) && !line.Has(Finish)) throw MachineException.Usage($"{OldClients.Keep.Name} needs {Finish}.");
         UserRole role = UserRole.Find(line.Value(Role));
         bool isNew = !line.Has(NewPassword) && !line.Has(Rotate);
         string name = isNew || line.Argument is null ? RequireNewName(line.Argument ?? "") : line.Argument;
@@ -85,9 +86,10 @@ internal static class UserCommand
 
         if (role.ReadsOptions) RequireHiddenSecrets(node);
         if (isNew) AddPassword(line, node, name, ["on", .. role.Rules], $"added the user {name}");
-        else if (line.Has(NewPassword)) ReplacePasswords(line, node, name);
+        else if (line.Has(NewPassword)) AddPassword(line, node, name, ["resetpass"], $"replaced the password of the user {name}");
         else if (line.Has(Finish)) FinishRotation(line, node, name);
         else BeginRotation(line, node, name);
+        if (line.Has(NewPassword) || line.Has(Finish)) EndOldClients(line, node, name);
         return 0;
     }
 
@@ -99,10 +101,10 @@ internal static class UserCommand
             + "common.conf of each machine, and restart its service.");
     }
 
-    private static void ReplacePasswords(CommandLine line, NodeSession node, string name)
+    private static void EndOldClients(CommandLine line, NodeSession node, string name)
     {
-        AddPassword(line, node, name, ["resetpass"], $"replaced the password of the user {name}");
-        line.Console.WriteError(OldPasswordsEnd);
+        Endpoint[] services = [.. NodeSession.AllNodesOf(line.Machine).Select(at => line.Machine.Settings.ServiceAt(at.Host)).Distinct()];
+        line.Console.WriteError(OldClients.End(line, node, name, services, $"add-user {name} {Rotate} {Finish}") + "\n");
     }
 
     private static void BeginRotation(CommandLine line, NodeSession node, string name)
@@ -129,7 +131,6 @@ internal static class UserCommand
         Consent.Require(line, warnings.ConvertAll(warning => line.Outage(LossCode.ClientsLockedOut, warning)));
         node.Call(["ACL", "SETUSER", name, .. old.Select(static hash => $"!{hash}")]);
         AuditLog.Write(line.Machine, $"removed the old passwords of the user {name}");
-        line.Console.WriteError(OldPasswordsEnd);
     }
 
     // They are in the order in which they were added.

@@ -22,7 +22,7 @@ internal static class RotateCommand
         """,
         [
             new("--finish", "", "Revokes the old password or CA, once all clients have the new one"),
-            OldClients.Option,
+            OldClients.Close, OldClients.Keep,
             new("--forget-other-regions", "", "Leaves out the other regions from now on, since they are gone for good"),
             .. TheftCommand.Flags, Consent.Yes, VerbRun.Json,
         ],
@@ -66,7 +66,8 @@ internal static class RotateCommand
 
         line.Print(ending ?? Conclusion(line, name, rounds));
         if (printsPassword) UnprintedPassword.Clear(machine, node);
-        if (rounds == RotationRounds.Finish && name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
+        if (rounds == RotationRounds.Finish && name == MachineSecrets.Password)
+            line.Print(OldClients.End(line, node, "default", regions.AllServices(), "rotate password --finish"));
         return 0;
     }
 
@@ -148,8 +149,10 @@ internal static class RotateCommand
         if (!Rotation.HasBegun(machine, name) || (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine)))
             throw new MachineException($"The other machines have a new {name}, but this one has not. Repeat the command on another.");
         string finish = line.Typed($"rotate {name} --finish");
+        string? mounted = ContainerSettings.Of(machine)?.Secrets is { } secrets && secrets.Has(MountedSecrets.PasswordFile)
+            ? secrets.PathOf(MountedSecrets.PasswordFile) : null;
         return name == MachineSecrets.Password
-            ? $"{ClientAccess.Report(line)}\nGive all clients this new password. Then run '{finish}'."
+            ? $"{ClientAccess.Report(line, mountedFile: mounted)}\nGive all clients this new password. Then run '{finish}'."
             : $"{machine.TrustFile} now has the old and the new CA. Give it to all clients. Then run '{finish}'.";
     }
 

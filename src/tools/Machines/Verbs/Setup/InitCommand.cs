@@ -45,8 +45,8 @@ internal sealed class InitCommand(CommandLine line)
 
     private readonly NewMachine _new = new(line);
 
-    // A container has the same command at each start. Programs take the token from the output of the first.
-    private readonly bool _hidesSecrets = line.Has("--foreground") && line.Directory.Exists;
+    // A container has the same command at each start.
+    private readonly bool _isRestart = line.Has("--foreground") && line.Directory.Exists;
 
     private readonly bool _wasSetUp = line.Directory.Exists;
 
@@ -106,7 +106,7 @@ internal sealed class InitCommand(CommandLine line)
     {
         MachineSettings settings = Machine.Settings;
         line.Print($"{settings.Address} runs {NewMachine.Nodes(settings)}. {state.Text}");
-        if (_hidesSecrets && state.Phase == MembershipPhase.Member) return;
+        if (_isRestart && state.Phase == MembershipPhase.Member) return;
         bool isAlone = settings.StartsAlone && !_wasSetUp;
         if ((RebuildPlan.Of(Machine) ?? _rebuild) is { } plan)
         {
@@ -136,7 +136,7 @@ internal sealed class InitCommand(CommandLine line)
         line.Print($"""
             {(isAlone ? "\nTo survive the loss of a machine, add two more." : "")}
             Open the ports {MachinePorts.Ranges(settings)} between the machines, and {forClients} for clients.
-            {(_hidesSecrets ? StepsWithoutSecrets() : StepsWithSecrets(KnownServices(state)))}
+            {(_isRestart || !line.Console.OutputIsTerminal ? StepsWithoutSecrets() : StepsWithSecrets(KnownServices(state)))}
             After the joins, '{line.Typed("connect")}' prints settings with which clients survive the loss of a machine.
             """);
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
@@ -165,11 +165,11 @@ internal sealed class InitCommand(CommandLine line)
         {ClientAccess.Report(line)}
         """;
 
-    // The output of a service is a log, which many can read.
+    // The output of a service or a script is a log, which many can read.
     private string StepsWithoutSecrets() => $"""
         Then run 'hexad join TOKEN' on each other machine. '{line.Typed("token")}' prints a token.
 
-        The password of the user default is in {Machine.SecretFile(MachineSecrets.Password)}, and clients need {Machine.TrustFile}.
+        {ClientAccess.Report(line, hidesPassword: true)}
         """;
 
     private void RequireSingleShardFits(MachineSettings settings, Invitation? source)
