@@ -285,23 +285,28 @@ public sealed class CatchUpTests
         Assert.Equal(("default hexad hired shop", "default hexad hired store"), (meanwhile, UsersOfSurvivor(machines)));
     });
 
-    [Fact, Trait("stage", "soak")]
-    public void A_user_that_the_backup_has_never_seen_is_named_with_the_command_that_revokes_it() => Play(static machines =>
+    [Theory]
+    [InlineData("brief", "setuser brief on >brief +ping", "deluser brief")]
+    [InlineData("shop", "setuser shop >brief", "setuser shop <brief", Traits = ["stage", "soak"])]
+    public void A_login_that_the_backup_has_never_seen_is_switched_off(string user, string grant, string revocation) => Play(machines =>
     {
         Form(machines, SingleShard);
         Ambient.Sleep(UploadMs);
-        Call(machines, "acl setuser brief on >brief");
+        Call(machines, $"acl {grant}");
         Ambient.Sleep(200);
         machines.Reboot(Survivor);
-        Call(machines, "acl deluser brief", "set later 1");
+        Call(machines, $"acl {revocation}", "set later 1");
         Ambient.Sleep(UploadMs);
         machines.Reboot(1);
         machines.Reboot(2);
         Start(machines, Survivor);
-        // With other seeds, the backup may read the users in between. The catch-up then deletes this one itself.
-        string output = machines.Type(Survivor, Recover);
-        if (!output.Contains("brief (deleted)")) machines.Type(Survivor, Regex.Match(output, "cli acl deluser brief").Value);
-        Assert.Equal("default former hexad shop", UsersOfSurvivor(machines));
+        string output = machines.Type(Survivor, Recover), login = $"cli auth {user} brief";
+        Assert.StartsWith("WRONGPASS", machines.Type(Survivor, login));
+        Assert.Equal("OK", machines.Type(Survivor, "cli auth former former"));
+        // With other seeds, the backup may read the users in between. The catch-up then repeats the revocation itself.
+        if (output.Contains("These users are now as they were")) return;
+        machines.Type(Survivor, Regex.Match(output, $"cli acl setuser {user} on").Value);
+        Assert.Equal("OK", machines.Type(Survivor, login));
     });
 
     [Fact, Trait("stage", "soak")]

@@ -9,7 +9,7 @@ namespace Hexad.Machines;
 
 /// <summary>
 /// The users of a catch-up. They are not in the log of changes, and reach a backup or a standby seconds after the data. So a source with
-/// newer keys can have older users, which would undo a revocation.
+/// newer keys can have older users, which would undo a revocation. It also misses a login that is granted and revoked within that time.
 /// </summary>
 internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, Func<BucketOptions> access, ClusterLog log)
 {
@@ -37,9 +37,12 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
         bool mayBeOlder = unixMs <= order.UsersUnixMs || unixMs <= TheftRecord.Of(machine)?.EndUnixMs;
         string[] staying = mayBeOlder ? differing
             : order.Kind == OperationKind.Recovery ? UserDigest.ChangedAmong(differing, firstDigest, UserDigest.Of(own)) : [];
-        if (staying is not [])
-            log.Warn($"*** These users differ in the source, but may be older there, and stay: {string.Join(", ", staying)}.");
-        if (mayBeOlder) AdviseRevocation([.. staying.Where(own.ContainsKey).Except(theirs.Keys)]);
+        // If a shard has never stopped, the cluster has missed no change.
+        string[] doubtful = !mayBeOlder || order.UsersUnixMs == long.MaxValue ? []
+            : [.. staying.Where(name => own.TryGetValue(name, out ListedUser? user) && MayHaveMore(user, theirs.GetValueOrDefault(name)))];
+        if (staying.Except(doubtful).ToArray() is [_, ..] kept)
+            log.Warn($"*** These users differ in the source, but may be older there, and stay: {string.Join(", ", kept)}.");
+        foreach (string name in doubtful) SwitchOff(node, name, beforeWrite);
         if (staying.Length == differing.Length) return;
         foreach (string name in staying)
         {
@@ -53,14 +56,25 @@ internal sealed class NewerUsers(MachineDirectory machine, CatchUpOrder order, F
         if (changed.Count > 0) log.Line($"These users are now as they were at {log.Commands.Time(unixMs)}: {names}.");
     }
 
-    // A user that was added and revoked between two readings of the backup looks like one that the backup has yet to see.
-    private void AdviseRevocation(string[] absent)
+    // What was granted and revoked between two readings of the source looks like a grant that the source has yet to see.
+    private bool MayHaveMore(ListedUser own, ListedUser? theirs)
     {
-        foreach (string name in absent)
-        {
-            AdvisedCommand delete = log.Commands.ForClientPort("acl", "deluser", log.Commands.Quoted(name));
-            log.Warn($"*** The source lacks the user {name}. If it has been revoked, run: {delete}");
-        }
+        if (!own.IsOn) return false;
+        if (theirs is not { IsOn: true } || theirs.Permissions != own.Permissions) return true;
+        // The rotations of this password have their own versions.
+        IEnumerable<string> rotated = own.Name != "default" ? []
+            : machine.AcceptedSecrets(MachineSecrets.Password).Select(static password => "#" + UserPasswords.HashOf(password));
+        return own.EachLogin.Except(theirs.EachLogin).Except(rotated).Any();
+    }
+
+    private void SwitchOff(NodeSession node, string name, Action beforeWrite)
+    {
+        beforeWrite();
+        node.Call("ACL", "SETUSER", name, "off");
+        EndedLogins.TryAdd(machine, node, name);
+        AdvisedCommand enable = log.Commands.ForClientPort("acl", "setuser", log.Commands.Quoted(name), "on");
+        log.Warn($"*** The user {name} is switched off: it has a password or a right that the source lacks, and that may have been "
+            + $"revoked. If it has not, run: {enable}");
     }
 
     private static UserBaseline? BaselineOf(NodeSession node) => UserBaseline.Parse(node.Facts.Get(UserBaseline.Entry));
