@@ -18,6 +18,25 @@ public abstract class MachinesScene : PageScene
         await() { end=$(($(date +%s) + 240)); until "$@"; do test $(date +%s) -lt $end; sleep 0.5; done; }
         """;
 
+    /// <summary>Gives the logs and the history of HEXAD_DIR's cluster a marked password, key and value. No key stays.</summary>
+    private protected const string MarkSecrets = $"""
+        hexad cli auth nobody {LeakSearch.Mark}password | grep WRONGPASS
+        slow="for i = 1, 1e7 do end; redis.call('SET', KEYS[1], ARGV[1]); return redis.call('DEL', KEYS[1])"
+        hexad cli -e eval "$slow" 1 {LeakSearch.Mark}key {LeakSearch.Mark}value
+        """;
+
+    /// <summary>Puts into a log what a user without keys gets from machine a, after <see cref="MarkSecrets"/>.</summary>
+    private protected const string WatchWithoutKeys = $"""
+        hexad cli -e acl setuser watcher on '>{LeakSearch.Mark}login' '+cluster|report' +info +slowlog '+client|list'
+        for page in '' status.json history.json metrics; do
+            curl -sf --cacert a/ca.crt -u watcher:{LeakSearch.Mark}login "https://127.0.0.1:9121/$page" >> watcher.log
+        done
+        for call in 'slowlog get -1' 'info everything' 'client list'; do
+            hexad cli -e --no-auth-warning --user watcher --pass {LeakSearch.Mark}login $call >> watcher.log
+        done
+        hexad cli -e acl deluser watcher
+        """;
+
     /// <summary>Plays a <c>console</c> block on a machine: a to i are 127.0.0.1 and up, and x to z are 127.0.1.1 and up.</summary>
     private protected static string On(char machine, string block) => Played(block,
         $"HEXAD_DIR=$PWD/{machine} ADDRESS=127.0.{(machine >= 'x' ? $"1.{machine - 'x' + 1}" : $"0.{machine - 'a' + 1}")}");

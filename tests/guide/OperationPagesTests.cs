@@ -66,7 +66,8 @@ public sealed class OperationPagesTests : MachinesScene
     };
 
     private static string[] Setup => Sessions(Read(SetupPage)) is [var create, var write, _, var status, var read]
-        ? ["export HEXAD_DIR=$PWD/a", On('a', create), On('a', write), Joins('a', "bc"), On('a', status), On('a', read)]
+        ? ["export HEXAD_DIR=$PWD/a", On('a', create), On('a', write), Joins('a', "bc"), On('a', status), On('a', read),
+            MarkSecrets, WatchWithoutKeys]
         : throw new InvalidDataException($"{SetupPage} has other blocks.");
 
     private static string[] Clients => Sessions(Read("docs/start/connect.md")) is [var user, .. var others] ?

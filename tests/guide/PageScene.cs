@@ -30,7 +30,7 @@ public abstract partial class PageScene : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Runs commands in one shell, and returns their trace and output. None may fail or print an error reply.</summary>
+    /// <summary>Runs commands in one shell, and returns their trace and output. None may fail, or print an error or a secret.</summary>
     private protected string Run(params IEnumerable<string> commands)
     {
         SkipUnlessPagesCanRun();
@@ -48,6 +48,8 @@ public abstract partial class PageScene : IDisposable
         Assert.Equal(expected.Count, printed.Count);
         foreach ((Match line, Match output) in expected.Zip(printed))
             Assert.True(output.Value.Split('\n').Contains(line.Groups[1].Value), $"{line.Value}\n{output.Value}");
+        List<string> leaks = LeakSearch.Find(Folder, outcome.Output);
+        Assert.True(leaks.Count == 0, $"Secrets have leaked:\n{string.Join('\n', leaks)}");
         return outcome.Output;
     }
 
@@ -95,7 +97,7 @@ public abstract partial class PageScene : IDisposable
     {
         Directory.CreateDirectory(Path.Combine(Folder, "out"));
         Directory.CreateDirectory(Path.Combine(Folder, "bin"));
-        Script("out/hexad", $"exec '{SourceTree.Hexad}' \"$@\"");
+        Script("out/hexad", $"{LeakSearch.Noting(Folder)}\nexec '{SourceTree.Hexad}' \"$@\"");
         Script("bin/make",
             $"/usr/bin/make -n -C '{SourceTree.Root}' \"$@\" >/dev/null\n"
             + "if [ \"$1\" = demo ]; then out/hexad up --durable --key-groups --detach; fi\n"

@@ -13,6 +13,7 @@ import termios
 
 QUESTION = re.compile(r"(.*'(?:yes|no)'.*: )(\S+)")
 FAILURE = re.compile(r"\d+ problems?")
+SHOWS_SECRETS = re.compile(r"hexad (create|token|add-user|rotate password$|rotate --stolen|connect .*--show-password)")
 VARYING = [(r"\b(?=[a-f]*\d)[0-9a-f]{8,}\b", r"\w+"), (r"\d+(?:[.:]\d+)*", r"[\d.:]+"), (r"\b[KMG]B\b", "[KMG]?B"),
            (r" +", " +"), ("…", ".*")]
 
@@ -67,7 +68,8 @@ def run(command, answers):
 def play(command, lines):
     questions = [QUESTION.fullmatch(line) for line in lines]
     code, output = run(localized(command), [localized(question[2]) for question in questions if question])
-    print(f"$ {command}\n{output}", flush=True)
+    shown = f"[shows secrets]\n{output}[has shown them]" if SHOWS_SECRETS.match(command) else output
+    print(f"$ {command}\n{shown}", flush=True)
     if code != (1 if any(FAILURE.fullmatch(line) for line in lines) else 0):
         sys.exit(f"The exit code is {code}.")
     for line, question in zip(lines, questions):
