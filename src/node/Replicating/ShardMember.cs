@@ -248,7 +248,8 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         Committed.Load(_shard, replication.Offset);
         bool resumes = !place.IsPassed && !IsIncomplete && _life.TryResume(place.Member.Life, place.Offset, place.IsFromLog);
         if (!resumes) _life.Begin(Life.Next(node.SeededRandom));
-        node.Host.Log(LogLevel.Notice, resumes ? "The files have every write that this member of a durable shard has confirmed."
+        node.Host.Log(LogLevel.Notice, resumes
+            ? "This member of a durable shard has found no sign that its files lack writes. It trusts that its disk keeps what it syncs."
             : "The files may lack writes that this member of a durable shard has confirmed. It cannot be elected before it has caught up.");
     }
 

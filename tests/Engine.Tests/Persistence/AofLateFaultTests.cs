@@ -125,7 +125,8 @@ public sealed class AofLateFaultTests
         member.OnFileWork = null;
         member.Lines.Clear();
         scene.Start(member);
-        Assert.Equal(failing is null, member.Lines.Exists(static line => line.Contains("have every write", StringComparison.Ordinal)));
+        Assert.Equal(failing is null, member.Lines.Exists(static line => line.Contains("found no sign", StringComparison.Ordinal)));
+        Assert.DoesNotContain(member.Lines, static line => line.Contains("have every write", StringComparison.Ordinal));
         Assert.DoesNotContain(member.Lines, static line => line.Contains("NOT loaded", StringComparison.Ordinal));
     }
 
