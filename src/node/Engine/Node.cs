@@ -93,7 +93,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Web = new WebModule(State, Serving, Users, Permissions, Replication, Cluster, SlotMigrations, () => new InfoReport(this));
         if (Calls is not null) Web.Reports = new ReportCalls(State, Serving, Calls);
         Listeners = new Listeners(State);
-        Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable, Calls);
+        Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable, Calls, Facts);
         Connect();
         if (options is { IsSharded: true, PrimaryPort: > 0 }) Converted = new ConvertedMember(State, Serving, Cluster!);
         if (Calls is not null)

@@ -21,6 +21,7 @@ using Hexad.Options;
 using Hexad.Replicating;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.SharedFacts;
 using Hexad.Storage;
 
 namespace Hexad.Engine;
@@ -28,7 +29,7 @@ namespace Hexad.Engine;
 /// <summary>The shutdown of a node.</summary>
 public sealed class Shutdown(
     NodeState node, ServingModule serving, StorageModule storage, ReplicationModule replication, ClusterModule? cluster,
-    DurableModule? durable, CallsModule? calls)
+    DurableModule? durable, CallsModule? calls, FactsModule? facts)
     : IModule
 {
     private enum Phase
@@ -327,9 +328,15 @@ public sealed class Shutdown(
         bool isSaved = _isSaved || storage.Aof.Writer is { IsOpen: true, HasFailed: false };
         storage.Aof.Finish(() =>
         {
-            if (isSaved) storage.LifeFile.Finish(() => replication.SaveBacklog(Exit));
+            if (isSaved) storage.LifeFile.Finish(() => replication.SaveBacklog(NoteStop));
             else Exit();
         });
+    }
+
+    private void NoteStop()
+    {
+        if (facts is null) Exit();
+        else facts.Finish(Exit);
     }
 
     private void Exit()

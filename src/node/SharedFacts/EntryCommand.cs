@@ -16,7 +16,7 @@ namespace Hexad.SharedFacts;
 public static class EntryCommand
 {
     [Command("CLUSTER|FACTS", arity: -3, Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript | Flags.NoMulti, Group.Cluster,
-        since: "8.4.0", syntax: "action:(GET | COPY | AMEND | FENCE | PAUSE | CLOSE) [argument+]",
+        since: "8.4.0", syntax: "action:(GET | COPY | AMEND | FENCE | PAUSE | LOST | OPEN) [argument+]",
         Summary = "Returns the entries that tools have stored for the whole cluster, or changes them if they have the expected values.",
         Complexity = "O(N) where N is the size of all entries and shared settings.")]
     public static void Facts(
@@ -44,9 +44,15 @@ public static class EntryCommand
             return;
         }
 
-        if (call.IsKeyword(2, "CLOSE"u8))
+        if (call.IsKeyword(2, "LOST"u8))
         {
-            Close(ref call, session, serving.State, facts!, arguments);
+            AnnounceLosses(ref call, session, serving.State, facts!, arguments);
+            return;
+        }
+
+        if (call.Count == 3 && call.IsKeyword(2, "OPEN"u8))
+        {
+            Open(ref call, session, serving.State, facts!);
             return;
         }
 
@@ -92,15 +98,26 @@ public static class EntryCommand
         }
     }
 
-    // CLOSE losses, with the rights of PAUSE.
-    private static void Close(ref CommandContext call, Session session, NodeState node, FactsModule facts, string[] arguments)
+    // LOST losses, with the rights of PAUSE.
+    private static void AnnounceLosses(ref CommandContext call, Session session, NodeState node, FactsModule facts, string[] arguments)
     {
         if (arguments is not [var entry] || KeyLoss.AllIn(entry).ToArray() is not [_, ..] losses) call.Reply.Error(ErrorReplies.Syntax);
         else if (FactsCommands.WhyNoRightToUsers(session, node, false) is { } refusal) call.Reply.Error(refusal);
         else
         {
             facts.Closings.Announce(losses);
-            call.Reply.Simple("OK"u8);
+            call.Reply.Ok();
+        }
+    }
+
+    // A region that has restarted takes writes without an answer from its standby.
+    private static void Open(ref CommandContext call, Session session, NodeState node, FactsModule facts)
+    {
+        if (WhyNot(session, node, [SharedDocument.ToolPrefix + "region"], isRead: false) is { } refusal) call.Reply.Error(refusal);
+        else
+        {
+            facts.OpenRegion();
+            call.Reply.Ok();
         }
     }
 

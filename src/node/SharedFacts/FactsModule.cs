@@ -39,6 +39,7 @@ public sealed class FactsModule : IModule
     private readonly Amendments _amendments;
     private readonly Inheritance _inheritance;
     private readonly ReturnGate _return;
+    private readonly PlannedStop _stop;
     private readonly ManagerInfo _manager;
     private readonly GrantReporter _reporter;
     private readonly UserFollowing _following;
@@ -65,7 +66,8 @@ public sealed class FactsModule : IModule
         var grants = new Grants(users);
         _reporter = new GrantReporter(node, serving, calls, standby, grants);
         Registry = new Registry(node, calls, _copy, _amendments, new ReportedGrants(calls, _copy, _amendments, grants));
-        _return = new ReturnGate(node, serving, calls, standby, _copy, Registry);
+        _stop = new PlannedStop(node, cluster);
+        _return = new ReturnGate(node, serving, calls, standby, _copy, Registry, _stop);
         OwnSettings = new NodeSettings(node, users, calls, optionsChanged);
         Gate = new StartGate(users, cluster, calls, _amendments, _copy);
         users.Shared = Settings = new SharedSettings(serving, users, calls, _amendments, _copy);
@@ -143,7 +145,10 @@ public sealed class FactsModule : IModule
     }
 
     /// <summary>Reads the file, before nodes.conf.</summary>
-    public void Load(Action then) => _copy.Load(then);
+    public void Load(Action then) => _copy.Load(() => _stop.Load(then));
+
+    /// <summary>The node ends as planned.</summary>
+    public void Finish(Action then) => _stop.Save(then);
 
     /// <summary>The node knows its id. The options of the file override the configuration before any data is loaded.</summary>
     public void ApplyOptions()
@@ -192,6 +197,7 @@ public sealed class FactsModule : IModule
         if (!_isActive) return;
         Publish();
         Gate.Upkeep();
+        _return.Upkeep();
         _manager.Upkeep();
         _owner.Upkeep();
         Registry.Store(_owner, _standby.Role.Role);
@@ -218,6 +224,7 @@ public sealed class FactsModule : IModule
         text.Line("facts_admits_clients", !Gate.IsClosed);
         text.Line(Control.OperationStatus.PauseField, Pauses.IsPaused);
         text.Line("facts_inheriting", (_node.Conditions & (uint)NodeConditions.Inheriting) != 0);
+        if (_return.WaitsInVain) text.Line(Control.FactFindings.AwaitsStandbyField, true);
         Registry.AddInfo(text);
         _manager.AddTo(text);
     }
@@ -228,6 +235,9 @@ public sealed class FactsModule : IModule
         if (_changes.Settings.Era == 0) done(null);
         else Exchange(then: () => Registry.Check(done));
     }
+
+    /// <summary>CLUSTER FACTS OPEN.</summary>
+    internal void OpenRegion() => _return.Waive();
 
     private bool HasPeerWithFacts()
     {

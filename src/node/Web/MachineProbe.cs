@@ -29,5 +29,6 @@ internal sealed class MachineProbe(NodeState node, UserTable users, ClusterModul
     }
 
     /// <summary>Null if its region takes writes. A node learns that from its data, so not before it has loaded them.</summary>
-    public string? WhyNoWrites() => node.ClusterRefusesWrites ? "standby" : node.Phase == NodePhase.Starting ? "starting" : null;
+    public string? WhyNoWrites() => node.ClusterRefusesWrites ? "standby"
+        : node.Phase == NodePhase.Starting || (node.Conditions & (uint)NodeConditions.Returning) != 0 ? "starting" : null;
 }

@@ -1,6 +1,9 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
+using Hexad.Life;
 using Hexad.Tls;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -49,7 +52,7 @@ public sealed class ReturningRegionTests
     [Theory, Trait("stage", "soak")]
     [InlineData("--single-shard")]
     [InlineData("--nodes 2")]
-    public void A_rehearsal_or_a_silent_standby_leaves_it_open_and_a_rolling_restart_asks_nobody(string shape) => Play(machines =>
+    public void A_rehearsal_leaves_it_open_and_a_rolling_restart_asks_nobody(string shape) => Play(machines =>
     {
         FormPair(machines, shape);
         machines.Type(4, "promote --no-fence --yes");
@@ -65,10 +68,68 @@ public sealed class ReturningRegionTests
         }
 
         Assert.False(HasWaitedInVain(machines));
-        RestartAll(machines);
-        Assert.Equal("OK", Write(machines, 15_000)[^1]);
-        Assert.True(HasWaitedInVain(machines));
     });
+
+    [Theory]
+    [InlineData("--single-shard")]
+    [InlineData("--nodes 2", Traits = ["stage", "soak"])]
+    public void A_silent_standby_keeps_it_closed_until_that_answers_or_the_operator_opens_it(string shape) => Play(machines =>
+    {
+        FormPair(machines, shape);
+        RestartBesideSilentStandby(machines);
+        foreach (int number in West) machines.Begin(number, "service start");
+        Assert.Equal("OK", Write(machines, 15_000)[^1]);
+
+        string error = RestartBesideSilentStandby(machines);
+        machines.Type(2, error[(error.IndexOf("run: hexad ", StringComparison.Ordinal) + "run: hexad ".Length)..]);
+        Assert.Equal("OK", Write(machines, 3000)[^1]);
+
+        RestartBesideSilentStandby(machines);
+        PrintedFinding closed = Assert.Single(PrintedFinding.AllIn(machines.Type(2, "status --json", exitCode: 1)),
+            static found => found.Code == FindingCode.AwaitsFacts);
+        machines.Type(2, string.Join(' ', closed.Commands.Single().Fill(static _ => null)!));
+        Assert.Equal("OK", Write(machines, 3000)[^1]);
+
+        RestartBesideSilentStandby(machines);
+        machines.Type(2, "regions --forget west");
+        Assert.Equal("OK", Write(machines, 3000)[^1]);
+    });
+
+    [Theory]
+    [InlineData(1000, true)]
+    [InlineData(70_000, false)]
+    public void A_planned_stop_needs_no_answer_if_it_is_short(int pauseMs, bool opens) => Play(machines =>
+    {
+        FormPair(machines, "--single-shard");
+        foreach (int number in West) machines.Reboot(number);
+        foreach (int number in East) machines.Type(number, "service stop --yes");
+        Ambient.Sleep(pauseMs);
+        foreach (int number in East) machines.Begin(number, "service start");
+        Assert.Equal(opens, Write(machines, 20_000)[^1] == "OK");
+    });
+
+    [Fact]
+    public void A_promoted_region_does_not_wait_for_its_lost_source() => Play(static machines =>
+    {
+        FormPair(machines, "--single-shard");
+        foreach (int number in East) machines.Reboot(number);
+        machines.Type(4, "promote --yes");
+        foreach (int number in West) machines.Reboot(number);
+        foreach (int number in West) machines.Begin(number, "service start");
+        Ambient.Sleep(20_000);
+        Assert.Equal("OK", machines.Type(5, "cli set order 1"));
+    });
+
+    // Returns the error of a write.
+    private static string RestartBesideSilentStandby(SimulatedMachines machines)
+    {
+        foreach (int number in West) machines.Reboot(number);
+        RestartAll(machines);
+        List<string> replies = Write(machines, 25_000);
+        Assert.DoesNotContain("OK", replies);
+        Assert.True(HasWaitedInVain(machines));
+        return replies.FindLast(static reply => reply.Contains(Asking))!;
+    }
 
     private static void RestartAll(SimulatedMachines machines)
     {

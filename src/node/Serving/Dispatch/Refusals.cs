@@ -161,6 +161,9 @@ public sealed class Refusals(NodeState node)
     private string WithStop(RefusalCause cause, string error) =>
         IsAboutRole(cause) && WhyStopped?.Invoke() is { } why ? $"{error.TrimEnd('.')}. {why}" : error;
 
+    /// <summary>The way out of <see cref="RefusalCause.Returning"/>. Only machines know other regions, and their nodes use TLS.</summary>
+    public string HowToOpen => $"If you know that it was not promoted, run: hexad cli -p {node.Options.TlsPort} cluster facts open";
+
     private string? ErrorOf(RefusalCause cause, Flags does, bool isShortOfMemory) => cause switch
     {
         RefusalCause.Memory => isShortOfMemory ? Text(ErrorReplies.OutOfMemory) : null,
@@ -175,7 +178,7 @@ public sealed class Refusals(NodeState node)
         RefusalCause.Lease => node.Options.ClusterAllowReadsWhenDown ? null : "MASTERDOWN " + NotPrimary,
         RefusalCause.Standby => OfStandby!(does),
         RefusalCause.Inheriting => IsInheriting,
-        RefusalCause.Returning => IsReturning,
+        RefusalCause.Returning => $"{IsReturning}. {HowToOpen}",
         RefusalCause.Floor => IsBelowFloor,
         _ => throw new ArgumentOutOfRangeException(nameof(cause)),
     };

@@ -28,11 +28,13 @@ internal sealed class PromotionInquiry
     private readonly MonotonicMs _deadline;
     private readonly List<(string Region, SourceLink Link)> _links = [];
     private readonly HashSet<string> _answered = [];
+    private readonly (string Region, string Services)[] _regions;
 
     public PromotionInquiry(NodeState node, ServingModule serving, SharedDocument document, Func<Transition, bool> fences)
     {
         (_node, _deadline) = (node, node.Now.Monotonic + PatienceMs);
-        foreach ((string region, string services) in document.Under(RegionPrefix))
+        _regions = [.. document.Under(RegionPrefix)];
+        foreach ((string region, string services) in _regions)
         {
             foreach (Endpoint address in FirstNodesOf(services))
             {
@@ -51,12 +53,15 @@ internal sealed class PromotionInquiry
     /// <summary>The promoted cluster that fences this one; null if none has said so.</summary>
     public StandbySource? Successor { get; private set; }
 
-    /// <summary>Whether no further answer is awaited.</summary>
-    public bool HasEnded => _node.Now.Monotonic >= _deadline || !SilentRegions.Any();
+    /// <summary>Whether all regions that can be reached have had the time to answer. The others are still asked.</summary>
+    public bool IsLate => _node.Now.Monotonic >= _deadline;
 
     public IEnumerable<string> SilentRegions => _links.Select(static it => it.Region).Except(_answered);
 
     public static bool HasRegions(SharedDocument document) => document.Under(RegionPrefix).Any();
+
+    /// <summary>Whether a document still has the same regions, with the same machines.</summary>
+    public bool IsAbout(SharedDocument document) => document.Under(RegionPrefix).SequenceEqual(_regions);
 
     public void Tick() => _links.ForEach(static it => it.Link.Tick());
 

@@ -6,6 +6,9 @@ namespace Hexad.Control;
 /// <summary>What is wrong with the facts of a cluster: nodes that wait for them, and registered readers that are gone.</summary>
 public static class FactFindings
 {
+    /// <summary>The field of INFO of a primary whose region has restarted, and gets no answer from its standby.</summary>
+    public const string AwaitsStandbyField = "facts_awaits_standby";
+
     private const long SilenceMs = 120_000;
 
     public static IEnumerable<Finding> Of(IReadOnlyList<ObservedNode> nodes, CommandText commands)
@@ -22,6 +25,14 @@ public static class FactFindings
             yield return Finding.Fault(FindingCode.AwaitsFacts, node.Address,
                 $"{node.Address} has slots, but has yet to take the role of its cluster.", "It serves no keys.",
                 node.IsMember ? "wait until the other shards serve" : commands.ForCluster("durability", node.Address, "on"));
+        }
+
+        if (nodes.Where(static node => node.Info[AwaitsStandbyField] == "1").ToArray() is [var asking, ..] waiting)
+        {
+            yield return Finding.Fault(FindingCode.AwaitsFacts, Diagnosis.Addresses(waiting),
+                "This region has restarted, and refuses writes until its standby says that it was not promoted.",
+                "Otherwise both regions could take writes.", "restore the link to the standby. If you know that it was not promoted: "
+                + commands.ForNode(asking.Host, asking.Port, "CLUSTER", "FACTS", "OPEN").If(Precondition.Chosen));
         }
 
         if (nodes.FirstOrDefault(static node => node.Serves && node.LogsChanges) is not { } first) yield break;

@@ -200,7 +200,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     {
         if (!ClosesLostSlots || _unrecorded.Count == 0) return;
         string slots = UnrecordedSlots();
-        TellNodes("CLOSE", KeyLoss.With(null, _unrecorded)!);
+        TellNodes("LOST", KeyLoss.With(null, _unrecorded)!);
         _afterwards.Add($"Applications get an error for slots {slots}, until their keys are back. To go on without those: "
             + log.Commands.ForMachine("mend", "slots", "--accept-loss", slots).Text);
     }
