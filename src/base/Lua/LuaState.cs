@@ -307,8 +307,20 @@ public sealed class LuaState
     }
 
     /// <summary>A number that tells objects apart in their texts. Only those that a script asks for get one.</summary>
-    internal long AddressOf(object item) =>
-        _addresses.GetValue(item, _ => new StrongBox<long>(0x5500_0000_0000 + (32 * ++_lastAddress))).Value;
+    internal long AddressOf(object item)
+    {
+        UnrepeatableCount++;
+        return _addresses.GetValue(item, _ => new StrongBox<long>(0x5500_0000_0000 + (32 * ++_lastAddress))).Value;
+    }
+
+    /// <summary>How often scripts have looked at an address or at the memory in use, which a second run would find changed.</summary>
+    public long UnrepeatableCount { get; private set; }
+
+    internal double ShowKilobytes()
+    {
+        UnrepeatableCount++;
+        return Measure() / 1024.0;
+    }
 
     /// <summary>Room for a string. The caller fills all of it.</summary>
     internal byte[] NewBytes(long length)

@@ -157,9 +157,9 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
 
     private Response? CheckScripts(ref Part part, PartWork work)
     {
-        bool isPredicted = Array.Exists(work.Calls, static call => call.IsPredicted), isRemembered = false;
-        for (int i = 0; i < work.Calls.Length; i++) isRemembered |= scripts.Guard.Concerns(work.Rows![i], work.Calls[i].Arguments);
-        if ((isPredicted || isRemembered) && RefusalByDryRun(work, isPredicted) is { } error) return Response.Refused(error);
+        bool isPredicted = Array.Exists(work.Calls, static call => call.IsPredicted), mayLeaveSlot = false;
+        for (int i = 0; i < work.Calls.Length; i++) mayLeaveSlot |= scripts.Guard.Concerns(work.Rows![i], work.Calls[i].Arguments);
+        if (mayLeaveSlot && RefusalByDryRun(work, isPredicted) is { } error) return Response.Refused(error);
         part = part with { Work = work };
         return AddScripts(ref part, work);
     }

@@ -43,7 +43,7 @@ public sealed class OneServerModule : IModule, IDisposable
         (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
         Scripts = new KnownScripts(serving, scripts);
         MissingSources = new MissingSources(scripts, Scripts, calls);
-        ScriptFailures = new ScriptFailures(scripts.CrossSlot, calls);
+        ScriptFailures = new ScriptFailures(scripts, calls);
         ScriptSampling = new ScriptSampling(_node, scripts.CrossSlot.Samples, calls);
         scripts.Guard.NewOverlay = () => new DataOverlay(new OverlayStore(serving, Scratch, storage.Persistence));
         Strains = new CallStrains(_node, crossShard);

@@ -1,5 +1,5 @@
-// A script that runs in place cannot be undone, so it fails halfway if it needs another slot after a write. Another call may do the same.
-// So the node remembers the script with the prefix of its first declared key, and SlotGuard judges such calls before they run.
+// A script that has needed another slot after a write may do so again. So the node remembers it with the prefix of its first declared
+// key, and SlotGuard sends such calls to copies unless a dry run shows that they stay in their slot.
 //
 // Keys with a group or a hash tag have entries of their own, so a failure on other keys does not slow their calls. A script that has come
 // to its slot by a redirect, and not by its declared keys, is remembered by its name alone.
@@ -52,15 +52,7 @@ public sealed class CrossSlotScripts(NodeState node)
     public static string NameOf(CommandRow row, in Arguments call) =>
         row.Has(Traits.NamesScript | Traits.NamesFunction) ? Encoding.Latin1.GetString(call[1]) : ScriptId.Of(call[1]).ToString();
 
-    /// <summary>Whether a call is a script that may fail in the slot of its declared keys.</summary>
-    public bool Contains(CommandRow row, in Arguments call)
-    {
-        if ((row.Flags & Flags.RunsScript) == 0 || IsEmpty) return false;
-        var keys = new CallKeys(row, call);
-        return keys.MoveNext() && Contains(NameOf(row, call), call[keys.Position]);
-    }
-
-    /// <summary>The same by its SHA-1 or function name and its first declared key.</summary>
+    /// <summary>Whether a script may fail in the slot of its declared keys, by its SHA-1 or function name and its first key.</summary>
     public bool Contains(string name, ReadOnlySpan<byte> key) => !IsEmpty && IsNewer(EntryOf(name, key), LifetimeMs);
 
     /// <summary>Whether a script may fail in a slot to which it is redirected.</summary>

@@ -1,6 +1,6 @@
 // A run of a script whose writes go to an overlay. It shows whether this call, with these arguments and this data, stays in its slot:
 //
-//   Reading ─ a write or a message ─▶ HasEffect ─ it needs another slot ─▶ HasLeftSlot
+//   Reading ─ a write or a message ─▶ HasEffect ─ it needs another slot ─▶ HasLeftSlot, where it ends
 //
 // It is Abandoned at a reply that is unknown and that the script looks at, and if it needs another slot while Reading.
 using System;
@@ -28,24 +28,15 @@ internal sealed class DryRun(
     private readonly NodeState _node = node;
     private readonly ServingModule _serving = serving;
     private State _state;
-    private bool _ignoresReply, _hasSeenData, _onlyRemoves = true;
+    private bool _ignoresReply;
     private byte[][] _ownKeys = [];
 
     private enum State { Reading, HasEffect, HasLeftSlot, Abandoned }
 
     public bool HasStayed => _state is State.Reading or State.HasEffect;
 
-    /// <summary>The error that the script has got at a key of another slot; null if there was none, or the run is abandoned.</summary>
-    public string? SlotError { get => _state == State.HasLeftSlot ? field : null; private set; }
-
-    /// <summary>Whether its function has variables that outlive a call.</summary>
-    public bool KeepsState { get; init; }
-
-    /// <summary>
-    /// Whether its failure is refused at once. A refusal changes nothing, so a branch that depends on a counter would be taken by all
-    /// later calls too. That is accepted only for a script that would drop a job without a trace.
-    /// </summary>
-    public bool IsRefusable => _onlyRemoves || !(_hasSeenData || KeepsState);
+    /// <summary>The error for a call that needs another slot after an effect; otherwise null.</summary>
+    public string? SlotError { get; private set; }
 
     public override void Log(LogLevel level, string text) { }
 
@@ -65,8 +56,8 @@ internal sealed class DryRun(
     /// <summary>For the interrupts of the Lua state. Returns why the script ends, or null.</summary>
     public string? Interrupted()
     {
-        if (!rehearsal.TryStep()) _state = State.Abandoned;
-        return _state == State.Abandoned ? "The dry run is abandoned" : null;
+        if (HasStayed && !rehearsal.TryStep()) _state = State.Abandoned;
+        return HasStayed ? null : "The dry run has ended";
     }
 
     private protected override bool ReportsRefusals => false;
@@ -82,8 +73,6 @@ internal sealed class DryRun(
         if (GroupedCalls.RefusalOf(row, call, _node.KeySlots) is not null) return Abandon();
         if (_ownKeys is []) _ownKeys = HomeKey is { } home ? [home.Span.ToArray()] : ScriptSlots.KeysOf(row, call);
         if (_state == State.Reading && HasEffect(row)) _state = State.HasEffect;
-        _hasSeenData |= row.Keys.Length > 0 && !_ignoresReply;
-        _onlyRemoves &= !HasEffect(row) || row.Has(Traits.RemovesElements);
         return ReplyTo(row, call) ?? (_ignoresReply ? "+OK\r\n"u8 : Abandon());
     }
 
@@ -113,13 +102,15 @@ internal sealed class DryRun(
         return [.. "+OK\r\n"u8];
     }
 
+    // Like Abandon, it does not return.
     private byte[] LeaveSlot(CommandRow row, in Arguments call)
     {
-        Invariant.That(_state is State.HasEffect or State.HasLeftSlot);
+        Invariant.That(_state == State.HasEffect);
         _state = State.HasLeftSlot;
         KeysOfMiss = [.. _ownKeys, .. ScriptSlots.KeysOf(row, call)];
-        SlotError ??= NeedsCopies + GroupedCalls.Advice(_ownKeys, row, call, _node);
-        return Encoding.Latin1.GetBytes($"-{SlotError}\r\n");
+        SlotError = NeedsCopies + GroupedCalls.Advice(_ownKeys, row, call, _node);
+        Sandbox.State.RunInterrupt();
+        return [];
     }
 
     // It does not return: the interrupt raises an error that pcall cannot catch.

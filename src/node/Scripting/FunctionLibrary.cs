@@ -5,7 +5,11 @@ using Hexad.Lua;
 namespace Hexad.Scripting;
 
 /// <summary>A function that a library has registered.</summary>
-public sealed record Function(string Name, Closure Body, ScriptFlags Flags, string? Description);
+public sealed record Function(string Name, Closure Body, ScriptFlags Flags, string? Description)
+{
+    /// <summary>Whether <see cref="DeclaredKeys"/> has proved that.</summary>
+    internal bool UsesOnlyDeclaredKeys { get; set; }
+}
 
 /// <summary>A library of functions: its source, which is what is saved and replicated, and what it has registered.</summary>
 public sealed class FunctionLibrary(string name, byte[] source)

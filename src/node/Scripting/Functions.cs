@@ -98,7 +98,9 @@ public sealed class Functions(NodeState node, ServingModule serving, Scripts scr
         bool isDone = sandbox.State.TryCall(chunk, [], out _, out error);
         Show(sandbox.State.Globals, isLoading: false);
         _loading = null;
-        return isDone ? null : "ERR Error registering functions: " + Scripts.TextOf(sandbox, error!);
+        if (!isDone) return "ERR Error registering functions: " + Scripts.TextOf(sandbox, error!);
+        foreach (Function function in DeclaredKeys.FunctionsOf(library, source, node.Names)) function.UsesOnlyDeclaredKeys = true;
+        return null;
     }
 
     private Sandbox Open()

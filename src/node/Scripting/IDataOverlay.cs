@@ -19,6 +19,15 @@ public enum Certainty
     Possible,
 }
 
+/// <summary>A command that gives a key of a database its former value and expiration, or deletes it.</summary>
+public readonly record struct RestoringCall(int Database, ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<ArgumentRange> Ranges)
+{
+    public Arguments Words => new(Bytes.Span, Ranges.Span);
+
+    /// <summary>In place of a record's own, which cannot print spans.</summary>
+    public override string ToString() => $"{Bytes.Length} bytes for database {Database}";
+}
+
 /// <summary>The node's data as the writes of a dry run would leave it. The data itself does not change.</summary>
 public interface IDataOverlay : IDisposable
 {
@@ -27,4 +36,10 @@ public interface IDataOverlay : IDisposable
 
     /// <summary>The reply to a command with keys. If that is unknown, it is null, and so are later ones for the keys it writes.</summary>
     byte[]? Run(CommandRow row, in Arguments call, int database, bool isResp3);
+
+    /// <summary>The memory of a key in the node's own data. Its name is in Latin-1.</summary>
+    long BytesOf(int database, string key);
+
+    /// <summary>The command that makes a key of the node's own data as it is now; null if there is none.</summary>
+    RestoringCall? CallToRestore(int database, string key);
 }

@@ -91,13 +91,15 @@ public sealed class Rehearsal : IDisposable
         {
             Arguments = (keys, others),
             HomeKey = slot is null ? keys[1].AsString : null,
-            KeepsState = function.MayKeepState(),
         };
-        if (EndsWithError(run, function) && run.SlotError is not null) Failure = run;
+        long unrepeatableCount = sandbox.State.UnrepeatableCount;
+        Run(run, function);
+        if (sandbox.State.UnrepeatableCount != unrepeatableCount) Weaken(Certainty.Possible);
+        if (run.SlotError is not null) Failure = run;
         return run.HasStayed;
     }
 
-    private bool EndsWithError(DryRun run, Closure function)
+    private void Run(DryRun run, Closure function)
     {
         Invariant.That(_scripts.Running is null);
         (Sandbox sandbox, LuaState state) = (run.Sandbox, run.Sandbox.State);
@@ -110,13 +112,13 @@ public sealed class Rehearsal : IDisposable
         Value[] values = run.IsFunction ? [run.Arguments.Keys, run.Arguments.Others] : [];
 
         _scripts.Running = run;
-        bool hasFailed = !state.TryCall(function, values, out ReadOnlySpan<Value> results, out _) || Scripts.IsError(sandbox, results);
+        // An error of its own ends a script in the same way on one server.
+        _ = state.TryCall(function, values, out _, out _);
         _scripts.Running = null;
 
         state.ForgetResults();
         if (!run.IsFunction) sandbox.ShowArguments(null, null);
         (state.Interrupt, state.Clock, state.Random.Replace) = (interrupt, clock, null);
-        return hasFailed;
     }
 
     private double Draw(double number)

@@ -25,7 +25,11 @@ public class ScriptRun(
     : ILongCall
 {
     /// <summary>What is to run: the SHA-1 of a script or the name of a function, its flags, and whether it must not write.</summary>
-    public readonly record struct Request(string Name, ScriptFlags Flags, bool IsFunction, bool IsReadOnly);
+    public readonly record struct Request(string Name, ScriptFlags Flags, bool IsFunction, bool IsReadOnly)
+    {
+        /// <summary>Whether its source proves that. It is looked at only for clients of primary-port.</summary>
+        public bool UsesOnlyDeclaredKeys { get; init; }
+    }
 
     private const long MaxCommandBytes = 1L << 30;
     private const int MaxHeldBytes = 1 << 20;
@@ -85,6 +89,15 @@ public class ScriptRun(
     internal ScriptPlacement Placement { get; init; }
 
     internal SlotVerdict Verdict { get; set; }
+
+    /// <summary>Whether it could write, and then need another slot.</summary>
+    internal bool MayFailHalfway => !request.IsReadOnly && (!request.UsesOnlyDeclaredKeys || Placement.Slot is not null);
+
+    /// <summary>Set if no dry run has shown that it stays in its slot.</summary>
+    internal ScriptUndo? Undo { get; set; }
+
+    /// <summary>The error with which it has ended, if its writes have been undone.</summary>
+    internal string? UndoneBy { get; private set; }
 
     /// <summary>What math.random has given its dry run, if copies are to repeat that.</summary>
     internal double[] RandomNumbers { get; set; } = [];
@@ -173,6 +186,7 @@ public class ScriptRun(
         CommandRow? row = serving.Dispatcher.Names.Find(arguments);
         if (Refusal(row, arguments) is { } refusal)
         {
+            if (UndoneBy is not null) return UndoAndEnd();
             if (ReportsRefusals) serving.Dispatcher.CountRefused(row, refusal);
             return Encoding.Latin1.GetBytes($"-{refusal}\r\n");
         }
@@ -190,6 +204,23 @@ public class ScriptRun(
         MayRestart = false;
         ReleaseMessages();
         return Dispatch(row!, arguments);
+    }
+
+    // It does not return: the interrupt raises an error that pcall cannot catch.
+    private ReadOnlySpan<byte> UndoAndEnd()
+    {
+        (Target, StopReason) = (PropagationTarget.Both, UndoneBy);
+        foreach (RestoringCall undo in Undo!.Calls)
+        {
+            session.Db = node.Databases[undo.Database];
+            ReadOnlySpan<byte> reply = Dispatch(node.Commands.Find(undo.Words)!, undo.Words);
+            if (reply[0] == (byte)'-')
+                UndoneBy = $"ERR A write of the script could not be undone: {Encoding.Latin1.GetString(reply[1..^2])}";
+        }
+
+        Data.Output.Clear();
+        sandbox.State.RunInterrupt();
+        return [];
     }
 
     /// <summary>Runs a command that has passed all checks.</summary>
@@ -309,6 +340,7 @@ public class ScriptRun(
         if ((row.Flags & Flags.Write) == 0) return null;
         if (_refusesWrites) return $"ERR {MustPropagate}";
         if (_isObeyed && serving.ScriptScreen?.Refuse(session.Db, row, call) is { } difference) return difference;
+        if (Undo?.TrySave(row, call, session.Db.Index) == false) return Ending(ScriptUndo.TooLarge);
         if (Data.Serving == serving) serving.Atomic.Writes();
         return null;
     }
@@ -343,7 +375,7 @@ public class ScriptRun(
         if ((locks.RestartAt(caller, session, row, call) ?? (HasEffect(row) ? RestartBeforeEffect : null)) is not { } restart) return null;
         if (MayRestart && restart == RestartBeforeEffect && Placement.AvoidsLocks) Redirect(RedirectKind.AroundLock, _slot, row, call);
         if (MayRestart && MayWait) StartAgain(restart);
-        return "TRYAGAIN Script attempted to access a key that it has not declared, and that a transaction has locked" + Aftermath;
+        return Ending("TRYAGAIN Script attempted to access a key that it has not declared, and that a transaction has locked");
     }
 
     private void Redirect(RedirectKind kind, int slot, CommandRow row, in Arguments call) =>
@@ -372,8 +404,9 @@ public class ScriptRun(
         if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal)
         {
             if (node.KeySlots.ClosedFor is not null && MayRestart && Placement.MayRedirect) RedirectIfClosed(FirstKeysOf(row, call));
-            if (caller == serving.Part.Session) NoteIfCopiesWouldHelp(row, call);
-            return refusal;
+            if (caller != serving.Part.Session) return refusal;
+            NoteIfCopiesWouldHelp(row, call);
+            return MayUndo && ScriptSlots.Leaves(_slot, row, call, node.KeySlots) ? Ending(refusal) : refusal;
         }
 
         if (slot >= 0) serving.SlotUse.Use(slot);
@@ -407,7 +440,7 @@ public class ScriptRun(
         }
 
         NoteIfCopiesWouldHelp(row, call);
-        return (row.Keys.Length > 0 ? BeyondSlot : OnAllKeys(row)) + Aftermath + Advice(row, call);
+        return Ending(row.Keys.Length > 0 ? BeyondSlot : OnAllKeys(row), Advice(row, call));
     }
 
     private void NoteIfCopiesWouldHelp(CommandRow row, in Arguments call)
@@ -435,7 +468,15 @@ public class ScriptRun(
         $"CROSSSLOT On primary-port, a script cannot use {row.FullName.ToUpperInvariant()}, which works on all keys. Call it by itself"
         + (row.Has(Traits.ListsKeys | Traits.ScansKeys) ? ", or with a pattern within the key group or hash tag of its keys" : "");
 
-    private string Aftermath => HasWritten ? ". What the script has written before stays" : ". The script has written nothing";
+    private bool MayUndo => HasWritten && Undo is not null;
+
+    // An error that one server would not have. A script that has written must not catch it, and go on without that command.
+    private string Ending(string cause, string advice = "")
+    {
+        if (!MayUndo)
+            return cause + (HasWritten ? ". What the script has written before stays" : ". The script has written nothing") + advice;
+        return UndoneBy = $"{cause}. The script's writes have been undone{(Undo!.IsComplete ? "" : ScriptUndo.Remainder)}{advice}";
+    }
 
     // A script that cannot start again reaches a group only if its declared keys are there.
     private string Advice(CommandRow row, in Arguments call)

@@ -104,12 +104,16 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     /// <inheritdoc/>
     public bool UsesOnlyDeclaredKeys(CommandRow row, in Arguments call)
     {
-        if (row.Has(Traits.NamesFunction)) return false;
+        if (row.Has(Traits.NamesFunction))
+            return Functions.Libraries.FindFunction(Encoding.Latin1.GetString(call[1])) is { UsesOnlyDeclaredKeys: true };
         bool bySha = row.Has(Traits.NamesScript);
         Script? script = !bySha ? Cache.Find(call[1]) : ScriptId.TryParse(call[1], out ScriptId id) ? Cache.Find(id) : null;
-        if (script is null) return !bySha && DeclaredKeys.SufficeFor(call[1], _serving.Dispatcher.Names);
-        return script.UsesOnlyDeclaredKeys ??= DeclaredKeys.SufficeFor(script.Source, _serving.Dispatcher.Names);
+        return script is not null ? UsesOnlyDeclaredKeys(script)
+            : !bySha && call[1].Length <= DeclaredKeys.MaxUncachedBytes && DeclaredKeys.SufficeFor(call[1], _serving.Dispatcher.Names);
     }
+
+    private bool UsesOnlyDeclaredKeys(Script script) =>
+        script.UsesOnlyDeclaredKeys ??= DeclaredKeys.SufficeFor(script.Source, _serving.Dispatcher.Names);
 
     /// <inheritdoc/>
     public bool KeepsState(CommandRow row, in Arguments call) => row.Has(Traits.NamesFunction)
@@ -292,7 +296,9 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         Sandbox sandbox = Sandbox;
         (Table Keys, Table Others) arguments = sandbox.NewArguments(call.Arguments, keyCount);
         sandbox.ShowArguments(arguments.Keys, arguments.Others);
-        Run(call, session, sandbox, script.Function, [], arguments, RequestOf(script, isReadOnly), copies);
+        ScriptRun.Request request = RequestOf(script, isReadOnly);
+        if (Guard.IsOfPort(session) && UsesOnlyDeclaredKeys(script)) request = request with { UsesOnlyDeclaredKeys = true };
+        Run(call, session, sandbox, script.Function, [], arguments, request, copies);
         // The arguments may be large.
         sandbox.ShowArguments(null, null);
     }
@@ -356,6 +362,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         if (run.Restart is not null && !isAlone) _serving.Atomic.SkipRest();
         if (run.Restart is RedirectedRestart elsewhere && session.Link?.Carrier is { } carrier) carrier.Redirected(elsewhere.Redirect);
         else if (run.Restart is { } restart) call.Yield(restart);
+        else if (run.UndoneBy is { } cause) reply.Error(Encoding.Latin1.GetBytes(cause));
         else Reply(reply, run, results, error);
         sandbox.State.ForgetResults();
     }
@@ -380,7 +387,10 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     }
 
     private static ScriptRun.Request RequestOf(Function function, bool isReadOnly) =>
-        new(function.Name, function.Flags, IsFunction: true, isReadOnly || (function.Flags & ScriptFlags.NoWrites) != 0);
+        new(function.Name, function.Flags, IsFunction: true, isReadOnly || (function.Flags & ScriptFlags.NoWrites) != 0)
+        {
+            UsesOnlyDeclaredKeys = function.UsesOnlyDeclaredKeys,
+        };
 
     // The other commands of a MULTI must not run without it. On copies, all of them run or none.
     private void Refuse(ScriptRun run, string error, bool isAlone)

@@ -1,11 +1,12 @@
-// The owner of a slot judges each call of a remembered script (CrossSlotScripts) by a dry run:
+// The owner of a slot judges each call of a script that can compute a key (see DeclaredKeys) by a dry run:
 //
-//   the dry run         copies have not been tried     copies cannot serve the call
-//   stays in its slot   in place                       in place
-//   fails halfway       on copies                      refused if DryRun.IsRefusable, otherwise as below
-//   shows neither       on copies                      in place, unless it has failed twice in a row (FailureStreaks)
+//   the dry run         copies have not been tried                       copies cannot serve the call
+//   stays in its slot   in place                                         in place
+//   fails halfway       on copies                                        refused
+//   shows neither       in place with a ScriptUndo; on copies if the     in place with a ScriptUndo, unless it has failed twice
+//                       script is remembered (CrossSlotScripts)          in a row (FailureStreaks)
 //
-// A transaction is judged as a whole, before its first command.
+// A transaction is judged as a whole, before its first command. In doubt it tries copies, since its other commands cannot be undone.
 using System;
 using System.Collections.Generic;
 using Hexad.Access;
@@ -18,7 +19,7 @@ namespace Hexad.Scripting;
 /// <summary>What is known about a run before it begins in place.</summary>
 internal enum SlotVerdict
 {
-    /// <summary>Its script has not failed halfway.</summary>
+    /// <summary>It cannot fail halfway, or no dry run can tell and its script has not done so.</summary>
     NotRemembered,
     Stays,
 
@@ -27,7 +28,7 @@ internal enum SlotVerdict
     MayFail,
 }
 
-/// <summary>Keeps scripts from failing halfway again, and lets their other calls run in place.</summary>
+/// <summary>Keeps scripts from failing halfway, and lets their other calls run in place.</summary>
 public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions permissions, Scripts scripts, CrossSlotScripts remembered)
 {
     private readonly FailureStreaks _streaks = new(node, remembered);
@@ -41,8 +42,9 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
     /// <summary>Set by the module of primary-port, whose clients alone are judged.</summary>
     public Func<IDataOverlay>? NewOverlay { get; set; }
 
-    /// <summary>Whether a call is a remembered script, by its first declared key.</summary>
-    public bool Concerns(CommandRow row, in Arguments call) => remembered.Contains(row, call);
+    /// <summary>Whether a call is a script that declares keys, and may use others.</summary>
+    public bool Concerns(CommandRow row, in Arguments call) =>
+        (row.Flags & Flags.RunsScript) != 0 && new CallKeys(row, call).MoveNext() && !scripts.UsesOnlyDeclaredKeys(row, call);
 
     public Rehearsal BeginRehearsal() => new(node, serving, permissions, scripts, NewOverlay!());
 
@@ -59,9 +61,9 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
 
     private string? WhyRefused(Rehearsal transaction, CommandRow row, in Arguments call)
     {
-        if (transaction.Failure is { IsRefusable: true } failure)
+        if (transaction.Failure is { } failure)
         {
-            // The client's node may have missed the first report, and then has not tried copies.
+            // A client's node of the last release tries copies only for a script that it remembers.
             remembered.NoteFailure(failure);
             return failure.SlotError;
         }
@@ -75,7 +77,7 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
     internal string? RefusalOf(Session session, Transaction transaction)
     {
         ScriptPlacement placement = session.Link?.Carrier?.Placement ?? default;
-        if (!IsOfPort(session) || !(placement.IsPredicted || HasRememberedScript(transaction))) return null;
+        if (!IsOfPort(session) || !HasScriptToJudge(transaction)) return null;
         using Rehearsal rehearsal = BeginRehearsal();
         int last = transaction.Calls.FindLastIndex(static each => (each.Row.Flags & Flags.RunsScript) != 0);
         foreach ((CommandRow row, SavedCall call) in transaction.Calls[..(last + 1)])
@@ -89,7 +91,8 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
     /// <summary>Judges a run that is about to begin. Returns the error if it must not.</summary>
     internal string? Judge(ScriptRun run, CommandRow row, in Arguments call)
     {
-        if (!IsRemembered(run) || !IsOfPort(run.Caller)) return null;
+        // Without a slot, it cannot use a key before it starts again.
+        if (!run.MayFailHalfway || !IsOfPort(run.Caller) || (run.HomeKey is null && run.Placement.Slot is null)) return null;
         bool isAlone = ScriptRestart.IsPossibleFor(run.Caller);
         run.Verdict = SlotVerdict.Stays;
         // Its transaction has been judged.
@@ -104,8 +107,10 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
         if (rehearsal.RandomNumbers is { Count: > 0 } numbers) run.RandomNumbers = [.. numbers];
         bool drawsAgain = run is { Placement.AvoidsLocks: true, RandomNumbers: [] };
         if (rehearsal.Stays(drawsAgain ? Certainty.AtThisTime : Certainty.WithTheseNumbers)) return null;
-        run.Verdict = run.Placement.AvoidsLocks ? SlotVerdict.TriesCopies : SlotVerdict.MayFail;
+        run.Verdict = rehearsal.Failure is null && !IsRemembered(run) ? SlotVerdict.NotRemembered
+            : run.Placement.AvoidsLocks ? SlotVerdict.TriesCopies : SlotVerdict.MayFail;
         if (run.Verdict == SlotVerdict.TriesCopies) return null;
+        run.Undo = new ScriptUndo(node, rehearsal.Data);
         string? refusal = WhyRefused(rehearsal, run, isAlone);
         rehearsal.IsRefused = refusal is not null;
         return refusal;
@@ -113,7 +118,7 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
 
     private string? WhyRefused(Rehearsal rehearsal, ScriptRun run, bool isAlone)
     {
-        if (rehearsal.Failure is not { IsRefusable: true } failure) return isAlone || run.HomeKey is null ? _streaks.Refuse(run) : null;
+        if (rehearsal.Failure is not { } failure) return isAlone || run.HomeKey is null ? _streaks.Refuse(run) : null;
         bool hasOtherCommands = run.Caller == serving.Part.Session || run.Caller.Transaction is { Calls.Count: > 1 };
         if (hasOtherCommands && !run.MayRestart) _transactionStreaks.NoteFailure(failure);
         remembered.NoteRefusal(failure);
@@ -143,7 +148,7 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
 
     internal bool HasMisjudged(string name) => _misjudged.Contains(name);
 
-    private bool HasRememberedScript(Transaction transaction)
+    private bool HasScriptToJudge(Transaction transaction)
     {
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
             if (Concerns(row, call.Words)) return true;
@@ -154,6 +159,6 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
         ? remembered.Contains(run.Name, key.Span)
         : run.Placement.Slot is not null && remembered.ContainsRedirected(run.Name));
 
-    private bool IsOfPort(Session caller) =>
+    internal bool IsOfPort(Session caller) =>
         NewOverlay is not null && (caller.Port is not null || caller.IsForwarded || caller == serving.Part.Session);
 }

@@ -30,8 +30,6 @@ public sealed class SmallLimitTests : IDisposable
     {
         for (int i = 0; i < ClientCount; i++) _clients.Add(_ours.Connect(i));
         Assert.Equal("+OK\r\n", _ours[0].Call("CONFIG", "SET", "cluster-transaction-max-bytes", $"{LimitBytes}"));
-        // A script's first failure may have an effect, so it meets an empty queue.
-        Assert.StartsWith("-CROSSSLOT", _ours[0].Call(TakeJob), StringComparison.Ordinal);
         ulong first = TypeTests.Number("HEXAD_DIFF_SEED", 1), count = TypeTests.Number("HEXAD_DIFF_EPISODES", 3);
         for (ulong seed = first; seed < first + count; seed++)
         {

@@ -155,7 +155,7 @@ public sealed class ScriptAtLockTests
 
     [Theory]
     [InlineData("1 n9394", "redis.call('get', '{c}')")]
-    [InlineData("1 {c}other", "redis.call('incr', keys[1])")]
+    [InlineData("1 {c}other", "redis.call('incr', keys[1] .. '')")]
     [InlineData("0", "redis.call('get', '{c}')")]
     public void A_function_that_uses_variables_of_its_library_waits_and_runs_once(string keys, string call)
     {

@@ -30,15 +30,16 @@ public sealed class GroupedKeyTests
     }
 
     [Fact]
-    public void The_error_at_an_undeclared_key_says_what_stays_and_names_a_group_that_helps()
+    public void The_error_at_an_undeclared_key_says_that_nothing_stays_and_names_a_group_that_helps()
     {
         ShardedCluster cluster = PortScene.Start();
         Assert.Equal(":1", cluster.Talk("RPUSH rq:queue 1"));
-        string error = cluster.Talk(Empty);
+        string error = cluster.Talk(Empty.Replace("EVAL ", "EVAL local\tunknown=redis.call('ECHO',1)", StringComparison.Ordinal));
         Assert.StartsWith("-CROSSSLOT", error, StringComparison.Ordinal);
-        Assert.Contains("What the script has written before stays", error, StringComparison.Ordinal);
+        Assert.Contains("The script's writes have been undone", error, StringComparison.Ordinal);
         Assert.Matches(@"key-groups [\d.]+:\d+ add rq=rq:", error);
         Assert.Contains("has written nothing", cluster.Talk("EVAL redis.call('dbsize') 1 a"), StringComparison.Ordinal);
+        Assert.Equal(":1", cluster.Talk("DEL rq:queue"));
         cluster.Change($"ADD {Rq}");
         Assert.Equal(":1 :1", cluster.Talk($"RPUSH rq:queue 1; {Empty}"));
     }

@@ -21,13 +21,11 @@ public sealed class DividedScriptTests
     [InlineData($"{Take} 1 {{t}}:q {{t}}:q task:")]
     [InlineData($"{Take} 1 7 todo:q task:")]
     [InlineData($"{Take} 2 7 8 todo:q task:")]
-    public void A_script_that_leaves_its_group_or_tag_fails_only_once(string calls)
+    public void A_script_that_leaves_its_group_or_tag_runs_whole(string calls)
     {
         _cluster.Change("ADD todo=todo:");
-        Assert.Contains("-CROSSSLOT", _cluster.Talk(calls));
-        _cluster.Net.Run(50);
         for (int node = 0; node < 3; node++) Assert.EndsWith(":1", _cluster.Talk(_cluster.Port(node), calls));
-        Assert.Equal(":3", _cluster.Talk("EXISTS task:2 task:3 task:4"));
+        Assert.Equal(":3", _cluster.Talk("EXISTS task:1 task:2 task:3"));
     }
 
     [Theory]
@@ -37,7 +35,7 @@ public sealed class DividedScriptTests
     {
         _cluster.Change("ADD todo=todo:");
         call = call.Replace("'INCR',ARGV[2]", "'STRLEN',ARGV[2]");
-        Assert.Contains("-CROSSSLOT", _cluster.Talk($"SETRANGE todo:2 299999 x; {call}"));
+        Assert.Equal(":300000 :0", _cluster.Talk($"SETRANGE todo:2 299999 x; {call}"));
         _cluster.Net.Run(50);
         Assert.Equal(":300000", _cluster.Talk(call.Replace("task:", "todo:")));
     }
@@ -69,16 +67,16 @@ public sealed class DividedScriptTests
             _cluster.Net.Run(50);
         }
 
-        Assert.Matches("^:([789]|10)$", _cluster.Talk("LLEN todo:q"));
+        Assert.Equal(":10", _cluster.Talk("LLEN todo:q"));
     }
 
     [Fact]
-    public void Redirected_calls_that_are_under_way_at_the_first_failure_succeed()
+    public void Redirected_calls_that_are_under_way_together_succeed()
     {
         _cluster.Change("ADD todo=todo:");
         NetClient[] workers = [.. Enumerable.Range(0, 12).Select(worker => _cluster.Port(worker % 3))];
         foreach (NetClient worker in workers) worker.Post(Undeclared);
-        Assert.Equal(11, workers.Count(worker => _cluster.Hear(worker, 1) == ":1"));
+        Assert.Equal(12, workers.Count(worker => _cluster.Hear(worker, 1) == ":1"));
     }
 
     [Fact]

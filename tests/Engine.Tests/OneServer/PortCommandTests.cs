@@ -83,7 +83,8 @@ public sealed class PortCommandTests
         ShardedCluster cluster = PortScene.Start();
         string[] refused =
         [
-            "EVAL redis.call('DEL','b')redis.call('GET','f') 1 b", "EVAL redis.call('DEL','a')redis.call('GET','d') 1 a",
+            "EVAL redis.call('DEL','b',redis.call('ECHO','b'))redis.call('GET','f') 1 b",
+            "EVAL redis.call('DEL','a',redis.call('ECHO','a'))redis.call('GET','d') 1 a",
             "SORT b BY w*", "SORT b GET {b}* STORE f",
         ];
         Assert.All(refused, calls => Assert.Matches("-CROSSSLOT .*hash tag", cluster.Talk(calls)));

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Hexad.Engine.Tests.Cluster;
-using Hexad.Scripting;
 using Xunit;
 
 namespace Hexad.Engine.Tests.OneServer;
@@ -16,6 +15,7 @@ public sealed class RareBranchTests
     private static readonly string Large = new('x', 30_000);
 
     private readonly ShardedCluster _cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 100_000);
+    private int _earlierCopyCount;
 
     public static TheoryData<string> Ways =>
     [
@@ -42,7 +42,7 @@ public sealed class RareBranchTests
             Assert.EndsWith(":7", Talk(node, calls, "rare"));
         }
 
-        Assert.Equal("$1 3", _cluster.Talk("GET log:errors"));
+        Assert.Equal("$1 4", _cluster.Talk("GET log:errors"));
         Assert.Equal(2 + 7, ElementCount());
     }
 
@@ -53,7 +53,7 @@ public sealed class RareBranchTests
         string calls = Prepare(way, largeElements: 4);
         for (int node = 0; node < 3; node++) Assert.Matches("has written nothing.*key group log", Talk(node, calls, "rare"));
         for (int node = 0; node < 3; node++) Assert.EndsWith(":7", Talk(node, calls, "usual"));
-        Assert.Equal(8 + 4, ElementCount());
+        Assert.Equal(8 + 3, ElementCount());
     }
 
     [Theory]
@@ -67,8 +67,8 @@ public sealed class RareBranchTests
     public void A_branch_may_depend_on_what_the_script_has_written(string fill, string number)
     {
         string call = $"EVAL if(({number})%3==1)then\tredis.call('INCR','a')end\treturn(7) 1 k";
-        FailHalfway($"{fill.Replace("@", Large)}; {call}");
-        Assert.Equal(":7 :7 :7 :7 :7 :7 $1 2", _cluster.Talk(string.Concat(Enumerable.Repeat($"{call}; ", 6)) + "GET a"));
+        LeaveSlot($"{fill.Replace("@", Large)}; {call}");
+        Assert.Equal(":7 :7 :7 :7 :7 :7 $1 3", _cluster.Talk(string.Concat(Enumerable.Repeat($"{call}; ", 6)) + "GET a"));
         Assert.Equal(2, CopyCount());
     }
 
@@ -78,7 +78,7 @@ public sealed class RareBranchTests
     public void A_branch_may_depend_on_an_earlier_command_of_its_transaction(string other)
     {
         string calls = $"MULTI; {other}LPUSH k ?; EVAL ARGV[1]=redis.call('LPOP','k'){Rarely} 1 k; EXEC";
-        FailHalfway($"RPUSH k {Large}; {calls}");
+        LeaveSlot($"RPUSH k {Large}; {calls}");
         Assert.EndsWith(":7", Talk(0, calls, "usual"));
         Assert.EndsWith(":7", Talk(0, calls, "rare"));
         Assert.Equal(1, CopyCount());
@@ -97,7 +97,7 @@ public sealed class RareBranchTests
     public void A_call_copies_only_if_it_looks_at_something_unknown(string code, int copyCount)
     {
         string call = $"EVAL {code}{Rarely} 1 k ?";
-        FailHalfway($"RPUSH k {Large}; {call}");
+        LeaveSlot($"RPUSH k {Large}; {call}");
         Assert.StartsWith(":", Talk(0, call, "usual"));
         Assert.Equal(copyCount, CopyCount());
     }
@@ -106,18 +106,12 @@ public sealed class RareBranchTests
     [InlineData("?")]
     [InlineData("MULTI; ?; EXEC")]
     [InlineData("MULTI; INCR b; ?; EXEC")]
-    public void Beyond_the_copy_limit_a_branch_on_a_counter_does_not_stop_later_calls(string way)
+    public void Beyond_the_copy_limit_a_branch_on_a_counter_leaves_no_write(string way)
     {
+        string calls = way.Replace("?", "EVAL if(redis.call('RPUSH','k',1)%2==1)then\tredis.call('INCR','a')end\treturn(7) 1 k");
         _cluster.Talk($"RPUSH k {Large} {Large} {Large} {Large}");
-        AssertEachSecondFails(way.Replace("?", "EVAL if(redis.call('RPUSH','k',1)%2==1)then\tredis.call('INCR','a')end\treturn(7) 1 k"));
-    }
-
-    [Fact]
-    public void Beyond_the_copy_limit_a_branch_on_a_variable_does_not_stop_later_calls()
-    {
-        _cluster.Talk($"RPUSH k {Large} {Large} {Large} {Large}");
-        Load("local n=0", "redis.call('RPUSH','k',1) n=n+1 if n%2==1 then redis.call('INCR','a') end return(7)");
-        AssertEachSecondFails("FCALL log 1 k");
+        for (int node = 0; node < 3; node++) Assert.Contains("has written nothing", Talk(node, calls, ""));
+        Assert.Equal(":4", _cluster.Talk("LLEN k"));
     }
 
     [Theory]
@@ -126,27 +120,17 @@ public sealed class RareBranchTests
     public void Copies_repeat_the_random_numbers_that_have_led_to_them(string keys)
     {
         string call = $"EVAL redis.call('SADD','{{c}}',math.random(1e9))if(math.random(3)==1)then\tARGV[1]='rare'end\t{Rarely} {keys} ?";
-        FailHalfway(call);
+        LeaveSlot(call);
         for (int i = 0; i < 60; i++) Assert.Equal(":7", Talk(i % 3, call, "usual"));
         Assert.InRange(CopyCount(), 10, 30);
-        Assert.Equal($":61 :{CopyCount()}", _cluster.Talk("SCARD {c}; INCRBY log:errors 0"));
-    }
-
-    [Fact]
-    public void A_node_that_has_forgotten_the_script_learns_it_from_one_refusal()
-    {
-        string calls = Prepare($"MULTI; INCR b; EVAL {Source} 1 c ?; EXEC", largeElements: 0);
-        for (int i = 0; i < CrossSlotScripts.MaxEntries; i++) _cluster[0].Node.Scripts.CrossSlot.Add($"other{i}");
-        Assert.Contains("has written nothing", Talk(0, calls, "rare"));
-        _cluster.Net.Run(50);
-        Assert.EndsWith(":7", Talk(0, calls, "rare"));
+        Assert.Equal($":61 :{CopyCount() + 1}", _cluster.Talk("SCARD {c}; INCRBY log:errors 0"));
     }
 
     [Fact]
     public void A_dry_run_reports_no_refused_command()
     {
         const string Call = $"EVAL redis.call('INCR','c')redis.pcall('STRLEN','c'){Rarely} 1 c ?";
-        FailHalfway(Call);
+        LeaveSlot(Call);
         _cluster.Talk("ACL SETUSER app on >secret ~* +@all -strlen");
         Assert.Equal("+OK :7", Talk(1, $"AUTH app secret; {Call}", "usual"));
         Assert.Equal(1, Sum(_cluster.Ask(_cluster[1], "INFO stats"), "acl_access_denied_cmd:"));
@@ -158,7 +142,7 @@ public sealed class RareBranchTests
     {
         const string Call = $"EVAL redis.call('RPUSH','k',ARGV[1]=='rare'and(redis.call('LINSERT','k','AFTER',0,0))or(1)){Rarely} 1 k ?";
         _cluster.Talk($"RPUSH k {Large} {Large} {Large} {Large}");
-        for (int failure = 0; failure < 3; failure++) FailHalfway(Call);
+        for (int failure = 0; failure < 3; failure++) LeaveSlot(Call);
         foreach (string calls in new[] { Call, $"MULTI; {Call}; EXEC", $"MULTI; INCR b; {Call}; EXEC" })
         {
             Assert.EndsWith(":7", Talk(0, calls, "usual"));
@@ -170,28 +154,18 @@ public sealed class RareBranchTests
     public void A_dry_run_leaves_the_variables_of_a_library_as_they_were()
     {
         Load("local n,seen=0,{}", $"n=n+1 seen[#seen+1]=n redis.call('RPUSH','k',n..#seen){Rarely}");
-        FailHalfway("FCALL log 1 k ?");
-        Assert.Equal(":7 :7 *3 $2 11 $2 22 $2 33", _cluster.Talk("FCALL log 1 k x; FCALL log 1 k x; LRANGE k 0 -1"));
+        Assert.Equal(":7 :7 *2 $2 11 $2 22", _cluster.Talk("FCALL log 1 k x; FCALL log 1 k x; LRANGE k 0 -1"));
         Assert.Equal(0, CopyCount());
     }
 
     // Each new table has the next address, so a dry run and the real one take turns.
     [Fact]
-    public void A_script_that_has_differed_from_its_dry_run_goes_to_copies()
+    public void A_script_that_would_differ_from_its_dry_run_never_runs_half()
     {
-        const string Call = "EVAL redis.call('INCR','k')if(tonumber(tostring({}):sub(-2),16)%64>0)then\tredis.call('INCR','a')end 1 k";
-        FailHalfway(Call);
-        FailHalfway(Call);
-        for (int call = 0; call < 4; call++) Assert.Equal("$-1", _cluster.Talk(Call));
-    }
-
-    private void AssertEachSecondFails(string calls)
-    {
-        for (int node = 0; node < 3; node++)
-        {
-            FailHalfway(calls);
-            Assert.EndsWith(":7", Talk(node, calls, "usual"));
-        }
+        const string Call = "EVAL redis.call('INCR','k')if(tonumber(tostring({}):sub(-2),16)%64==0)then\tredis.call('INCR','a')end 1 k";
+        int doneCount = Enumerable.Range(0, 6).Count(_ => _cluster.Talk(Call) == "$-1");
+        Assert.InRange(doneCount, 5, 6);
+        Assert.Equal($"$1 {doneCount}", _cluster.Talk("GET k"));
     }
 
     private string Prepare(string way, int largeElements)
@@ -199,24 +173,27 @@ public sealed class RareBranchTests
         Load("", Source);
         for (int i = 0; i < largeElements; i++) _cluster.Talk($"RPUSH log:a {Large}; RPUSH log:b{{b}} {Large}");
         string calls = way.Replace("#", _cluster.Talk($"SCRIPT LOAD {Source}")[^40..]);
-        FailHalfway(calls);
+        LeaveSlot(calls);
         return calls;
     }
 
     private void Load(string variables, string body) => _cluster.Call(
         _cluster.Port(), "FUNCTION", "LOAD", $"#!lua name=l\n{variables} redis.register_function('log',function(KEYS,ARGV){body}end)");
 
-    private void FailHalfway(string calls)
+    // The nodes remember the script afterwards.
+    private void LeaveSlot(string calls)
     {
-        Assert.Matches("-CROSSSLOT|-ERR Script attempted", Talk(0, calls, "rare"));
+        Assert.Matches(":7$|CROSSSLOT", Talk(0, calls, "rare"));
         _cluster.Net.Run(50);
+        _earlierCopyCount += CopyCount();
     }
 
     private string Talk(int node, string calls, string argument) => _cluster.Talk(_cluster.Port(node), calls.Replace("?", argument));
 
     private int ElementCount() => Sum(_cluster.Talk("LLEN log:a; LLEN log:b{b}"), ":");
 
-    private int CopyCount() => _cluster.Net.Hosts.Sum(host => Sum(_cluster.Ask(host, "INFO transactions"), "txn_calls_on_copies:"));
+    private int CopyCount() =>
+        _cluster.Net.Hosts.Sum(host => Sum(_cluster.Ask(host, "INFO transactions"), "txn_calls_on_copies:")) - _earlierCopyCount;
 
     private static int Sum(string text, string label) =>
         Regex.Matches(text, label + @"(\d+)").Sum(static match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));

@@ -112,7 +112,8 @@ public sealed class RelatedKeyTests
     [Fact]
     public void A_script_that_fails_halfway_is_listed_by_its_owner()
     {
-        Assert.Contains("CROSSSLOT", _cluster.Talk("EVAL return(redis.call('GET','job:'..redis.call('INCR',KEYS[1]))) 1 c"));
+        const string Unforeseen = "EVAL redis.call('KEYS','{c}*')return(redis.call('GET','job:'..redis.call('INCR',KEYS[1]))) 1 c";
+        Assert.Contains("CROSSSLOT", _cluster.Talk(Unforeseen));
         Assert.Matches("^prefixes=c[|]job:,.*undeclared.*refused_ms_ago=\\d+,", Assert.Single(Lines(node: 1)));
     }
 

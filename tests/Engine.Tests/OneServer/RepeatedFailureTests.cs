@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Hexad.Engine.Tests.OneServer;
 
-/// <summary>A worker's script has failed halfway once, and loses no further job. Its queue is c, on the second shard.</summary>
+/// <summary>A worker's script has needed another slot before, and loses no job. Its queue is c, on the second shard.</summary>
 public sealed class RepeatedFailureTests
 {
     // It makes the call that its arguments name, and then uses another shard.
@@ -28,7 +28,7 @@ public sealed class RepeatedFailureTests
     public void A_queue_beyond_the_copy_limit_keeps_its_jobs(string fill, string calls, string error = "has written nothing")
     {
         _cluster.Call(_cluster.Port(), "FUNCTION", "LOAD", $"#!lua name=l\nredis.register_function('take',function(KEYS,ARGV){Source}end)");
-        FailHalfway(calls);
+        LeaveSlot(calls);
         Fill(fill);
         AssertRefused(calls, error);
     }
@@ -43,7 +43,7 @@ public sealed class RepeatedFailureTests
     {
         const string Reply = "cjson.encode(redis.call(unpack(ARGV,2)))";
         const string LeavesIf = $"EVAL return({Reply}==ARGV[1]and(redis.call('GET','a'))or(7)) 1 c";
-        FailHalfway($"{LeavesIf} 0 DEL c");
+        LeaveSlot($"{LeavesIf} 0 DEL c");
         foreach (string removal in removals.Split(','))
         {
             Fill(fill);
@@ -56,16 +56,23 @@ public sealed class RepeatedFailureTests
     }
 
     [Theory]
-    [InlineData("redis.pcall('GET','a')")]
-    [InlineData("pcall(redis.call,'GET','a')")]
     [InlineData("if(redis.call('LLEN','c')==6)then\tredis.call('GET','a')end")]
     [InlineData("for\ti=1,3e6\tdo\tend")]
     public void A_call_that_works_in_place_runs_once_after_its_dry_run(string code)
     {
         string call = $"EVAL local\tid=redis.call('LPOP',table.remove(KEYS))or(redis.call('GET','a')){code}\treturn(id) 1 c";
-        FailHalfway(call);
+        LeaveSlot(call);
         Fill(List);
         Assert.Equal("$1 1 :5", _cluster.Talk($"{call}; LLEN c"));
+    }
+
+    [Theory]
+    [InlineData("redis.pcall('RPUSH','a',job)")]
+    [InlineData("pcall(redis.call,'RPUSH','a',job)")]
+    public void A_script_that_would_catch_the_error_is_refused_too(string code)
+    {
+        Fill(List);
+        AssertRefused($"EVAL local\tjob=redis.call('LPOP','c'){code} 1 c", "has written nothing");
     }
 
     [Theory]
@@ -73,7 +80,7 @@ public sealed class RepeatedFailureTests
     [InlineData($"MULTI; {Take} INCR c; DEL c; EXEC")]
     public void A_call_whose_other_key_is_beyond_the_copy_limit_is_refused(string calls)
     {
-        FailHalfway(calls);
+        LeaveSlot(calls);
         Fill("SET c 1; SET a @");
         AssertRefused(calls, "Nothing has run");
     }
@@ -82,7 +89,7 @@ public sealed class RepeatedFailureTests
     public void A_transaction_waits_for_the_verdict_of_a_paused_shard_and_then_runs_whole()
     {
         const string Calls = $"MULTI; {Take} INCR c; EXEC";
-        FailHalfway(Calls);
+        LeaveSlot(Calls);
         _cluster.Ask(_cluster[1], "CLIENT PAUSE 800 ALL");
         Assert.Equal("+OK +QUEUED *1 *2 :2 :0", _cluster.Talk(Calls));
     }
@@ -91,21 +98,11 @@ public sealed class RepeatedFailureTests
     [Fact]
     public void A_call_that_has_waited_in_vain_for_its_own_shard_does_not_run_after_the_outage()
     {
-        FailHalfway($"MULTI; {Take} INCR c; EXEC");
+        LeaveSlot($"MULTI; {Take} INCR c; EXEC");
         _cluster.Ask(_cluster[1], "CLIENT PAUSE 800 ALL");
         Assert.Contains("TRYAGAIN", _cluster.Talk($"MULTI; EVAL return(1) 0; {Take} INCR c; EXEC"), StringComparison.Ordinal);
         _cluster.Net.Run(500);
         Assert.Equal("$1 1", _cluster.Talk("GET c"));
-    }
-
-    [Theory]
-    [InlineData("redis.pcall('INCR','a')")]
-    [InlineData("(function(ok,result)return(ok)and(result)or(redis.error_reply(result))end)(pcall(redis.call,'INCR','a'))")]
-    public void A_script_that_returns_the_error_has_failed(string result)
-    {
-        string call = $"EVAL redis.call('INCR','c')return({result}) 1 c";
-        FailHalfway(call);
-        Assert.Equal(":1", _cluster.Talk(call));
     }
 
     // Libraries send EVAL only after NOSCRIPT, which the owner has no reason for.
@@ -116,7 +113,7 @@ public sealed class RepeatedFailureTests
     [InlineData("MULTI; INCR b; EVALSHA # 1 c LPOP c; EVALSHA # 1 c LPOP c; EXEC", "*3 :1 *2 $1 1 :0 *2 $1 2 :0")]
     public void A_worker_whose_node_has_never_seen_the_source_gets_its_job(string calls, string reply)
     {
-        FailHalfway($"{Take} LPOP c");
+        LeaveSlot($"{Take} LPOP c");
         Fill("RPUSH c 1 2 3");
         Assert.EndsWith(reply, _cluster.Talk(_cluster.Port(2), WithSha(calls)), StringComparison.Ordinal);
     }
@@ -124,7 +121,7 @@ public sealed class RepeatedFailureTests
     [Fact]
     public void A_remembered_script_that_no_node_has_any_more_is_unknown()
     {
-        FailHalfway($"{Take} LPOP c");
+        LeaveSlot($"{Take} LPOP c");
         string replies = _cluster.Talk(WithSha("SCRIPT FLUSH; MULTI; INCR b; EVALSHA # 1 c LPOP c; EXEC"));
         Assert.Contains("*2 :1 -NOSCRIPT", replies, StringComparison.Ordinal);
     }
@@ -134,29 +131,29 @@ public sealed class RepeatedFailureTests
     public void A_dry_run_that_is_often_interrupted_still_saves_the_job()
     {
         const string Call = $"EVAL for\ti=1,100\tdo\tredis.call('LLEN','c')end\t{Source} 1 c LPOP c";
-        FailHalfway(Call);
+        LeaveSlot(Call);
         Fill(List);
         _cluster[1].InterruptsAtEachChance = true;
         AssertRefused(Call, "has written nothing");
     }
 
     [Fact]
-    public void A_dry_run_that_takes_long_gives_way_to_the_script()
+    public void A_dry_run_that_takes_long_gives_way_to_an_undo()
     {
         const string Call = $"EVAL for\ti=1,400\tdo\tredis.call('LLEN','c')end\t{Source} 1 c LPOP c";
-        FailHalfway(Call);
+        LeaveSlot(Call);
         Fill(List);
         _cluster[1].TickNs = 400_000;
-        _cluster.Talk(Call);
+        FailHalfway(Call);
         _cluster[1].TickNs = 0;
-        Assert.Equal(":5", _cluster.Talk("LLEN c"));
+        Assert.Equal(":6", _cluster.Talk("LLEN c"));
     }
 
     [Fact]
     public void A_script_that_no_dry_run_can_follow_is_refused_only_after_failures_in_a_row()
     {
         const string Call = "EVAL redis.call('LPOP','c')local\tn=redis.call('LPOS','c',1)return(redis.call('EXISTS',ARGV[1])) 1 c";
-        FailHalfway($"{Call} a");
+        LeaveSlot($"{Call} a");
         Fill("RPUSH c 1 2 3 4 5 6 7 8 @");
         for (int round = 0; round < 2; round++)
         {
@@ -174,9 +171,15 @@ public sealed class RepeatedFailureTests
     private static string WithSha(string calls) =>
         calls.Replace("#", ScriptId.Of(Encoding.ASCII.GetBytes(Source)).ToString(), StringComparison.Ordinal);
 
+    private void LeaveSlot(string calls)
+    {
+        _cluster.Talk(calls);
+        _cluster.Net.Run(50);
+    }
+
     private void FailHalfway(string calls)
     {
-        Assert.Contains("-CROSSSLOT", _cluster.Talk(calls), StringComparison.Ordinal);
+        Assert.Contains("writes have been undone", _cluster.Talk(calls), StringComparison.Ordinal);
         _cluster.Net.Run(50);
     }
 

@@ -21,14 +21,13 @@ public sealed class ScriptPredictionTests
     [InlineData(OnLargeKey)]
     [InlineData($"{Count} stats:a call OBJECT IDLETIME stats:a")]
     [InlineData($"{Count} stats:a call SETRANGE {{stats:a}}b 900000 x")]
-    [InlineData($"{Count} stats:a pcall HLEN stats:big")]
     [InlineData($"MULTI; {OnLargeKey}; EXEC")]
     [InlineData($"MULTI; PUBLISH news 1; {OnLargeKey}; EXEC")]
     [InlineData($"MULTI; MSET a 1 b 1; {OnLargeKey}; EXEC")]
     [InlineData($"WATCH a; MULTI; {OnLargeKey}; EXEC")]
     public void A_call_that_copies_cannot_serve_runs_once_in_place(string calls)
     {
-        FailHalfway();
+        LeaveSlot();
         for (int node = 0; node < 3; node++)
             Assert.EndsWith($":{node + 1}", _cluster.Talk(_cluster.Port(node), calls), StringComparison.Ordinal);
     }
@@ -44,7 +43,7 @@ public sealed class ScriptPredictionTests
     [InlineData("MULTI; INCR {stats:big}a", "{stats:big}a", FailingUnseen)]
     public void A_script_that_keeps_failing_aborts_its_transaction(string beginning, string counter, string script)
     {
-        FailHalfway();
+        LeaveSlot();
         string calls = $"{beginning}; {script}; EXEC";
         for (int attempt = 0; attempt < 3; attempt++)
         {
@@ -52,7 +51,7 @@ public sealed class ScriptPredictionTests
             _cluster.Net.Run(50);
         }
 
-        string reason = script == FailingInDryRun ? "A script needs a key of another slot" : "This script keeps failing";
+        string reason = script != FailingUnseen ? "A script needs a key of another slot" : "This script keeps failing";
         string before = _cluster.Talk($"GET {counter}");
         for (int node = 0; node < 3; node++)
             Assert.Matches($"-EXECABORT [^:]*: CROSSSLOT {reason}", _cluster.Talk(_cluster.Port(node), calls));
@@ -62,7 +61,7 @@ public sealed class ScriptPredictionTests
     [Fact]
     public void A_transaction_within_one_slot_keeps_the_limits_of_one_server()
     {
-        FailHalfway();
+        LeaveSlot();
         string calls = $"MULTI; SET {{stats:big}}blob {new string('x', 200_000)}; {OnLargeKey}; EXEC";
         Assert.EndsWith("*2 +OK :1", _cluster.Talk(calls), StringComparison.Ordinal);
     }
@@ -70,7 +69,7 @@ public sealed class ScriptPredictionTests
     [Fact]
     public void A_watch_holds_for_the_run_in_place()
     {
-        FailHalfway();
+        LeaveSlot();
         for (int node = 0; node < 3; node++)
         {
             string replies = _cluster.Talk(_cluster.Port(node), $"WATCH a; INCR a; MULTI; {OnLargeKey}; EXEC; HEXISTS stats:big n");
@@ -79,11 +78,8 @@ public sealed class ScriptPredictionTests
     }
 
     [Fact]
-    public void An_error_that_the_script_catches_predicts_nothing()
-    {
-        Assert.Equal(":1 :2", _cluster.Talk($"{Count} stats:tiny pcall INCR audit; {Count} stats:tiny call PING"));
-        Assert.All(_cluster.Net.Hosts, static host => Assert.True(host.Node.Scripts.CrossSlot.IsEmpty));
-    }
+    public void A_script_that_would_catch_the_error_gets_none() =>
+        Assert.Equal(":1 $1 1", _cluster.Talk($"{Count} stats:tiny pcall INCR audit; GET audit"));
 
     [Theory]
     [InlineData(Rare, false)]
@@ -92,7 +88,7 @@ public sealed class ScriptPredictionTests
     public void An_entry_expires_on_all_nodes_unless_runs_confirm_it(string calls, bool expires)
     {
         foreach (var host in _cluster.Net.Hosts) host.Node.Scripts.CrossSlot.LifetimeMs = 1000;
-        FailHalfway();
+        LeaveSlot();
         for (int count = 2; count < 8; count++)
         {
             Assert.EndsWith($":{count}", _cluster.Talk(calls), StringComparison.Ordinal);
@@ -102,10 +98,10 @@ public sealed class ScriptPredictionTests
         Assert.All(_cluster.Net.Hosts, host => Assert.Equal(expires, host.Node.Scripts.CrossSlot.IsEmpty));
     }
 
-    private void FailHalfway()
+    private void LeaveSlot()
     {
         for (int field = 0; field < 3; field++) _cluster.Talk($"HSET stats:big {field} {new string('x', 50_000)}");
-        Assert.StartsWith("-CROSSSLOT", _cluster.Talk(Rare), StringComparison.Ordinal);
+        Assert.Equal(":1", _cluster.Talk(Rare));
         _cluster.Net.Run(50);
     }
 }

@@ -17,6 +17,9 @@ public sealed class UndeclaredKeyTests
     private const string Each = "for\t_,k\tin\tipairs(ARGV)do\t";
     private const string Source = $"local\tn=0\t{Each}n=n+redis.call('INCR',k)end\treturn(n)", Count = "EVAL " + Source;
     private const string Keys = "EVAL return(#redis.call('KEYS',ARGV[1]))";
+
+    // No dry run can follow it.
+    private const string Unforeseen = "EVAL local\tinfo=redis.call('ECHO',1)" + Source;
     private const string Read = $"EVAL {Each}redis.call('GET',k)end";
 
     [Theory]
@@ -146,13 +149,12 @@ public sealed class UndeclaredKeyTests
     }
 
     [Fact]
-    public void A_script_leaves_its_slot_only_until_it_has_written()
+    public void A_script_leaves_its_slot_also_after_it_has_written()
     {
         ShardedCluster cluster = PortScene.Start();
         Assert.Equal(":2", cluster.Talk($"EVAL {Each}redis.call('GET',k)end\t{Source} 0 {{a}}1 {{b}}1"));
-        Assert.Matches(@"^-CROSSSLOT .*written before stays.* \*2 \$1 2 \$1 1$",
-            cluster.Talk($"{Count} 0 {{a}}1 {{b}}1; MGET {{a}}1 {{b}}1"));
-        Assert.Matches(@"\*2 :1 -CROSSSLOT .*written nothing.* \$1 1$", cluster.Talk($"MULTI; INCR a; {Count} 1 a b; EXEC; GET a"));
+        Assert.Equal(":4 *2 $1 2 $1 2", cluster.Talk($"{Count} 0 {{a}}1 {{b}}1; MGET {{a}}1 {{b}}1"));
+        Assert.EndsWith("*2 :1 :1 $1 1", cluster.Talk($"MULTI; INCR a; {Count} 1 a b; EXEC; GET a"), StringComparison.Ordinal);
         Assert.EndsWith("*3 :2 $-1 :2", cluster.Talk($"MULTI; INCR a; GET c; {Count} 2 a b c d; EXEC"), StringComparison.Ordinal);
     }
 
@@ -165,17 +167,17 @@ public sealed class UndeclaredKeyTests
             string Exec(string calls) => cluster.Talk(cluster.Port(node), $"FLUSHALL; MULTI; {calls}; EXEC; DBSIZE").Split("QUEUED ")[^1];
             Assert.Equal("*2 :2 :3 :3", Exec($"{Count} 0 a b; {Count} 0 b {{c}}1"));
             Assert.Equal("*3 $-1 :2 :2 :2", Exec($"GET a; {Count} 1 a b a; INCR a"));
-            Assert.Matches(node == 0 ? @"^\*2 :1 -CROSSSLOT .* :1$" : @"^\*2 :1 :1 :2$", Exec($"{Count} 1 a a; {Count} 1 a b"));
+            Assert.Equal("*2 :1 :1 :2", Exec($"{Count} 1 a a; {Count} 1 a b"));
             Assert.Matches(@"^\*2 :0 -CROSSSLOT .* :0$", Exec($"EVAL return(redis.call('PUBLISH','news',1)) 0; {Count} 0 b"));
         }
     }
 
     [Fact, Trait("length", "long")]
-    public void A_random_script_runs_whole_or_its_error_says_whether_writes_stay()
+    public void A_random_script_runs_whole()
     {
         const string Script = "EVAL for\ti=1,#ARGV,2\tdo\tredis.call(ARGV[i],ARGV[i+1]:reverse())end\treturn(1)";
         string[] keys = ["a", "b", "c", "d", "{a}1", "{a}2", "{b}1", "rq:1", "rq:2"];
-        (ShardedCluster cluster, var random, HashSet<bool> outcomes) = (GroupScene.Start(), new SeededRandom(1), []);
+        (ShardedCluster cluster, var random) = (GroupScene.Start(), new SeededRandom(1));
         NetClient[] clients = [cluster.Port(0), cluster.Port(1), cluster.Port(2)];
         for (int round = 0; round < 150; round++)
         {
@@ -184,25 +186,12 @@ public sealed class UndeclaredKeyTests
                 [.. Some(1 + random.Below(5)).Select(key => (random.Below(2) == 0 ? "GET" : "INCR", key))];
             string call = string.Join(' ', [Script, $"{declared.Length}", .. declared,
                 .. calls.Select(each => $"{each.Command} {string.Concat(each.Key.Reverse())}")]);
-            string reply = cluster.Talk(clients[round % 3], call);
-            outcomes.Add(reply == ":1");
-            if (reply != ":1")
-            {
-                Assert.Matches("^-CROSSSLOT .*written before stays", reply);
-                Assert.True(declared.Length > 0 || calls[0].Key.Length > 1, call);
-                KeySlots slots = cluster[0].Node.State.KeySlots;
-                SlotIndex first = slots.Of(Encoding.ASCII.GetBytes(calls[0].Key));
-                calls = [.. calls.TakeWhile(each => slots.Of(Encoding.ASCII.GetBytes(each.Key)) == first)];
-                Assert.Contains(calls, static each => each.Command == "INCR");
-            }
-
+            Assert.Equal(":1", cluster.Talk(clients[round % 3], call));
             IEnumerable<string> values =
                 keys.Select(key => calls.Count(each => each == ("INCR", key)) is > 0 and var n ? $"$1 {n}" : "$-1");
             Assert.StartsWith($"*9 {string.Join(' ', values)} :",
                 cluster.Talk(clients[0], $"MGET {string.Join(' ', keys)}; DEL {string.Join(' ', keys)}"), StringComparison.Ordinal);
         }
-
-        Assert.Equal(2, outcomes.Count);
 
         string[] Some(int count) => [.. Enumerable.Range(0, count).Select(_ => keys[random.Below(keys.Length)])];
     }
@@ -297,12 +286,12 @@ public sealed class UndeclaredKeyTests
     [InlineData($"{Keys} 0 rq:*", "rq=rq")]
     [InlineData($"{Keys} 2 CONFIG 17 zc:k:*", "zc=zc:")]
     [InlineData("EVAL return(#redis.call('SCAN',0,'MATCH','wp:*')) 0", "wp=wp")]
-    [InlineData($"{Count} 1 job:17:a job:17:a job:17:b", "job=job:")]
-    [InlineData($"{Count} 1 q:1 q:1 conj:1", "q=q:,conj:")]
-    [InlineData($"{Count} 0 rq:1 lock1", "rq=rq:,lock")]
+    [InlineData($"{Unforeseen} 1 job:17:a job:17:a job:17:b", "job=job:")]
+    [InlineData($"{Unforeseen} 1 q:1 q:1 conj:1", "q=q:,conj:")]
+    [InlineData($"{Unforeseen} 0 rq:1 lock1", "rq=rq:,lock")]
     [InlineData($"{Count} 0 j1 j2 j3 j4 j5 j6 j7 j8 j9 j10 j11 j12 j13 j14 j15 j16 j17 j18", "j=j")]
     [InlineData($"{Keys} 0 *", "")]
-    [InlineData($"{Count} 0 {{a}}1 {{b}}1", "")]
+    [InlineData($"{Unforeseen} 0 {{a}}1 {{b}}1", "")]
     public void A_script_works_with_the_group_that_its_error_advises(string call, string group)
     {
         ShardedCluster cluster = GroupScene.Start(change: static o => o.ClusterTransactionMaxBytes = 16 << 10);

@@ -52,42 +52,42 @@ public sealed class WholeOrNothingTests
     [InlineData("MULTI; PERSIST job:queue; EVALSHA @ 1 job:queue job:; EXEC")]
     [InlineData("MULTI; MSET a 1 b 1; FCALL TAKE 1 job:queue job:; EXEC")]
     [InlineData($"WATCH a; MULTI; {Take}; EXEC")]
-    public void A_script_fails_halfway_only_once_in_the_cluster(string calls)
+    public void A_script_runs_whole_from_each_node(string calls)
     {
         ShardedCluster cluster = PortScene.Start(replicas: 1);
         cluster.Call(cluster.Port(), "FUNCTION", "LOAD", $"#!lua name=l\nredis.register_function('take',function(KEYS,ARGV){Source}end)");
         calls = calls.Replace("@", cluster.Talk($"SCRIPT LOAD {Source}")[^40..], StringComparison.Ordinal);
-        Assert.Contains("-CROSSSLOT", cluster.Talk($"{Fill}; {calls}"), StringComparison.Ordinal);
+        Assert.EndsWith(":7", cluster.Talk($"{Fill}; {calls}"), StringComparison.Ordinal);
         cluster.Net.Run(50);
         for (int node = 0; node < 6; node++) Assert.EndsWith(":7", cluster.Talk(cluster.Port(node), calls), StringComparison.Ordinal);
         Assert.Equal(":2", cluster.Talk("LLEN job:queue"));
     }
 
     [Fact]
-    public void Calls_that_are_under_way_at_the_first_failure_run_whole()
+    public void Calls_that_are_under_way_together_run_whole()
     {
         ShardedCluster cluster = PortScene.Start();
         cluster.Talk(Fill);
         NetClient[] workers = [.. Enumerable.Range(0, 3).Select(node => cluster.Port(node).Post($"{Take}; {Take}; {Take}"))];
-        Assert.Equal(8, workers.Sum(worker => Regex.Count(cluster.Hear(worker, 3), @"(^| ):7\b")));
+        Assert.Equal(9, workers.Sum(worker => Regex.Count(cluster.Hear(worker, 3), @"(^| ):7\b")));
     }
 
     [Fact]
-    public void A_queue_of_a_megabyte_loses_no_second_job()
+    public void A_queue_of_a_megabyte_loses_no_job()
     {
         ShardedCluster cluster = PortScene.Start();
         cluster.Talk(Fill);
         for (int i = 0; i < 20; i++) cluster.Talk($"RPUSH job:queue {new string('x', 50_000)}");
-        Assert.Matches("^-CROSSSLOT .* :7 :7$", cluster.Talk($"{Take}; {Take}; {Take}"));
+        Assert.Equal(":7 :7 :7", cluster.Talk($"{Take}; {Take}; {Take}"));
     }
 
     [Fact]
-    public void Transactions_that_are_under_way_at_the_first_failure_run_whole()
+    public void Transactions_that_are_under_way_together_run_whole()
     {
         ShardedCluster cluster = PortScene.Start();
         cluster.Talk(Fill);
         NetClient[] workers = [.. Enumerable.Range(0, 3).Select(node => cluster.Port(node).Post($"MULTI; {Take}; EXEC"))];
-        Assert.Equal(2, workers.Sum(worker => Regex.Count(cluster.Hear(worker, 3), @" :7$")));
+        Assert.Equal(3, workers.Sum(worker => Regex.Count(cluster.Hear(worker, 3), @" :7$")));
     }
 
     // No dry run can vouch for a script that reads os.clock.
@@ -98,10 +98,10 @@ public sealed class WholeOrNothingTests
         ShardedCluster cluster = PortScene.Start();
         cluster.Talk(InSlot("job:queue", "job:"));
         Assert.Equal(":1 :7 :1 :7", cluster.Talk($"{InSlot("job:{a}", "{a}")}; {InSlot("mail:1", "{mail:1}")}"));
-        Assert.Contains("txn_calls_on_copies:0", cluster.Ask(cluster[0], "INFO transactions"), StringComparison.Ordinal);
+        Assert.Contains("txn_calls_on_copies:1", cluster.Ask(cluster[0], "INFO transactions"), StringComparison.Ordinal);
         Assert.Equal(":1 :7", cluster.Talk(InSlot("job:a", "{job:a}")));
         cluster.Change("ADD other=other:");
         Assert.Equal(":1 :14", cluster.Talk(InSlot("job:a", "{job:a}")));
-        Assert.Contains("txn_calls_on_copies:1", cluster.Ask(cluster[0], "INFO transactions"), StringComparison.Ordinal);
+        Assert.Contains("txn_calls_on_copies:2", cluster.Ask(cluster[0], "INFO transactions"), StringComparison.Ordinal);
     }
 }

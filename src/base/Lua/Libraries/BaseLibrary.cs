@@ -15,7 +15,7 @@ internal static class BaseLibrary
         Library.Add(state, globals, "assert", Assert);
         Library.Add(state, globals, "collectgarbage", CollectGarbage);
         Library.Add(state, globals, "error", Error);
-        Library.Add(state, globals, "gcinfo", static call => call.Return(Math.Floor(call.State.Measure() / 1024.0)));
+        Library.Add(state, globals, "gcinfo", static call => call.Return(Math.Floor(call.State.ShowKilobytes())));
         Library.Add(state, globals, "getmetatable", GetMetatable);
         Library.Add(state, globals, "newproxy", NewProxy);
         state.Next = Library.Add(state, globals, "next", Next);
@@ -66,7 +66,7 @@ internal static class BaseLibrary
         switch (option)
         {
             case "count":
-                return call.Return(call.State.Measure() / 1024.0);
+                return call.Return(call.State.ShowKilobytes());
             case "step":
                 return call.Return(true);
             case "collect" or "stop" or "restart" or "setpause" or "setstepmul":

@@ -184,9 +184,6 @@ public enum Traits : ulong
     /// <summary>Replicas or the tool need it to bring a shard back, so it runs before the shared users are confirmed.</summary>
     ServesRecovery = 1L << 60,
 
-    /// <summary>Only removes elements from a collection, as the consumer of a queue does (LPOP, ZREM).</summary>
-    RemovesElements = 1L << 61,
-
     /// <summary>Returns the time of the server (TIME).</summary>
     ReportsTime = 1L << 62,
 }

@@ -57,8 +57,7 @@ internal static class HashWrites
         syntax: "key:key field+",
         Summary = "Deletes fields from a hash, and the hash itself when no field is left.",
         Complexity = "O(N) where N is the number of given fields.",
-        History = ["2.4.0|Accepts several `field` arguments."],
-        Traits = Traits.RemovesElements)]
+        History = ["2.4.0|Accepts several `field` arguments."])]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Delete)]
     internal static void HDel(ref CommandContext call)
     {

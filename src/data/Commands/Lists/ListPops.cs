@@ -16,8 +16,7 @@ internal static class ListPops
         syntax: "key:key [count:integer^6.2.0]",
         Summary = "Removes and returns elements from the head of a list.",
         Complexity = "O(N) where N is the number of elements returned.",
-        History = ["6.2.0|Added the `count` argument."],
-        Traits = Traits.RemovesElements)]
+        History = ["6.2.0|Added the `count` argument."])]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     internal static void LPop(ref CommandContext call) => Pop(ref call, atHead: true);
 
@@ -25,8 +24,7 @@ internal static class ListPops
         syntax: "key:key [count:integer^6.2.0]",
         Summary = "Removes and returns elements from the tail of a list.",
         Complexity = "O(N) where N is the number of elements returned.",
-        History = ["6.2.0|Added the `count` argument."],
-        Traits = Traits.RemovesElements)]
+        History = ["6.2.0|Added the `count` argument."])]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     internal static void RPop(ref CommandContext call) => Pop(ref call, atHead: false);
 
@@ -72,8 +70,7 @@ internal static class ListPops
     [Command("LTRIM", arity: 4, Flags.Write, Group.List, since: "1.0.0",
         syntax: "key:key start:integer stop:integer",
         Summary = "Removes all elements of a list that are outside a range of indexes.",
-        Complexity = "O(N) where N is the number of removed elements.",
-        Traits = Traits.RemovesElements)]
+        Complexity = "O(N) where N is the number of removed elements.")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Delete)]
     internal static void LTrim(ref CommandContext call)
     {

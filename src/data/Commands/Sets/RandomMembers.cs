@@ -23,8 +23,7 @@ internal static class RandomMembers
         syntax: "key:key [count:integer^3.2.0]",
         Summary = "Removes and returns random members of a set.",
         Complexity = "O(1) without a count, O(N) with one, where N is the number of members returned.", Tips = "nondeterministic_output",
-        History = ["3.2.0|Added the `count` argument."],
-        Traits = Traits.RemovesElements)]
+        History = ["3.2.0|Added the `count` argument."])]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     internal static void SPop(ref CommandContext call)
     {

@@ -30,8 +30,7 @@ internal static class SetMembers
         syntax: "key:key member+",
         Summary = "Removes members from a set, and the set itself when no member is left.",
         Complexity = "O(N) where N is the number of given members.",
-        History = ["2.4.0|Accepts several `member` arguments."],
-        Traits = Traits.RemovesElements)]
+        History = ["2.4.0|Accepts several `member` arguments."])]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Delete)]
     internal static void SRem(ref CommandContext call)
     {

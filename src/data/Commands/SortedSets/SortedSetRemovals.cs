@@ -27,8 +27,7 @@ internal static class SortedSetRemovals
     [Command("ZREMRANGEBYSCORE", arity: 4, Flags.Write, Group.SortedSet, since: "1.2.0",
         syntax: "key:key min:double max:double",
         Summary = "Removes the members of a sorted set within a range of scores.",
-        Complexity = "O(log(N)+M) where N is the number of members in the sorted set and M the number of members in the range.",
-        Traits = Traits.RemovesElements)]
+        Complexity = "O(log(N)+M) where N is the number of members in the sorted set and M the number of members in the range.")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Delete)]
     internal static void ZRemRangeByScore(ref CommandContext call)
     {
@@ -50,16 +49,14 @@ internal static class SortedSetRemovals
     [Command("ZPOPMIN", arity: -2, Flags.Write | Flags.Fast, Group.SortedSet, since: "5.0.0",
         syntax: "key:key [count:integer]",
         Summary = "Removes and returns the members with the lowest scores in a sorted set.",
-        Complexity = "O(log(N)*M) where N is the number of members in the sorted set and M the number of members removed.",
-        Traits = Traits.RemovesElements)]
+        Complexity = "O(log(N)*M) where N is the number of members in the sorted set and M the number of members removed.")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     internal static void ZPopMin(ref CommandContext call) => Pop(ref call, fromEnd: false);
 
     [Command("ZPOPMAX", arity: -2, Flags.Write | Flags.Fast, Group.SortedSet, since: "5.0.0",
         syntax: "key:key [count:integer]",
         Summary = "Removes and returns the members with the highest scores in a sorted set.",
-        Complexity = "O(log(N)*M) where N is the number of members in the sorted set and M the number of members removed.",
-        Traits = Traits.RemovesElements)]
+        Complexity = "O(log(N)*M) where N is the number of members in the sorted set and M the number of members removed.")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Delete)]
     internal static void ZPopMax(ref CommandContext call) => Pop(ref call, fromEnd: true);
 

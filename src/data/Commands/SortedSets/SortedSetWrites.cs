@@ -55,8 +55,7 @@ internal static class SortedSetWrites
         syntax: "key:key member+",
         Summary = "Removes members from a sorted set, and the sorted set itself when no member is left.",
         Complexity = "O(M*log(N)) where N is the number of members in the sorted set and M the number of members to remove.",
-        History = ["2.4.0|Accepts several members."],
-        Traits = Traits.RemovesElements)]
+        History = ["2.4.0|Accepts several members."])]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Delete)]
     internal static void ZRem(ref CommandContext call)
     {

@@ -50,13 +50,16 @@ internal sealed class ExecOrder
         (_port, _session, _calls) = (port, session, session.Transaction!.Calls);
         _stages = new ExecStage[_calls.Count];
         ListedSlot = isWatching ? -1 : GroupedCalls.SlotOfListing(session.Transaction, port.Calls.KeySlots);
+        // A script that declares no keys may compute some, and must then be atomic with the other calls.
+        bool hasScriptsAndKeys = (session.Transaction.Any & Flags.RunsScript) != 0
+            && _calls.Exists(static each => new CallKeys(each.Row, each.Call.Words).MoveNext());
         for (int i = 0; i < _calls.Count; i++)
         {
             (CommandRow row, SavedCall call) = _calls[i];
             if (row.Has(ChangesSettings | Traits.ChangesScriptCache | Traits.ChangesLibraries)) _lastChange = i;
             if (row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases | Traits.SwapsDatabases)) _lastFlush = i;
             if (KeysEnd > 0 && Prolongs(row, call)) KeysEnd = i + 1;
-            if (!isRestartable && !HasKeys(row, call)) continue;
+            if (!isRestartable && !HasKeys(row, call) && !(hasScriptsAndKeys && port.ScriptFailures.Predicts(row, call.Words))) continue;
             (_stages[i], KeysEnd) = (ExecStage.Keys, i + 1);
             if ((row.Flags & Flags.RunsScript) != 0) _lastScript = i;
             if ((row.Flags & (Flags.ReadOnly | Flags.RunsScript)) != 0) _lastRead = i;

@@ -250,10 +250,13 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     private string? FirstDenial() => _keyed.Select(call => exec.Denial(call.Index)).FirstOrDefault(static denial => denial is not null);
 
     private bool NeedsCopies() => _keyed.Exists(static call => call.Request.RunsOnCopies)
+        || (RestartableSlot is null && _keyed.Exists(static call => call.Request is { IsScript: true, Keys: [] }))
         || (_keyed.Exists(static call => call.Plan.Next is not null) && ReadsAfterWrite());
 
+    // Copies begin with a key. A transaction without any starts again when a script names one.
     private bool HasFailingScript()
     {
+        if (_keyed.TrueForAll(static call => call.Request.Keys is [])) return false;
         foreach ((_, ClientCall request, _) in _keyed)
             if (port.ScriptFailures.Predicts(request.Row, request.Whole.Arguments)) return true;
         return false;

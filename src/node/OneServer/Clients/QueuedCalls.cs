@@ -115,17 +115,18 @@ internal sealed class QueuedCalls(
 
     private static bool RunsHere(OneServerModule port, Transaction transaction, int slot)
     {
+        bool mayLeaveSlot = false;
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
             if (port.RouteById[row.Id] is Route.Broadcast or Route.Channels or Route.WrittenShards || row.Has(Traits.Coordinates))
                 return false;
-            if (port.ScriptFailures.Predicts(row, call.Words)) return false;
+            mayLeaveSlot = mayLeaveSlot || port.ScriptFailures.Predicts(row, call.Words);
             int next = CommandRouting.SlotOf(row, call.Words, port.Calls.KeySlots);
             if (next != CommandRouting.NoSlot && slot != CommandRouting.NoSlot && next != slot) return false;
             if (next != CommandRouting.NoSlot) slot = next;
         }
 
-        return slot == CommandRouting.NoSlot ? port.IsServingPrimary : slot >= 0 && port.Calls.ServesAtOnce(slot);
+        return slot == CommandRouting.NoSlot ? port.IsServingPrimary : !mayLeaveSlot && slot >= 0 && port.Calls.ServesAtOnce(slot);
     }
 
     private void Begin()

@@ -21,7 +21,7 @@ internal sealed class ScriptCall
     private int _runCount;
     private double[] _randomNumbers = [];
 
-    // While the owner of a slot judges a predicted run: the keys that have led there.
+    // While the owner of a slot judges a run: the keys that have led there.
     private byte[][]? _foundKeys;
 
     private ScriptCall(OneServerModule port, Pipeline pipeline, ClientCall request, CallTag tag, State state) =>
@@ -100,13 +100,9 @@ internal sealed class ScriptCall
     // The slot is not that of its declared keys, so only its name predicts a failure.
     private void MoveToSlot(int slot, byte[][] foundKeys)
     {
-        if (_request.Keys.Count + foundKeys.Length == 0 || !_port.ScriptFailures.PredictsRedirected(_request))
-            RunInSlot(slot, CallTraits.AvoidsLocks);
-        else
-        {
-            _foundKeys = foundKeys;
-            RunInSlot(slot, CallTraits.AvoidsLocks | CallTraits.IsPredicted);
-        }
+        _foundKeys = _request.Keys.Count + foundKeys.Length == 0 ? null : foundKeys;
+        bool isPredicted = _foundKeys is not null && _port.ScriptFailures.PredictsRedirected(_request);
+        RunInSlot(slot, CallTraits.AvoidsLocks | (isPredicted ? CallTraits.IsPredicted : CallTraits.None));
     }
 
     private void TryOnCopiesBefore(int slot, byte[][] foundKeys) =>

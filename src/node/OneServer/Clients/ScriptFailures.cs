@@ -12,26 +12,27 @@ using static Hexad.Scripting.CrossSlotScripts;
 namespace Hexad.OneServer;
 
 /// <summary>
-/// Shares <see cref="CrossSlotScripts"/> among the nodes. An owner redirects a single script by itself, but only the client's node can run
-/// a whole MULTI on copies. A node that has missed a report gets it with the next failure.
+/// Shares <see cref="CrossSlotScripts"/> among the nodes. A node that has missed a report gets it with the next failure.
 /// </summary>
 internal sealed class ScriptFailures
 {
     private const string Topic = "port.script-failure";
 
     private readonly CrossSlotScripts _known;
+    private readonly Scripts _scripts;
     private readonly CallsModule _calls;
     private readonly HashSet<(ClusterNode Peer, string Entry)> _underWay = [];
 
-    public ScriptFailures(CrossSlotScripts known, CallsModule calls)
+    public ScriptFailures(Scripts scripts, CallsModule calls)
     {
-        (_known, _calls) = (known, calls);
-        known.Renewed += entry => calls.Soon(() => Report(entry));
+        (_known, _scripts, _calls) = (scripts.CrossSlot, scripts, calls);
+        _known.Renewed += entry => calls.Soon(() => Report(entry));
         calls.Handle(Topic, Take);
     }
 
-    /// <summary>Whether a call is a script that is expected to fail in the slot of its declared keys.</summary>
-    public bool Predicts(CommandRow row, in Arguments call) => _known.Contains(row, call);
+    /// <summary>Whether a call is a script that may use other keys than it declares. Its transaction may then need copies.</summary>
+    public bool Predicts(CommandRow row, in Arguments call) =>
+        (row.Flags & Flags.RunsScript) != 0 && !_scripts.UsesOnlyDeclaredKeys(row, call);
 
     /// <summary>
     /// Whether a redirect around a lock stands for its owner's prediction, of which this node may not have heard yet. That names no keys.

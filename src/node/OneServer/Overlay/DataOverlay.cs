@@ -55,6 +55,18 @@ internal sealed class DataOverlay(OverlayStore store) : IDataOverlay
         return null;
     }
 
+    public long BytesOf(int database, string key)
+    {
+        store.Database = database;
+        return store.BytesOf(key);
+    }
+
+    public RestoringCall? CallToRestore(int database, string key)
+    {
+        store.Database = database;
+        return store.CallToRestore(key) is { } call ? new RestoringCall(database, call.Bytes, call.Ranges) : null;
+    }
+
     public void Dispose() => store.Clear();
 
     private static bool CanFollow(CommandRow row) =>

@@ -29,6 +29,20 @@ internal sealed class OverlayStore(ServingModule serving, ScratchKeyspace scratc
 
     public EntryRef Copy(string key) => scratch.DatabaseAt(Database).PeekRaw(Encoding.Latin1.GetBytes(key));
 
+    public long BytesOf(string key) => Original(key) is { Found: true } entry ? Originals.MemoryUsage(entry) : 0;
+
+    /// <summary>Null for a key with links to other keys, which its payload lacks.</summary>
+    public TransactionCall? CallToRestore(string key)
+    {
+        byte[] name = Encoding.Latin1.GetBytes(key);
+        if (Original(key) is not { Found: true } entry) return TransactionCall.Of(0, Database, [.. "DEL"u8], name);
+        if (DataType.Of(entry.Type).HasLinks(entry)) return null;
+        byte[] expiry = Encoding.ASCII.GetBytes($"{(entry.TryGetExpiry(out UnixMs at) ? at.Value : 0)}");
+        using DumpPayload writer = persistence.PayloadWriter();
+        byte[] payload = ValueCapture.Dump(serving.State.Databases.Collections, entry, writer).ToArray();
+        return TransactionCall.Of(0, Database, [.. "RESTORE"u8], name, expiry, payload, [.. "REPLACE"u8], [.. "ABSTTL"u8]);
+    }
+
     /// <summary>Copies an existing key to the scratch keyspace, unless it is too large.</summary>
     public bool TryCopy(string key, long maxBytes)
     {

@@ -1,0 +1,105 @@
+using System;
+using System.Linq;
+using Hexad.Engine.Tests.Cluster;
+using Xunit;
+
+namespace Hexad.Engine.Tests.OneServer;
+
+/// <summary>A script that no node has seen fail takes a job from c, and files it on another shard. A tab stands for a space.</summary>
+public sealed class FirstCallTests
+{
+    private const string Take = "local\tjob=redis.call('LPOP',KEYS[1])", File = "redis.call('RPUSH',ARGV[1],job)return(job)";
+
+    // No dry run can follow it.
+    private const string Unknown = "local\tall=redis.call('KEYS','{c}*')";
+
+    private static readonly string Large = new('x', 20_000);
+
+    private readonly ShardedCluster _cluster = PortScene.Start(replicas: 1, change: static o => o.ClusterTransactionMaxBytes = 10_000);
+
+    public static TheoryData<string, int> Ways => new(
+        from way in (string[])
+        [
+            "EVAL ? 1 c a", "EVALSHA # 1 c a", "FCALL take 1 c a", "MULTI; EVAL ? 1 c a; EXEC", "MULTI; INCR {c}n; EVALSHA # 1 c a; EXEC",
+            "MULTI; INCR b; FCALL take 1 c a; EXEC", "WATCH b; MULTI; EVAL ? 1 c a; EXEC",
+        ]
+        from node in (int[])[0, 1]
+        select (way, node));
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public void The_first_call_runs_whole(string way, int node)
+    {
+        _cluster.Talk("RPUSH c 1 2");
+        Assert.EndsWith("$1 1", Call(way, Take + File, node), StringComparison.Ordinal);
+        Assert.Equal("*1 $1 2 *1 $1 1", _cluster.Talk("LRANGE c 0 -1; LRANGE a 0 -1"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public void A_first_call_that_copies_cannot_serve_writes_nothing(string way, int node)
+    {
+        _cluster.Talk($"RPUSH c 1 {Large}");
+        Assert.Contains("CROSSSLOT", Call(way, Take + File, node), StringComparison.Ordinal);
+        Assert.Equal(":2 :0", _cluster.Talk("LLEN c; EXISTS a b {c}n"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public void A_call_that_neither_a_dry_run_nor_copies_can_follow_is_undone(string way, int node)
+    {
+        _cluster.Talk("RPUSH c 1 2");
+        Assert.Contains("writes have been undone", Call(way, Unknown + Take + File, node), StringComparison.Ordinal);
+        Assert.Equal("*2 $1 1 $1 2 :0", _cluster.Talk("LRANGE c 0 -1; EXISTS a"));
+    }
+
+    [Theory]
+    [InlineData("redis.call('GET','a')")]
+    [InlineData("redis.pcall('GET','a')")]
+    [InlineData("pcall(redis.call,'GET','a')")]
+    [InlineData("redis.call('DBSIZE')")]
+    public void An_undo_restores_values_and_expirations_in_all_databases_and_on_the_replica(string failing)
+    {
+        const string Writes = "redis.call('DEL','c')redis.call('SET','{c}new',1)redis.call('PERSIST','{c}s')redis.call('MOVE','{c}s',1)"
+            + "redis.call('SELECT',2)redis.call('RPUSH','c',1)";
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, static o => o.ClusterDatabases = 16);
+        cluster.Talk($"RPUSH c 1 {Large}; SET {{c}}s 1 EX 1000");
+        string before = cluster.Ask(cluster[1], "DEBUG DIGEST");
+        Assert.Contains("writes have been undone", cluster.Talk($"EVAL {Unknown}{Writes}{failing} 1 c"), StringComparison.Ordinal);
+        cluster.Net.Run(100);
+        Assert.Equal([before, before], [cluster.Ask(cluster[1], "DEBUG DIGEST"), cluster.Ask(cluster[4], "DEBUG DIGEST")]);
+        Assert.Matches(":(1000|99.) :2", cluster.Talk("TTL {c}s; LLEN c"));
+    }
+
+    [Fact]
+    public void A_script_that_has_started_again_in_another_slot_runs_whole()
+    {
+        _cluster.Talk("RPUSH {c} 1 2");
+        Assert.Equal("$1 1 :1 :1", _cluster.Talk($"EVAL KEYS[1]='{{c}}'{Take}{File} 0 a; LLEN {{c}}; LLEN a"));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_script_without_keys_runs_whole_after_a_write_of_its_transaction(int node)
+    {
+        string calls = "RPUSH c 1 2; MULTI; LPOP c; EVAL return(redis.call('RPUSH',ARGV[1],1)) 0 a; EXEC";
+        Assert.EndsWith("*2 $1 1 :1", _cluster.Talk(_cluster.Port(node), calls), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_write_that_could_not_be_undone_is_refused()
+    {
+        _cluster.Talk("CONFIG SET proto-max-bulk-len 1mb; SETRANGE c 1000000 x; SETRANGE {c}d 1000000 x");
+        string reply = _cluster.Talk($"EVAL {Unknown}redis.call('DEL','c')redis.call('DEL','{{c}}d') 1 c");
+        Assert.Contains("Pass all its keys in KEYS", reply, StringComparison.Ordinal);
+        Assert.Equal(":2 :2", _cluster.Talk("EXISTS c {c}d; EVAL return(redis.call('DEL',unpack(KEYS))) 2 c {c}d"));
+    }
+
+    private string Call(string way, string source, int node)
+    {
+        _cluster.Call(_cluster.Port(), "FUNCTION", "LOAD", $"#!lua name=l\nredis.register_function('take',function(KEYS,ARGV){source}end)");
+        string sha = _cluster.Talk($"SCRIPT LOAD {source}")[^40..];
+        return _cluster.Talk(_cluster.Port(node), way.Replace("?", source).Replace("#", sha));
+    }
+}
