@@ -15,6 +15,9 @@ internal sealed record Withdrawn(string Step, string[] Offers, string[] Answers)
         new("`hexad service check --downgrade`", ["help.txt service --help: --downgrade"], []),
         new("`standby-reports-primary yes`", ["options.txt standby-reports-primary"], ["standby-reports-primary no"]),
         new("`standby-names-source no`", [], ["standby-names-source no"]),
+        new("`redelivery-lists all`", [], ["redelivery-lists all"]),
+        new("`maxmemory-clients 0`", [], ["maxmemory-clients 0"]),
+        new("`hexad clients --close-isolated off`", [], ["primary-port-close-when-isolated no"]),
     ];
 
     public static IEnumerable<string> RemoveFrom(IEnumerable<string> recording) =>

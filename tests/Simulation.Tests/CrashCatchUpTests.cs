@@ -135,6 +135,7 @@ public sealed class CrashCatchUpTests
         scene.Await(() => scene[0].Shards is { IsReady: true, Record: { InSync.Length: 3 } record } && record.Quorum == plan.Quorum,
             20 * Second, "three copies are in sync");
         Assert.All(All, seat => Assert.Equal("OK", scene.Ask(seat, "CONFIG", "SET", "redelivery-window", "5000")));
+        Assert.All(All, seat => Assert.Equal("OK", scene.Ask(seat, "CONFIG", "SET", "redelivery-lists", "all")));
         Assert.Equal("OK", scene.Ask(0, "SET", Key, "old"));
         scene.World.RunFor(Second);
         return scene;

@@ -74,9 +74,10 @@ public sealed partial class NodeOptions
             + "clients of primary-port. 0 means not at all.")]
     public partial int RedeliveryWindowMs { get; set; }
 
-    [Option("redelivery-lists", "all", Live = true, Sample = "# redelivery-lists queue:*,celery",
-        Help = "Hexad only. The lists to which redelivery-window applies: all, or glob patterns that are separated by commas. Leave out "
-            + "lists that serve as locks or semaphores, since a crash would add tokens to them.")]
+    [Option("redelivery-lists", JobLists.Known, Live = true, Sample = "# redelivery-lists queue:*,celery",
+        Help = "Hexad only. The lists to which redelivery-window applies: all, or glob patterns that are separated by commas. The default "
+            + "has the queues of Sidekiq, RQ and Celery. Leave out lists that serve as locks or semaphores, since a crash would add tokens "
+            + "to them.")]
     public partial string RedeliveryLists { get; set; }
 
     [Option("sentinel-port", 0, Live = true, Max = 65535, Sample = "# sentinel-port 26379",

@@ -350,8 +350,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     {
         text.Section("Cluster");
         text.Line("cluster_enabled", ShowsCluster);
-        if (node is { Serving.Redelivery: { } redelivery, State.Options.RedeliveryWindowMs: > 0 })
-            text.Line("cluster_remembered_elements", redelivery.RememberedCount);
+        if (node is { Serving.Redelivery: { } redelivery, State.Options.RedeliveryWindowMs: > 0 }) redelivery.AddInfo(text);
         if (node is { OneServer: { } port, State.Options.RedeliveryWindowMs: > 0 })
             text.Line("cluster_redelivered_elements", port.RedeliveredCount);
         if (node.Cluster is { IsStarted: true, Machine.Layout.Stage: >= Hexad.Cluster.ShardStage.Converting })

@@ -51,7 +51,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);
         Broadcasts = new BroadcastRouting(serving, calls, scripts.Functions, pubSub, tracking);
         Messages = new MessageOrder(_node, cluster, calls, pubSub, Broadcasts.Subscribers);
-        Queues = new KeyQueues(_node, serving.KeyWaits, calls);
+        Queues = new KeyQueues(serving, calls);
         DrainingSessions = new DrainingSessions(_node, serving);
         Attempts = new PopAttempts(serving, calls);
         serving.ApplicationPause.Ended += Attempts.RetryDeferred;

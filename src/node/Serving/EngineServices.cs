@@ -188,6 +188,9 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override bool BeginsPop(bool mayBlock) => serving.Redelivery?.Asked(serving.Dispatcher.Running!, mayBlock) == true;
 
     /// <inheritdoc/>
+    public override void PopsFrom(int database, ReadOnlySpan<byte> key) => serving.Redelivery!.AskedFor(database, key);
+
+    /// <inheritdoc/>
     public override bool DefersPop() => serving.PlannedStops?.DefersPop(serving.Dispatcher.Running!) == true
         || serving.ApplicationPause.AppliesTo(serving.Dispatcher.Running!);
 

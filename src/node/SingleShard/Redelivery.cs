@@ -38,7 +38,8 @@ public sealed class Redelivery : IRedelivery
     private readonly Dictionary<long, TakenElement> _taken = [];
     private readonly Dictionary<long, RelayedClient> _relayed = [];
     private readonly List<long> _undelivered = [];
-    private (string? Option, byte[][] Patterns) _lists = (null, []);
+    private readonly UnmatchedLists _unmatched;
+    private (string? Option, bool IsAll, byte[][] Patterns) _lists = (null, false, []);
     private long _lastOrder;
     private bool _isServing;
     private bool _isAllDue;
@@ -46,6 +47,7 @@ public sealed class Redelivery : IRedelivery
     public Redelivery(NodeState node, ServingModule serving, IRedeliveryAcrossNodes? cluster = null)
     {
         (_node, _serving, _cluster) = (node, serving, cluster);
+        _unmatched = new UnmatchedLists(node, serving);
         serving.Redelivery = this;
         serving.Sessions.Ended += session =>
         {
@@ -59,23 +61,26 @@ public sealed class Redelivery : IRedelivery
     /// <summary>The number of elements that this node has put back.</summary>
     public long Count { get; private set; }
 
-    /// <inheritdoc/>
-    public long RememberedCount => _lastOrder;
-
     /// <summary>The elements that this node has handed out as the primary, and still remembers.</summary>
     public IEnumerable<TakenElement> HandedOut => _isServing && !_isAllDue ? _taken.Values : [];
 
     private bool MayWrite => _isServing && _serving.MayWriteDespite(WriteObstacles.Shutdown | WriteObstacles.DiskFault);
 
     /// <summary>Whether the elements of a list are remembered.</summary>
-    public bool Covers(ReadOnlySpan<byte> key)
+    public bool Covers(ReadOnlySpan<byte> key) => _node.Options.RedeliveryWindowMs != 0 && (Matches(key) || _lists.IsAll);
+
+    /// <inheritdoc/>
+    public void AskedFor(int database, ReadOnlySpan<byte> key)
     {
-        if (_node.Options.RedeliveryWindowMs == 0) return false;
-        string option = _node.Options.RedeliveryLists;
-        if (option != _lists.Option) _lists = (option, PatternsOf(option));
-        foreach (byte[] pattern in _lists.Patterns)
-            if (Glob.IsAll(pattern) || Glob.Matches(pattern, key)) return true;
-        return false;
+        if (_node.Options.RedeliveryWindowMs != 0 && !Matches(key)) _unmatched.Asked(database, key);
+    }
+
+    /// <inheritdoc/>
+    public void AddInfo(InfoText text)
+    {
+        text.Line("cluster_remembered_elements", _lastOrder);
+        IEnumerable<byte[]> shown = _unmatched.WithWorkers.Where(key => !Matches(key) && text.Reader?.MayReadKey(key) == true);
+        text.Line(JobLists.UnmatchedField, string.Join(',', shown.Select(static key => KeyGroup.Escape(key))));
     }
 
     /// <inheritdoc/>
@@ -219,8 +224,23 @@ public sealed class Redelivery : IRedelivery
         return _taken.Count == 0;
     }
 
-    private static byte[][] PatternsOf(string option) => option.Equals("all", StringComparison.OrdinalIgnoreCase) ? [[(byte)'*']]
-        : [.. option.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries).Select(static pattern => LosslessUtf8.GetBytes(pattern))];
+    private static byte[][] PatternsOf(string option) =>
+        [.. option.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries).Select(static pattern => LosslessUtf8.GetBytes(pattern))];
+
+    // The value "all" has no patterns, and the known ones stand in for them.
+    private bool Matches(ReadOnlySpan<byte> key)
+    {
+        string option = _node.Options.RedeliveryLists;
+        if (option != _lists.Option)
+        {
+            bool isAll = option.Equals(JobLists.All, StringComparison.OrdinalIgnoreCase);
+            _lists = (option, isAll, PatternsOf(isAll ? JobLists.Known : option));
+        }
+
+        foreach (byte[] pattern in _lists.Patterns)
+            if (Glob.IsAll(pattern) || Glob.Matches(pattern, key)) return true;
+        return false;
+    }
 
     private void PutBackAll()
     {

@@ -13,7 +13,7 @@ public sealed class LostNodeJobTests
     [InlineData(4, false)]
     public void A_job_is_put_back_when_a_node_is_lost_that_had_no_part_in_its_pop(int lost, bool hangs)
     {
-        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, static options => options.RedeliveryWindowMs = 5000);
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, RedeliveryScene.OfAllLists(5000));
         Assert.Equal(":1 *2 $1 a $3 job", cluster.Talk(cluster.Port(), "RPUSH a job; BRPOP b a 0"));
         if (hangs) cluster[lost].IsFrozen = true;
         else cluster[lost].Kill();
@@ -24,7 +24,7 @@ public sealed class LostNodeJobTests
     [Fact]
     public void So_it_is_when_that_node_restarts_before_it_is_missed()
     {
-        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, static options => options.RedeliveryWindowMs = 5000);
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, RedeliveryScene.OfAllLists(5000));
         Assert.Equal(":1 *2 $1 a $3 job", cluster.Talk(cluster.Port(), "RPUSH a job; BRPOP a 0"));
         cluster[4].Kill();
         cluster.Net.Run(5);

@@ -239,7 +239,7 @@ public sealed class PortAdministrationTests
     [Fact]
     public void What_a_node_sends_around_a_command_needs_no_right_of_the_user()
     {
-        _cluster = PortScene.Start(change: static options => options.RedeliveryWindowMs = 5000);
+        _cluster = PortScene.Start(change: RedeliveryScene.OfAllLists(5000));
         _cluster.Talk("ACL SETUSER u on nopass ~* +blpop +multi +exec +incr +wait; RPUSH c job");
         NetClient client = _cluster.Port();
         Assert.Equal("+OK *2 $1 c $3 job", _cluster.Talk(client, "AUTH u x; BLPOP a c 0"));

@@ -161,7 +161,7 @@ public sealed class PortBlockingTests
     [Fact]
     public void A_job_for_a_node_that_hangs_is_remembered_beyond_the_window()
     {
-        ShardedCluster cluster = PortScene.Start(replicas: 1, change: o => o.RedeliveryWindowMs = 100);
+        ShardedCluster cluster = PortScene.Start(replicas: 1, change: RedeliveryScene.OfAllLists(100));
         cluster.Blocked("BRPOP a 0", 4);
         cluster[4].IsFrozen = true;
         Assert.Equal(":1 :0 *2 $1 a $3 job", cluster.Talk("RPUSH a job; LLEN a; BRPOP a 0"));
@@ -172,7 +172,7 @@ public sealed class PortBlockingTests
     [InlineData("BRPOP b a 0")]
     public void Within_the_window_a_job_is_put_back_when_its_worker_may_have_missed_it(string call)
     {
-        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, o => o.RedeliveryWindowMs = 5000);
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, RedeliveryScene.OfAllLists(5000));
         cluster.Talk("RPUSH a job");
         Take(0).Leave(LinkFault.Reset);
         Take(4);

@@ -162,7 +162,7 @@ public sealed class RedeliveryTests
     [InlineData("is killed after the window", "")]
     public void An_element_that_went_through_a_relay_comes_back_if_the_relay(string story, string jobs)
     {
-        var scene = new ShardScene(change: static options => (options.RedeliveryWindowMs, options.ClusterNodeTimeoutMs) = (3000, 6000));
+        var scene = new ShardScene(change: RedeliveryScene.OfAllLists(3000) + (static options => options.ClusterNodeTimeoutMs = 6000));
         NetClient[] workers = [ShardScene.Relayed(scene[1]), ShardScene.Relayed(scene[1], "127.0.0.9")];
         foreach (NetClient worker in workers) Assert.Equal("+PONG\r\n", scene.Ask(worker, "PING"));
         foreach (NetClient worker in workers) worker.Run("BLPOP jobs 0");
@@ -194,7 +194,7 @@ public sealed class RedeliveryTests
     [InlineData("lives", "")]
     public void A_primary_that_has_been_converted_puts_an_element_back_if_the_relay(string story, string jobs)
     {
-        var scene = new ShardScene(change: static options => (options.RedeliveryWindowMs, options.ClusterNodeTimeoutMs) = (3000, 6000));
+        var scene = new ShardScene(change: RedeliveryScene.OfAllLists(3000) + (static options => options.ClusterNodeTimeoutMs = 6000));
         Assert.Equal("+OK\r\n", scene.Ask(scene[0], "CLUSTER SINGLE-SHARD CONVERT FORCE"));
         scene.Net.Run(1000);
         scene[2].Kill();
@@ -253,7 +253,7 @@ public sealed class RedeliveryTests
 
     private static (ShardScene Scene, NetClient Worker) RelayedWorker()
     {
-        var scene = new ShardScene(change: static options => (options.RedeliveryWindowMs, options.ClusterNodeTimeoutMs) = (3000, 6000));
+        var scene = new ShardScene(change: RedeliveryScene.OfAllLists(3000) + (static options => options.ClusterNodeTimeoutMs = 6000));
         NetClient worker = ShardScene.Relayed(scene[1]);
         Assert.Equal("+PONG\r\n", scene.Ask(worker, "PING"));
         worker.Run("BLPOP jobs 0");
@@ -262,7 +262,7 @@ public sealed class RedeliveryTests
     }
 
     private static ShardScene Scene(bool isDurable, int windowMs = WindowMs) =>
-        new(isDurable, options => options.RedeliveryWindowMs = windowMs);
+        new(isDurable, RedeliveryScene.OfAllLists(windowMs));
 
     private static NetClient In(ShardScene scene, int database)
     {

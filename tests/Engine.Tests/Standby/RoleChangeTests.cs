@@ -78,7 +78,7 @@ public sealed class RoleChangeTests
     [InlineData(2)]
     public void A_job_that_has_not_arrived_returns_at_the_switch_and_not_at_the_switch_back(int shards)
     {
-        TwoRegions scene = new TwoRegions(shards, shards, change: static options => options.RedeliveryWindowMs = 60_000).Follow();
+        TwoRegions scene = new TwoRegions(shards, shards, change: RedeliveryScene.OfAllLists(60_000)).Follow();
         scene.Source.Run("RPUSH b job done");
         Assert.Contains("done", scene.Source.Run("BRPOP b 0"));
         scene.Source.Port().Send("BRPOP b 0\r\n"u8.ToArray());

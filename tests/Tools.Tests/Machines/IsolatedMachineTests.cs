@@ -23,7 +23,7 @@ public sealed class IsolatedMachineTests
         machines.Join(2);
         machines.Join(3);
         machines.Type(1, "status --wait");
-        machines.Type(1, "clients --sentinel on --close-isolated on");
+        machines.Type(1, "clients --sentinel on");
         string named = AskSentinel(machines, 1, Where);
         Assert.Matches("^10.1.0.[123]\n6379$", named);
         int lost = named["10.1.0.".Length] - '0', other = (lost % 3) + 1;

@@ -2,7 +2,6 @@ using System.Linq;
 using System.Text;
 
 using Hexad.Core;
-using Hexad.Machines;
 
 using Xunit;
 
@@ -18,5 +17,5 @@ public sealed class RedeliveredListTests
     [InlineData("celery-lock", false)]
     [InlineData("lock-signal:queue:a", false)]
     public void The_patterns_of_create_match_job_queues_only(string key, bool matches) => Assert.Equal(matches,
-        RedeliveredLists.OfJobQueues.Split(',').Any(glob => Glob.Matches(Encoding.ASCII.GetBytes(glob), Encoding.ASCII.GetBytes(key))));
+        JobLists.Known.Split(',').Any(glob => Glob.Matches(Encoding.ASCII.GetBytes(glob), Encoding.ASCII.GetBytes(key))));
 }

@@ -194,6 +194,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>A client calls BLPOP or BRPOP. Returns whether <see cref="Popped"/> is to be called.</summary>
     public virtual bool BeginsPop(bool mayBlock) => false;
 
+    /// <summary>That call names a list, if <see cref="BeginsPop"/> has returned true.</summary>
+    public virtual void PopsFrom(int database, ReadOnlySpan<byte> key) { }
+
     /// <summary>Whether that call is to block although a list may have an element, since its client is about to lose this node.</summary>
     public virtual bool DefersPop() => false;
 

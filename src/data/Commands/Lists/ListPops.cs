@@ -156,6 +156,7 @@ internal static class ListPops
         int keys = call.Count - 2;
         if (!call.TryTimeoutSeconds(call.Count - 1, out long timeoutMs)) return;
         bool isWatched = call.Services.BeginsPop(call.MayBlock);
+        for (int i = 1; isWatched && i <= keys; i++) call.Services.PopsFrom(call.Db.Index, call[i]);
         Span<byte> digits = stackalloc byte[20];
         for (int i = 1; i <= keys; i++)
         {

@@ -14,6 +14,7 @@ using Hexad.Calls;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Serving;
+using Hexad.Structures;
 using Hexad.Wire;
 
 namespace Hexad.OneServer;
@@ -27,6 +28,7 @@ internal sealed class KeyQueues
     private const int SignTimeoutMs = 1000;
 
     private readonly NodeState _node;
+    private readonly ServingModule _serving;
     private readonly KeyWaits _waits;
     private readonly CallsModule _calls;
     private readonly Dictionary<long, Asked> _asked = [];
@@ -37,9 +39,9 @@ internal sealed class KeyQueues
     // The change of the key groups for which no place is left to end.
     private KeyGroups? _endedFor;
 
-    public KeyQueues(NodeState node, KeyWaits waits, CallsModule calls)
+    public KeyQueues(ServingModule serving, CallsModule calls)
     {
-        (_node, _waits, _calls) = (node, waits, calls);
+        (_node, _serving, _waits, _calls) = (serving.State, serving, serving.KeyWaits, calls);
         calls.Handle(PlaceTopic, Keep);
         calls.Handle(SignTopic, Signed);
     }
@@ -132,6 +134,7 @@ internal sealed class KeyQueues
         public void Begin()
         {
             Number = all._waits.Join(call.Database, place.Key, this);
+            if (place.Type == ObjectType.List) all._serving.Redelivery?.AskedFor(call.Database, place.Key);
             if (place.TimeoutMs > 0) all._deadlines.Add(this);
             call.Cancelled = Leave;
             // As Redis: another type is an error for a new call, but does not wake one that waits.

@@ -1,3 +1,4 @@
+using System;
 using Hexad.Commands;
 using Hexad.Keyspace;
 
@@ -6,11 +7,14 @@ namespace Hexad.Serving;
 /// <summary>Remembers the elements that workers have taken from lists, to put them back after a failover.</summary>
 public interface IRedelivery
 {
-    /// <summary>The number of elements that this node has remembered since its start, as a primary or a replica.</summary>
-    long RememberedCount { get; }
-
     /// <summary>A client asks for an element: it has received the one before. Returns whether this one is to be reported.</summary>
     bool Asked(Session session, bool mayBlock);
+
+    /// <summary>That call names a list.</summary>
+    void AskedFor(int database, ReadOnlySpan<byte> key);
+
+    /// <summary>Its lines of INFO.</summary>
+    void AddInfo(InfoText text);
 
     /// <summary>A client's call has taken an element, and written its reply.</summary>
     void Taken(Session session, in PoppedElement popped);

@@ -47,6 +47,7 @@ public enum FindingCode
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,
     OfLaterRelease, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
     AllListsRedelivered, SecretDiffers, SettingDiffers,
+    ListsAdded, ListsNotRedelivered,
 }
 
 /// <summary>Something that is wrong.</summary>

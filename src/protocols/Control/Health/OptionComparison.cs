@@ -46,6 +46,7 @@ public static class OptionComparison
                 .GroupBy(node => isHidden && node.Options[name].Length > 0 ? Hidden : node.Options[name])
                 .OrderByDescending(static group => group.Count())];
             if (values.Count == 1 || knowing.TrueForAll(node => node.Options[name] == DefaultOf(name, node))) continue;
+            if (name == JobLists.Option && HaveDefaultLists(knowing)) continue;
             bool isSecret = IsSecret(name);
             yield return Finding.Risk(FindingCode.OptionDiffers, name,
                 isSecret ? $"The option {name} differs between nodes."
@@ -56,6 +57,11 @@ public static class OptionComparison
                 : RemedyOf(name, isSecret ? null : values[0].Key, [.. values.Skip(1).SelectMany(static group => group)], commands));
         }
     }
+
+    // The last release has another default, and lacks the field.
+    private static bool HaveDefaultLists(List<ObservedNode> nodes) => nodes.TrueForAll(static node =>
+        node.Options[JobLists.Option] == JobLists.Known
+        || (node.Options[JobLists.Option] == JobLists.All && node.Info[JobLists.UnmatchedField] is null));
 
     private static Remedy FewerClients(List<ObservedNode> nodes, CommandText commands)
     {

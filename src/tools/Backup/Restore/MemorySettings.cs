@@ -27,6 +27,10 @@ public static class MemorySettings
         return SharedDocument.Decode(settings)?.With(sizes).Encode() ?? settings;
     }
 
+    /// <summary>All options in a payload of CLUSTER SETTINGS; null if it is unreadable or empty.</summary>
+    public static Dictionary<string, string>? OptionsIn(byte[] settings) =>
+        SharedDocument.Decode(settings)?.Under("option:").ToDictionary(static entry => entry.Name, static entry => entry.Value);
+
     /// <summary>Machines keep their sizes, and other clusters if their data needs that. Null after an error, which is printed.</summary>
     internal static byte[]? Fit(byte[] saved, ClusterMap map, ClusterLog log)
     {

@@ -22,7 +22,7 @@ internal sealed record ClientPorts(MachineSettings Settings, string Text)
 
     public bool HasSentinel => ChoiceOf(Sentinel) ?? Settings.IsSingleShard;
 
-    public bool ClosesWhenIsolated => ChoiceOf(CloseIsolated) ?? Settings.IsSingleShard;
+    public bool ClosesWhenIsolated => ChoiceOf(CloseIsolated) ?? true;
 
     public bool HasPlain => ChoiceOf(Plain) ?? !Settings.RequiresClientTls;
 
@@ -54,7 +54,7 @@ internal sealed record ClientPorts(MachineSettings Settings, string Text)
     public IEnumerable<(string Name, string Value)> NodeOptions()
     {
         if (ChoiceOf(Plain) is not null) yield return (PlainOption, $"{(HasPlain ? PlainPort : 0)}");
-        if (ClosesWhenIsolated || ChoiceOf(CloseIsolated) is not null)
+        if (Settings.IsSingleShard || ChoiceOf(CloseIsolated) is not null)
             yield return ("primary-port-close-when-isolated", ClosesWhenIsolated ? "yes" : "no");
         if (HasSentinel) yield return ("sentinel-port-target", PrefersTls ? "primary-port" : PlainOption);
         if (HasSentinel || ChoiceOf(Sentinel) is not null) yield return (SentinelOption, $"{(HasSentinel ? SentinelPort : 0)}");

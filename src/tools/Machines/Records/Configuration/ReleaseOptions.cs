@@ -50,6 +50,7 @@ internal static class ReleaseOptions
 
             primary-port {settings.TlsPort}
             primary-port-shared yes
+            primary-port-close-when-isolated yes
 
             """
             + (container is { Name: var name } && PeerList.IsHostName(name)

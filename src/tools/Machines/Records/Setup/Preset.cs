@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Core;
 using Hexad.Options;
 
 namespace Hexad.Machines;
@@ -13,9 +14,10 @@ internal static class Preset
     /// <summary>For each of several shards, unless a flag, a standby's source or a backup decides it.</summary>
     public const int ReplicaCount = 2;
 
+    public const string ClientLimit = "maxmemory-clients";
+
     // A cluster's capacity is 95 % of maxmemory, so the least share takes no room from the data. On a small node, it would close ordinary
     // clients. The largest share still stops a client that does not read before it fills a node with much data.
-    private const string ClientLimit = "maxmemory-clients";
     private const int LeastClientPercent = 5, MostClientPercent = 25;
     private const double OrdinaryClientBytes = 256 << 20;
     private const long ServiceBytes = 192 << 20;
@@ -26,7 +28,7 @@ internal static class Preset
         new("cluster-durable-commit", "majority", "With three copies, a write is acknowledged once two have it on disk."),
         new("aof-preallocate", "yes", "Appends overwrite zeros, which makes syncs cheaper."),
         new(ClientLimit, $"{LeastClientPercent}%", "The largest clients are closed when buffers exceed this share of maxmemory."),
-        new(RedeliveredLists.Option, RedeliveredLists.OfJobQueues, "After a crash, jobs that were just taken return to these lists."),
+        new(JobLists.Option, JobLists.Known, "After a crash, jobs that were just taken return to these lists."),
     ];
 
     /// <summary>
@@ -43,6 +45,7 @@ internal static class Preset
     /// <summary>Gives a new cluster its options. A value that the operator has set, or put into this machine's files, wins.</summary>
     public static void Apply(MachineDirectory machine, LocalNodes nodes)
     {
+        nodes.Facts.Update(TakenDefaults.Entry, static stored => stored ?? TakenDefaults.Unchanged.Text);
         PresetOption[] unset = [.. PendingOptionsOf(machine).Where(option => HasDefault(option.Name))];
         if (unset.Length == 0) return;
         IReadOnlyDictionary<string, string> edits = new NodeConfiguration(machine, 0, new ConfigLayout(machine, onlyNode: 0)).Values;
@@ -53,12 +56,15 @@ internal static class Preset
             nodes.Call(machine.Nodes[0], "CONFIG", "GET", name).Find(name)?.Text == NodeOptions.Find(name)!.DefaultText;
     }
 
-    private static PresetOption[] OptionsFor(MachineDirectory machine)
+    /// <summary>The value of <see cref="ClientLimit"/> for the nodes of a machine.</summary>
+    public static string ClientLimitFor(MachineDirectory machine)
     {
         double neededPercent = Math.Ceiling(100 * OrdinaryClientBytes / machine.Settings.NodeMemoryBytes);
-        int percent = (int)Math.Clamp(neededPercent, LeastClientPercent, MostClientPercent);
-        return [.. Options.Select(option => option.Name == ClientLimit ? option with { Value = $"{percent}%" } : option)];
+        return $"{(int)Math.Clamp(neededPercent, LeastClientPercent, MostClientPercent)}%";
     }
+
+    private static PresetOption[] OptionsFor(MachineDirectory machine) =>
+        [.. Options.Select(option => option.Name == ClientLimit ? option with { Value = ClientLimitFor(machine) } : option)];
 }
 
 /// <summary>An option with its value, and a sentence that explains it to the operator.</summary>

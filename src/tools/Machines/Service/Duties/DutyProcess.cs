@@ -91,6 +91,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             .. ContainerSettings.Of(machine) is { } container ? [new ContainerDuty(machine, container).Duty] : (Duty[])[],
             new NoticeDuty(machine).Duty,
             new ClientPortsDuty(machine).Duty,
+            new DefaultsDuty(machine, () => manager.IsActive && _membership.State.Phase == MembershipPhase.Member).Duty,
             new ShapeDuty(machine, _membership, restartNodes: () => _exit.TrySetResult(MachineService.ReshapeCode)).Duty,
             new("regions", 5000, context =>
             {

@@ -168,6 +168,7 @@ internal static class StatusCommand
             BackupSharesDisk = goal.AwaitsMachines && backup is { IsOn: true, IsBucket: false }
                 && system.DeviceOf(backup.Target) == system.DeviceOf(machine.DataFolder(0)),
             IsCache = machine.Settings.IsCache,
+            Defaults = TakenDefaults.Parse(node.Known(TakenDefaults.Entry)) is { IsDone: true } taken ? taken : null,
             Roster = Roster.Parse(node.Known(Roster.Entry)),
             OwnAddress = machine.Settings.Address,
             FailedCheckEntry = node.Known(FailedCheck.Entry),

@@ -29,6 +29,9 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// <summary>Whether the caller waits for the next restart, and so accepts options that only further restarts make equal.</summary>
     public bool AcceptsRollout { get; init; }
 
+    /// <summary>Null until an upgraded cluster has taken the present defaults.</summary>
+    public TakenDefaults? Defaults { get; init; }
+
     /// <summary>Has the names of containers.</summary>
     public Roster Roster { get; init; } = new([]);
 
@@ -82,7 +85,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             .Concat(Findings.Where(found => !IsSaidOtherwise(found)).Select(ProblemOf))
             .Concat(new CapacityFindings(State, Services, Commands).All()).Concat(new WriteFindings(State, Findings, Commands).All())
             .Concat(DivisionStatus.Findings(State, Commands)).Concat(SmallClusterProblems())
-            .Concat(RedeliveredLists.Findings(State, Commands))
+            .Concat(RedeliveredLists.Findings(State, Defaults, IsStandby, Commands))
             .Concat(WeakSettings.Of(State, IsCache, Commands)).Select(WithStrictness)
             .OrderByDescending(static problem => problem.Severity),
     ];
