@@ -319,65 +319,40 @@ public sealed class CutOverTests
         Assert.Equal("3", Ask(scene.Cluster, "INCR b"));
     });
 
-    [Fact]
-    public void Keys_that_expire_on_a_detached_replica_do_not_stop_the_cut_over() => Play(static scene =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_second_primary_holds_the_cut_over_up_until_it_is_stopped_or_its_loss_is_accepted(bool isStopped) => Play(scene =>
     {
-        scene.Write("SET b 1 EX 10", "SET c 1 EX 17");
         Machine replica = FollowAndDetachReplica(scene);
-        scene.Until(() => Ask(replica.Endpoint, "DBSIZE") == "2");
-        Assert.Contains($"{replica} is a primary too", Finish(scene.Import("--cluster-cut-over --cluster-patience 5")));
+        Assert.Contains("are primaries", Finish(scene.ImportAtTerminal(cutsOver: true, "no"), exitCode: 1));
+        string refusal = Finish(scene.Import("--cluster-cut-over --cluster-patience 5"), exitCode: 1);
+        Assert.Equal((false, false), (IsOpen(scene), IsClosed(scene.Source)));
+        if (isStopped) replica.Disable();
+        Finish(isStopped ? scene.Import("--cluster-cut-over") : scene.Start(refusal.Split(" --cluster ")[1].Split('\n')[0]));
+        Assert.Equal(("2", true), (Ask(scene.Cluster, "INCR a"), IsClosed(scene.Source)));
+        Assert.True(isStopped || IsClosed(replica));
     });
 
     [Theory]
-    [InlineData("*** Waiting")]
-    [InlineData(">>> Closing")]
-    public void A_new_write_to_a_detached_replica_stops_the_cut_over_despite_writes_to_the_primary(string step) => Play(scene =>
+    [InlineData("", "2")]
+    [InlineData(" --cluster-no-compare", "1")]
+    public void A_cut_over_compares_unless_that_is_switched_off(string option, string value) => Play(scene =>
     {
-        Machine replica = FollowAndDetachReplica(scene);
-        Assert.Contains($"write to {replica}", Finish(Run(""), exitCode: 1));
-        Assert.Equal((false, false), (IsOpen(scene), IsClosed(scene.Source)));
-        Finish(Run(" --cluster-accept-loss"));
-
-        ITool Run(string options)
-        {
-            ITool tool = scene.Import($"--cluster-cut-over --cluster-patience 5{options}");
-            Task heartbeat = Ambient.Spawn(() =>
-            {
-                while (!tool.WaitForExit(700)) Ask(scene.Source.Endpoint, "INCR a");
-            });
-            StopAt(tool, step);
-            Ask(replica.Endpoint, "INCR b");
-            tool.SetPaused(false);
-            Ambient.Wait(heartbeat);
-            return tool;
-        }
-    });
-
-    [Theory]
-    [InlineData("PING", false, true)]
-    [InlineData("INCR b", true, true)]
-    [InlineData("INCR b", false, false)]
-    [InlineData("DEL a", false, false)]
-    [InlineData("SUBSCRIBE __sentinel__:hello", true, false)]
-    public void A_detached_replica_stops_the_cut_over_only_if_it_takes_over(string command, bool hasWriters, bool opens) => Play(scene =>
-    {
-        Machine replica = FollowAndDetachReplica(scene);
-        using var client = Connection.Open(replica.Endpoint);
-        client.Call(command.Split(' '));
-        ITool tool = scene.Import("--cluster-cut-over --cluster-patience 5");
-        while (!tool.WaitForExit(700)) Ask(scene.Source.Endpoint, hasWriters ? "INCR a" : "PING");
-        Assert.Contains(opens ? $"{replica} is a primary too" : "are primaries", Finish(tool, exitCode: opens ? 0 : 1));
-        Assert.Equal((opens, opens, false), (IsOpen(scene), IsClosed(scene.Source), IsClosed(replica)));
-        if (opens) Assert.Equal(Ask(scene.Source.Endpoint, "GET a"), Ask(scene.Cluster, "GET a"));
+        scene.Write("SET a 1");
+        scene.Follow();
+        scene.Write(Unreplicated("incr a"));
+        Finish(scene.Import($"--cluster-cut-over{option}"));
+        Assert.Equal(value, Ask(scene.Cluster, "GET a"));
     });
 
     [Fact]
-    public void At_a_terminal_the_operator_decides_about_a_detached_replica() => Play(static scene =>
+    public void A_login_that_cannot_read_keys_cuts_over_as_advised() => Play(static scene =>
     {
-        FollowAndDetachReplica(scene);
-        Finish(scene.ImportAtTerminal(cutsOver: true, "no"), exitCode: 1);
-        Assert.Equal((false, false), (IsOpen(scene), IsClosed(scene.Source)));
-        Finish(scene.ImportAtTerminal(cutsOver: true, "yes"));
+        scene.Write("SET a 1", "ACL SETUSER default -dump");
+        scene.Follow();
+        Assert.Contains("add --cluster-no-compare", Finish(scene.Import("--cluster-cut-over"), exitCode: 1));
+        Finish(scene.Import("--cluster-cut-over --cluster-no-compare"));
         Assert.Equal("2", Ask(scene.Cluster, "INCR a"));
     });
 
@@ -444,7 +419,20 @@ public sealed class CutOverTests
 
     private static string Unreplicated(string command) => $"EVAL redis.set_repl(redis.REPL_NONE);redis.call(unpack(ARGV)) 0 {command}";
 
-    private static bool IsClosed(Machine server) => Ask(server.Endpoint, "CONFIG GET min-replicas-to-write") != "min-replicas-to-write 0";
+    private static bool IsClosed(Machine server)
+    {
+        try
+        {
+            return HasLimit();
+        }
+        catch (ConnectionException)
+        {
+            // The end of a cut-over disconnects the source's clients.
+            return HasLimit();
+        }
+
+        bool HasLimit() => Ask(server.Endpoint, "CONFIG GET min-replicas-to-write") != "min-replicas-to-write 0";
+    }
 
     private static bool IsOpen(ImportScene scene) =>
         scene.Nodes.Any(static node => !Ask(node.Endpoint, "INFO standby").Contains("importing", StringComparison.Ordinal));

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Text;
 using System.Text.Json;
 using System.Threading.Tasks;
 using Hexad.Client;
@@ -61,7 +62,10 @@ public sealed class ExportTests
         scene.Write("MSET a old paid 1", Library("old"), "FT.CREATE docs SCHEMA n NUMERIC", "FT.CREATE gone SCHEMA n NUMERIC", "SELECT 3",
             "SET a 1");
         const string Surplus = "2 keys (\"paid\" in database 0, \"a\" in database 3), the library";
-        Assert.Contains($"Only the target has {Surplus}", Export(scene, $"{Url} --cluster-replace"));
+        Assert.Contains($"Only the target has {Surplus}", Export(scene, $"{Url} --cluster-replace", exitCode: 1));
+        Assert.Equal("old", Ask(scene.Source.Endpoint, "GET a"));
+        Export(scene, $"{Url} --cluster-replace --cluster-keep-other-keys");
+        Assert.Contains("Choose one", Export(scene, $"{Url} --cluster-exact --cluster-keep-other-keys", exitCode: 1));
         Assert.Contains($"deletes what only the target has: {Surplus}", Export(scene, $"{Url} --cluster-exact --cluster-dry-run"));
         Finish(scene.World.StartTool(["--cluster", "export", $"{scene.Cluster}", Url, "--cluster-exact"], "no\n"), exitCode: 1);
         Assert.Equal("1", Ask(scene.Source.Endpoint, "GET paid"));
@@ -77,9 +81,9 @@ public sealed class ExportTests
     {
         Ask(scene.Cluster, "MSET a new b new", Library("new"));
         scene.Write("MSET a old own old", Library("old"));
-        Assert.Equal(["existing-keys", "existing-libraries"], Obstacles(scene, Url));
+        Assert.Equal(["existing-keys", "existing-libraries", "other-keys"], Obstacles(scene, Url));
         Assert.Equal(("old  old", "old"), (Ask(scene.Source.Endpoint, "MGET a b own"), Ask(scene.Source.Endpoint, "FCALL f 0")));
-        Export(scene, $"{Url} --cluster-replace");
+        Export(scene, $"{Url} --cluster-replace --cluster-keep-other-keys");
         Assert.Equal(("new new old", "new"), (Ask(scene.Source.Endpoint, "MGET a b own"), Ask(scene.Source.Endpoint, "FCALL f 0")));
         foreach (Endpoint own in (Endpoint[])[scene.Cluster, scene.Nodes[1].Endpoint])
             Assert.Contains("this cluster itself", Export(scene, $"redis://{own} --cluster-replace", exitCode: 1));
@@ -148,7 +152,7 @@ public sealed class ExportTests
     [InlineData(500, false)]
     public void Snapshots_that_begin_apart_are_of_one_moment_or_the_export_says_so(int apartMs, bool isOfOneMoment) => Play(scene =>
     {
-        var tool = (VirtualTool)scene.Start($"export {scene.Cluster} {Url}");
+        var tool = (VirtualTool)scene.Start($"export {scene.Cluster} {Url} --cluster-snapshot");
         int requestCount = 0;
         tool.BeforeSend = (_, request) =>
         {
@@ -160,9 +164,50 @@ public sealed class ExportTests
             while (!tool.WaitForExit(5));
             return Finish(tool);
         });
-        Assert.Contains(isOfOneMoment ? "of one moment" : "stop them and export again", Ambient.ResultOf(writer));
+        Assert.Contains(isOfOneMoment ? "of one moment" : "of several moments", Ambient.ResultOf(writer));
         long[] counts = [.. Ask(scene.Source.Endpoint, "MGET a b c").Split(' ').Select(static count => CNumber.Integer(count))];
         Assert.Equal(isOfOneMoment, counts[0] >= counts[1] && counts[1] >= counts[2] && counts[2] >= counts[0] - 1);
+    });
+
+    [Theory]
+    [InlineData("EXISTS", "")]
+    [InlineData("ABSTTL", "1 2 3")]
+    public void A_write_after_the_snapshot_fails_the_export_although_a_save_follows_it(string step, string exported) => Play(scene =>
+    {
+        Ask(scene.Cluster, "MSET a 1 b 2 c 3");
+        Array.ForEach(scene.Nodes, static node => Ask(node.Endpoint, "SAVE"));
+        string refusal = Finish(ExportWith(scene, Url, step, () => Ask(scene.Cluster, "DEL b", "SAVE")), exitCode: 1);
+        Assert.Contains("has taken writes since the snapshot", refusal);
+        Assert.Equal(exported, Ask(scene.Source.Endpoint, "MGET a b c").Trim());
+        Assert.Contains(exported == "" ? "--cluster-snapshot" : "again with --cluster-exact", refusal);
+        Export(scene, $"{Url} --cluster-exact");
+        Assert.Equal("1  3", Ask(scene.Source.Endpoint, "MGET a b c"));
+    });
+
+    [Fact]
+    public void Reads_expirations_and_saves_do_not_fail_an_export() => Play(static scene =>
+    {
+        Ask(scene.Cluster, "SET brief 1 PX 2000", "HSETEX h PX 2000 FIELDS 1 f v", "MSET a 1 b 2 c 3");
+        Finish(ExportWith(scene, Url, "ABSTTL", () =>
+        {
+            Ambient.Sleep(3000);
+            Ask(scene.Cluster, "MGET a b c brief", "HGETALL h", "PUBLISH news 1", "SAVE");
+        }));
+    });
+
+    [Fact, Trait("length", "long")]
+    public void A_file_whose_shards_are_of_different_moments_needs_consent_if_clients_have_written() => Play(static scene =>
+    {
+        string file = $"{scene.Folder}/dump.rdb";
+        Assert.Contains("--cluster-snapshot", Finish(ExportWith(scene, file, "PSYNC", () => WaitAnd("SET a 1")), exitCode: 1));
+        Assert.False(Files.Exists(file));
+        Assert.Contains("of one moment", Finish(ExportWith(scene, file, "PSYNC", () => WaitAnd("GET a"))));
+
+        void WaitAnd(string command)
+        {
+            Ambient.Sleep(500);
+            Ask(scene.Cluster, command);
+        }
     });
 
     [Fact, Trait("length", "long")]
@@ -209,7 +254,7 @@ public sealed class ExportTests
         };
         Assert.Contains("again with --cluster-replace", Finish(tool, exitCode: 1));
         scene.Write("ACL SETUSER default allkeys", "SET own 4");
-        Export(scene, $"{Url} --cluster-replace");
+        Export(scene, $"{Url} --cluster-replace --cluster-keep-other-keys");
         Assert.Equal("1 2 3 4", Ask(scene.Source.Endpoint, "MGET a b c own"));
     });
 
@@ -272,7 +317,7 @@ public sealed class ExportTests
         Assert.Contains("NOAUTH", machines.Type(2, $"export {Url}", exitCode: 1));
         Assert.Contains("of one moment", machines.Type(2, "export redis://:secret@10.0.1.1"));
         Assert.Equal("1 2 3", Ask(target.Endpoint, "AUTH secret", "MGET a b bull:q:1"));
-        Assert.Contains(" --replace overwrites", machines.Type(2, "export redis://:secret@10.0.1.1", exitCode: 1));
+        Assert.Contains("redis://:PASSWORD@10.0.1.1 --replace", machines.Type(2, "export redis://:secret@10.0.1.1", exitCode: 1));
         const string Login = $"--password-file {SimulatedMachines.Root}/secrets/password --cacert {SimulatedMachines.Root}/ca.crt";
         Assert.Contains("this cluster itself", machines.Type(2, $"export rediss://10.1.0.3 --replace {Login}", exitCode: 1));
     });
@@ -284,6 +329,19 @@ public sealed class ExportTests
 
     private static string Export(ImportScene scene, string arguments, int exitCode = 0) =>
         Finish(scene.Start($"export {scene.Cluster} {arguments}"), exitCode);
+
+    // The action runs before the first request with that word.
+    private static VirtualTool ExportWith(ImportScene scene, string target, string word, Action action)
+    {
+        var tool = (VirtualTool)scene.Start($"export {scene.Cluster} {target}");
+        tool.BeforeSend = (_, request) =>
+        {
+            if (request.AsSpan().IndexOf(Encoding.ASCII.GetBytes(word)) < 0) return;
+            tool.BeforeSend = null;
+            action();
+        };
+        return tool;
+    }
 
     private static string[] Obstacles(ImportScene scene, string arguments)
     {

@@ -1,4 +1,3 @@
-using Hexad.ClusterTool;
 using Xunit;
 using static Hexad.Tools.Tests.ImportScene;
 
@@ -12,26 +11,19 @@ public sealed class ImportDatabaseTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Overwriting_outside_database_0_asks_at_a_terminal_and_warns_in_a_script(bool isSingleShard) => Play(static scene =>
+    public void A_copy_that_asks_for_all_databases_and_for_replacing_names_those_that_it_overwrites(bool isSingleShard) => Play(scene =>
     {
-        Fill(scene);
-        Assert.Contains(Warning, CopyAtTerminal(scene, "no", exitCode: 1));
-        Assert.Equal(("own", "own"), Values(scene));
-
-        Assert.Contains(Warning, CopyAtTerminal(scene, "yes"));
-        Assert.Equal(("imported", "imported"), Values(scene));
-
         Fill(scene);
         Assert.Contains(Warning, RunScript(scene, "--cluster-copy --cluster-replace --cluster-all-databases"));
         Assert.Equal(("imported", "imported"), Values(scene));
     }, replicas: isSingleShard ? 2 : 0, isSingleShard);
 
     [Fact]
-    public void Databases_that_only_one_side_uses_cause_no_question() => Play(static scene =>
+    public void Databases_that_only_one_side_uses_cause_no_warning() => Play(static scene =>
     {
         Fill(scene);
         scene.Write("SELECT 1", "FLUSHDB");
-        Assert.DoesNotContain("The cluster has keys", CopyAtTerminal(scene, "no"));
+        Assert.DoesNotContain("The cluster has keys", RunScript(scene, "--cluster-copy --cluster-replace --cluster-all-databases"));
         Assert.Equal(("imported", "own"), Values(scene));
     });
 
@@ -46,6 +38,17 @@ public sealed class ImportDatabaseTests
         Assert.Equal(("imported", "own"), Values(scene));
         Assert.Equal("0", Ask(scene.Cluster, "SELECT 2", "DBSIZE"));
         Assert.Equal("", Ask(scene.Cluster, "FUNCTION LIST"));
+    });
+
+    [Fact]
+    public void Only_a_copy_of_all_databases_takes_the_notifications_along() => Play(static scene =>
+    {
+        const string Question = "CONFIG GET notify-keyspace-events";
+        scene.Write("CONFIG SET notify-keyspace-events Ex");
+        RunScript(scene, "--cluster-copy");
+        Assert.Equal("notify-keyspace-events ", Ask(scene.Nodes[0].Endpoint, Question));
+        RunScript(scene, "--cluster-copy --cluster-all-databases");
+        Assert.All(scene.Nodes, static node => Assert.Equal("notify-keyspace-events xE", Ask(node.Endpoint, Question)));
     });
 
     [Fact]
@@ -67,11 +70,4 @@ public sealed class ImportDatabaseTests
 
     private static (string InDatabase0, string InDatabase1) Values(ImportScene scene) =>
         (Ask(scene.Cluster, "GET key"), Ask(scene.Cluster, "SELECT 1", "GET key"));
-
-    private static string CopyAtTerminal(ImportScene scene, string answer, int exitCode = 0)
-    {
-        var request = new ClusterRequest { Command = "import", From = $"{scene.Source}", Copy = true, Replace = true };
-        request = request with { StateFolder = scene.Folder, Import = new() { TakesAllDatabases = true } };
-        return Finish(scene.ImportAtTerminal(request, answer), exitCode);
-    }
 }

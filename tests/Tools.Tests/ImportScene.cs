@@ -95,7 +95,7 @@ internal sealed class ImportScene(VirtualWorld world)
         });
     }
 
-    public void StartFollower() => Follower = Import("--cluster-follow");
+    public void StartFollower(string option = "") => Follower = Import($"--cluster-follow {option}".TrimEnd());
 
     public void Follow()
     {

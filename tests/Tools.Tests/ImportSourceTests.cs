@@ -74,6 +74,12 @@ public sealed class ImportSourceTests
         Assert.Equal(Large, Ask(scene.Cluster, "GETDEL large"));
         WhileWriting(scene, ["SET a 1"],
             () => Assert.Contains("writes during the copy", Finish(Import(scene, "--cluster-copy --cluster-replace"))));
+        const string Whole = "--cluster-copy --cluster-replace --cluster-all-databases";
+        WhileWriting(scene, ["SET a 1"], () =>
+        {
+            Assert.Contains("add --cluster-accept-loss", Finish(Import(scene, Whole), exitCode: 1));
+            Finish(Import(scene, $"{Whole} --cluster-accept-loss"));
+        });
     });
 
     [Theory]
@@ -242,9 +248,11 @@ public sealed class ImportSourceTests
         string report = Finish(Import(scene, "--cluster-follow --cluster-dry-run"));
         Assert.True((report.Split("does not fit").Length - 1, report.Split("The data fits").Length - 1) == (1, 2), report);
         ClusterRequest verb = Scan(scene.Source.Endpoint) with { DryRun = true, Copy = false };
-        Assert.Contains("--force", Run(scene, verb, exitCode: 1));
+        Assert.Contains("--cluster-force", Run(scene, verb, exitCode: 1));
         Run(scene, verb with { Import = verb.Import with { IsForced = true } });
         Assert.Equal("1", Ask(scene.Cluster, "SET a 1", "DBSIZE"));
+        Assert.Contains("--cluster-yes --cluster-force", Finish(Import(scene, "--cluster-copy"), exitCode: 1));
+        Assert.Equal("1", Ask(scene.Cluster, "DBSIZE"));
     });
 
     [Theory]
@@ -258,7 +266,7 @@ public sealed class ImportSourceTests
         scene.Write("CONFIG SET maxmemory-policy allkeys-lru notify-keyspace-events Ex", "ACL SETUSER shop on >old ~shop:* +get (~x +set)",
             "ACL SETUSER admin on >old ~* &* +@all", "ACL SETUSER backup on >old +ping", "ACL SETUSER default off");
         string import = $"import {scene.Cluster} --cluster-from redis://admin:old@{scene.Source} --cluster-follow";
-        Assert.Matches("(?s)maxmemory-policy.*notify-keyspace-events.*user admin.*user backup.*user default.*user shop.*with-settings",
+        Assert.Matches("(?s)maxmemory-policy.*user admin.*user backup.*user default.*user shop.*with-settings.*notify-keyspace-events",
             Finish(scene.Start($"{import} --cluster-dry-run")));
         Finish(scene.Start($"{import} --cluster-dry-run --cluster-with-settings"));
         Assert.Equal("admin backup default", Ask(scene.Nodes[0].Endpoint, "ACL USERS"));

@@ -107,8 +107,9 @@ public sealed class ImportTests : IDisposable
         Assert.Empty(_source.Asked);
     }
 
+    // The report objects to the type of the key b.
     private (int Code, string Output) Import(params string[] options) =>
-        ScriptedCluster.Run(TribArguments.Parse(["import", .. options, _node.Address, "--from", $"127.0.0.1:{_source.Port}"],
+        ScriptedCluster.Run(TribArguments.Parse(["import", "--force", .. options, _node.Address, "--from", $"127.0.0.1:{_source.Port}"],
             name => name == "XDG_STATE_HOME" ? _state : null, out _)!);
 
     private string Answer(string[] words)

@@ -47,7 +47,7 @@ public sealed class LiveImportTests
         string[] backlog = ["SET b 1", $"SET a {Large}"];
         scene.Write("SET b 0");
         Ask(scene.Nodes[0].Endpoint, "CONFIG SET maxmemory 1");
-        scene.StartFollower();
+        scene.StartFollower("--cluster-force");
         scene.AwaitOutput("above its maxmemory");
         scene.Write(backlog);
         Ambient.Sleep(3000);

@@ -68,7 +68,7 @@ internal sealed class SourceCluster
 
     public void CutOver()
     {
-        ITool tool = _scene.Import("--cluster-cut-over");
+        ITool tool = _scene.Import("--cluster-cut-over --cluster-no-compare");
         Assert.True(tool.WaitForExit(120_000) && tool.ExitCode == 0, tool.Output + _scene.Follower.Output);
         Finish(_scene.Follower);
     }

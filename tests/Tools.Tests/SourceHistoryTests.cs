@@ -81,7 +81,7 @@ public sealed class SourceHistoryTests
     });
 
     [Theory]
-    [InlineData("appendonly yes", "INCR a", "2 1")]
+    [InlineData("appendonly yes", "SET c 1", "1 1")]
     [InlineData("", "SET c 1", "1 1")]
     public void A_source_that_restarts_with_its_data_and_another_history_is_copied(string option, string write, string all) => Play(scene =>
     {
@@ -131,26 +131,24 @@ public sealed class SourceHistoryTests
     });
 
     [Theory]
-    [InlineData("yes", null)]
-    [InlineData("no", null)]
-    [InlineData("yes", "yes")]
-    [InlineData("no", "no")]
-    public void A_restarted_source_whose_values_have_all_changed_is_copied_unless_declined(string aof, string? answer) => Play(scene =>
+    [InlineData("yes")]
+    [InlineData("no")]
+    public void A_restarted_source_with_another_value_needs_consent_to_be_copied_or_given_up(string aof) => Play(scene =>
     {
         scene.Source.Install($"protected-mode no\nrepl-diskless-sync-delay 0\nappendonly {aof}\nappendfsync always");
         Ambient.Sleep(100);
-        scene.Write("SET a 1", "SAVE");
+        scene.Write("MSET a 1 b 1 c 1", "SAVE");
         scene.Follow();
         scene.Follower.Kill();
         Restart(scene.Source);
         scene.Write("INCR a");
-        ITool tool = answer is null ? scene.Import("--cluster-follow") : scene.ImportAtTerminal(cutsOver: false, answer);
-        scene.Until(() => tool.Output.Contains(answer == "no" ? Consent : ">>> Following", StringComparison.Ordinal));
-        Assert.Contains("may differ from the copy", tool.Output);
-        Assert.Equal(answer == "no" ? "1" : "2", Ask(scene.Cluster, "GET a"));
-        tool.Kill();
         scene.StartFollower();
-        scene.AwaitOutput(answer == "no" ? Consent : ">>> Following");
+        scene.AwaitOutput(Consent);
+        Assert.Contains("--cluster-accept-loss", Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"), exitCode: 1));
+        Assert.Equal("1", Ask(scene.Cluster, "GET a"));
+        scene.Start(Advice(scene.Follower, Consent));
+        scene.Until(() => Ask(scene.Cluster, "GET a") == "2");
+        Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"));
     });
 
     [Theory]
@@ -165,23 +163,6 @@ public sealed class SourceHistoryTests
         Ambient.Sleep(idleMs);
         Restart(scene.Source);
         scene.AwaitOutput(Consent);
-        Assert.Equal("2", Ask(scene.Cluster, "GET a"));
-    });
-
-    [Fact]
-    public void A_restarted_source_with_a_shorter_file_and_most_values_is_copied_with_a_warning() => Play(static scene =>
-    {
-        scene.Source.Install("protected-mode no\nrepl-diskless-sync-delay 0\nappendonly yes\nappendfsync always\nenable-debug-command yes");
-        Ambient.Sleep(100);
-        scene.Write($"SET a {new string('x', 5000)}", "MSET a 1 b 1 c 1");
-        scene.Follow();
-        scene.Follower.Kill();
-        scene.Write("BGREWRITEAOF");
-        scene.Until(() => InfoText.Number(Ask(scene.Source.Endpoint, "INFO"), "aof_current_size") < 1000);
-        Restart(scene.Source);
-        scene.Write("DEBUG CHANGE-REPL-ID", "INCR a");
-        scene.Follow();
-        Assert.Contains("may differ from the copy", scene.Follower.Output);
         Assert.Equal("2", Ask(scene.Cluster, "GET a"));
     });
 

@@ -16,7 +16,7 @@ public sealed class OperationPagesTests : MachinesScene
 {
     private const string HaProxy = "/usr/sbin/haproxy";
 
-    /// <summary>As in docs/start/migrate.md. The services keep the TLS files and the login of the source until the cut-over.</summary>
+    /// <summary>As in docs/start/migrate.md. The services keep the TLS files and the login of the source until it is reopened.</summary>
     private const string Import = """
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=old -keyout old.key -out old.crt
         echo 'p@ss: w/rd%' > password
@@ -39,6 +39,7 @@ public sealed class OperationPagesTests : MachinesScene
         hexad cli incr stock     # prints 3
         hexad cli config get maxmemory-policy     # prints volatile-lru
         old incr stock | grep NOREPLICAS
+        old config set min-replicas-to-write 0
         await sh -c '! ls a/secrets b/secrets c/secrets | grep import-'
         test -z "$(grep -rl -e 'p@ss' -e 'p%40ss' a b c)"
         hexad status --wait 60     # prints OK

@@ -190,7 +190,7 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal("OK", old.Call("FT.CREATE", "i", "TEMPORARY", "1000", "SCHEMA", "t", "TEXT").Text);
         long limit = InfoText.Number(Ask(0, "INFO", "memory"), "used_memory") + 2_000_000;
         Assert.Equal("OK", Ask(0, "CONFIG", "SET", "maxmemory", $"{limit}", "maxmemory-policy", "allkeys-lru"));
-        string[] import = ["import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}"];
+        string[] import = ["import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}", "--cluster-force"];
         Outcome stopped = Tool(import);
         Assert.True(stopped.Code == 1 && stopped.Output.Contains("has evicted", StringComparison.Ordinal), stopped.ToString());
         Assert.InRange(old.Call("DBSIZE").Integer, KeyCount / 2, KeyCount);
@@ -213,7 +213,8 @@ public sealed class RestoreTests : IDisposable
         foreach (string key in keys) old.Call("SETRANGE", key, "500000", "x");
         long limit = InfoText.Number(Ask(0, "INFO", "memory"), "used_memory") + 12_000_000;
         Assert.Equal("OK", Ask(0, "CONFIG", "SET", "maxmemory", $"{limit}", "maxmemory-policy", "allkeys-lru"));
-        string[] import = ["import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}", "--cluster-copy", "--cluster-pipeline", "1"];
+        string[] import = ["import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}", "--cluster-copy", "--cluster-force",
+            "--cluster-pipeline", "1"];
         Outcome evicted = Tool(import);
         Assert.True(evicted.Code == 1 && evicted.Output.Contains("has evicted", StringComparison.Ordinal), evicted.ToString());
         Assert.All(keys, key => Assert.Contains($"Migrating {key} to", evicted.Output, StringComparison.Ordinal));

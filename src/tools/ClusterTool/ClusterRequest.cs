@@ -237,6 +237,12 @@ public sealed record ClusterRequest
     /// <summary>The name or the URL of the server that is to load an exported file.</summary>
     public string? ExportFor { get; init; }
 
+    /// <summary>Whether export leaves the keys that only its target has.</summary>
+    public bool KeepsOtherKeys { get; init; }
+
+    /// <summary>Whether export succeeds although clients write meanwhile.</summary>
+    public bool AcceptsSnapshot { get; init; }
+
     /// <summary>Whether to keep imported keys at the source.</summary>
     public bool Copy { get; init; }
 

@@ -10,8 +10,8 @@ public sealed record ImportOptions
 {
     public bool CutsOver { get; init; }
 
-    /// <summary>Whether the cut-over compares all data before the cluster opens.</summary>
-    public bool Compares { get; init; }
+    /// <summary>Whether the cut-over compares all data before the cluster opens. Null without an option, which means yes.</summary>
+    public bool? Compares { get; init; }
 
     public bool Cancels { get; init; }
 
@@ -28,7 +28,7 @@ public sealed record ImportOptions
 
     public ImportProgress Progress { get; init; } = new();
 
-    /// <summary>Whether <c>hexad import</c> begins although its report has found an obstacle.</summary>
+    /// <summary>Whether the import begins although its report has found an obstacle.</summary>
     public bool IsForced { get; init; }
 
     /// <summary>Whether this dry run is the report of an import that begins after it.</summary>

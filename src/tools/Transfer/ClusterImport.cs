@@ -18,10 +18,10 @@ public sealed class ClusterImport(ClusterRequest request, ClusterLog log)
         if (ImportOptions.ResolveSource(ref resolved) is { } error) return log.Fail($"The URL of the source is invalid: {error}.");
         resolved = HostNameGuard.AddTo(resolved, log);
         bool[] modes = [request.Follow, request.Import.CutsOver, request.Import.Cancels];
-        if (modes.Count(static isChosen => isChosen) > 1 || request.Import is { Compares: true, CutsOver: false })
+        if (modes.Count(static isChosen => isChosen) > 1 || request.Import is { Compares: not null, CutsOver: false })
         {
             return log.Fail($"{log.Option("follow")}, {log.Option("cut-over")} and {log.Option("cancel")} are separate commands, and "
-                + $"{log.Option("compare")} belongs to the cut-over.");
+                + $"{log.Option(request.Import.Compares == false ? "no-compare" : "compare")} belongs to the cut-over.");
         }
 
         if (request.Import.Cancels) return new LiveImport(endpoint, from: null, resolved, log).Run();
@@ -31,6 +31,10 @@ public sealed class ClusterImport(ClusterRequest request, ClusterLog log)
             : modes.Contains(true) ? new LiveImport(endpoint, from, resolved, log).Run()
             : ManagerGuard.HoldSlots(endpoint, resolved, log, () => DirectImport.Run(endpoint, from, resolved, log));
     }
+
+    /// <summary>What a cancellation loses after the source has lost its history.</summary>
+    public static Loss LossOfOnlyCopy(ClusterLog log, bool isAccepted) => log.Loss(LossCode.OnlyCopy,
+        "The source no longer has the data that was imported, so this deletes what may be the only copy.", "accept-loss", isAccepted);
 
     // Into a cluster that has keys or is not durable, a dump goes as in a restore.
     private int ImportDump(Endpoint endpoint, string path)

@@ -62,7 +62,7 @@ public sealed class ImportLoginTests
         while (!first.Output.Contains("leave --with-settings out")) Assert.False(first.WaitForExit(250), first.Output);
         first.Kill();
         machines.Type(1, "cli ft.create own schema title text");
-        string output = machines.Type(1, $"import {source.Url}");
+        string output = machines.Type(1, $"import {source.Url} --force");
         Assert.Matches("(?s)loses its own: the index own.*and follows", output);
         Assert.DoesNotContain("Nothing was changed", output);
     });

@@ -153,7 +153,7 @@ public sealed class ManagedImportTests
         Assert.Contains("hexad import --cut-over --accept-loss", AwaitStatus(machines, 2, "may have the only copy"));
         Assert.Contains("would be held up", machines.Type(2, "import --cut-over --dry-run", exitCode: 1));
         machines.Type(2, "import --cut-over --dry-run --accept-loss");
-        Assert.Contains("without success", machines.Type(2, "import --cut-over", exitCode: 1));
+        Assert.Contains("\nhexad import --cut-over --accept-loss", machines.Type(2, "import --cut-over", exitCode: 1));
         machines.Type(2, "import --cut-over --accept-loss");
         Assert.Equal("3", machines.Type(2, "cli incr b"));
     });

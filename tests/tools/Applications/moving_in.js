@@ -159,7 +159,7 @@ async function main() {
     tool = await follow();
   }
   await until('BullMQ does not work.', () => done.size > 200);
-  const cutOver = run(...importing, '--cluster-cut-over', ...options.compare ? ['--cluster-compare'] : []).then(console.log);
+  const cutOver = run(...importing, '--cluster-cut-over', ...options.compare ? [] : ['--cluster-no-compare']).then(console.log);
   await until('The cluster does not open.', async () => await cluster.del(...'abcdefgh').catch(report) === 0);
   const pause = Math.round(performance.now() - progress.lastWrite);
   await Promise.all([cutOver, producer, worker.close(true), until('The tool does not end.', () => tool.exitCode === 0)]);

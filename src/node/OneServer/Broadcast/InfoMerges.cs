@@ -51,7 +51,7 @@ public static class InfoMerges
         ("Persistence", InfoMerge.Least, "rdb_last_save_time rdb_saves aof_enabled aof_rewrites"),
         ("Persistence", InfoMerge.Greatest, "loading async_loading *_in_progress aof_rewrite_scheduled aof_pending_rewrite *_time_sec"),
         ("Persistence", InfoMerge.Greatest, "current_cow_size_age aof_rewrites_consecutive_failures aof_load_json_source_guessed"),
-        ("Persistence", InfoMerge.Sum, "*_size current_cow_peak current_save_keys_* rdb_changes_since_last_save rdb_last_load_keys_*"),
+        ("Persistence", InfoMerge.Sum, "*_size current_cow_peak current_save_keys_* rdb_changes_since_* rdb_last_load_keys_*"),
         ("Persistence", InfoMerge.Sum, "aof_load_failed_commands aof_buffer_length aof_pending_bio_fsync aof_delayed_fsync"),
         ("Persistence", InfoMerge.Derived, "current_fork_perc"),
         ("Persistence", InfoMerge.Own, "loading_* aof_kept_directory"),

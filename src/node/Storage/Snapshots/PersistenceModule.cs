@@ -467,6 +467,7 @@ public sealed class PersistenceModule : IModule
         text.Line("rdb_last_cow_size", _lastSnapshotPeakBytes);
         text.Line("rdb_last_load_keys_expired", _lastLoad.Expired);
         text.Line("rdb_last_load_keys_loaded", _lastLoad.Loaded);
+        text.Line("rdb_changes_since_start", _serving.Services.Changes);
         _storage.Aof.AddInfo(text);
         _storage.Damage.AddInfo(text);
         _loading?.AddInfo(text, _node.Now.Wall, _node.Now.Monotonic - _loadStartedAt);

@@ -10,6 +10,8 @@ public enum LossCode
     BackupEnds, HistoryDeleted, HistoryNotUploaded,
 
     // Of imports and exports.
+    TargetOverwritten, TargetKeepsKeys, TargetLacksData, TargetEvicts, WritesNotExported,
+    ImportObstacle, SourceWrites, SourceNotFollowed, SourceStaysOpen, SourceLost, OnlyCopy,
 
     // Of recoveries and restores.
     NewerDataUnreachable, KeysReturn, TwoSidesWrite, HistoryNotRead,

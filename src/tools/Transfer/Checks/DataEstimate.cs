@@ -89,7 +89,7 @@ internal sealed class DataEstimate(KeyGroups groups)
             string need = $"the shard of {primary.Address}: it gets about {Size(needed)}";
             string room = $"{need}, and has {Size(free)} below {(maxMemory > 0 ? "its maxmemory" : "the size of its machine")}.";
             if (limit > 0 && needed > free * HopelessShare)
-                findings.Add("does-not-fit", ImportSeverity.Obstacle, $"The data does not fit {room} {remedy}");
+                findings.Add(ImportFindings.DoesNotFit, ImportSeverity.Obstacle, $"The data does not fit {room} {remedy}");
             else if (maxMemory == 0)
                 findings.Add("room-unknown", ImportSeverity.Unknown, $"whether the data fits {need}, and shows no maxmemory.");
             else if (needed > free * SafeShare)

@@ -23,6 +23,10 @@ internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) 
     /// <summary>The databases that have keys.</summary>
     public SortedSet<int> Databases { get; } = [];
 
+    public List<string> Libraries { get; } = [];
+
+    public List<string> Indexes { get; } = [];
+
     public void Run(DumpSource source, ClusterLog log)
     {
         long writerBytes = 0;
@@ -56,12 +60,11 @@ internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) 
     }
 
     // The temporary server that lists libraries and indexes has checked them.
-    void ITransferTarget.AddLibrary(byte[] code)
-    {
-    }
+    void ITransferTarget.AddLibrary(byte[] code) => Libraries.Add(ExportContents.NameOfLibrary(code));
 
     void ITransferTarget.AddDefinition(byte[][] command)
     {
+        if (new SourceCommand(0, command).Name == "FT.CREATE") Indexes.Add(LosslessUtf8.GetString(command[1]));
     }
 
     void ITransferTarget.Flush()

@@ -40,9 +40,10 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
         });
         Try("types-unknown", "which values cannot be copied", () => ForeignValues.Find(source.Primaries, _findings));
         Try("settings-unknown", "which settings differ",
-            () => new ImportedSettings(source.Primaries[0]).Compare(map, request, log, _findings));
+            () => new ImportedSettings(source.Primaries[0], request).Compare(map, log, _findings));
         if (method == ImportMethod.Scan) Try("definitions-unknown", "which functions and indexes exist", () => CheckDefinitions(source));
-        NameOwnDefinitions();
+        Try("definitions-unknown", "which functions and indexes the cluster loses", () => NameOwnDefinitions(source.Primaries.SelectMany(
+            static server => DefinitionsIn(server.AskIfAllowed("FT._LIST"), server.AskIfAllowed("FUNCTION", "LIST")))));
         // Without following, the transfer names them.
         if (request.Follow && !Entrance.IsSingleShard)
             Try("rules-unknown", "which compaction rules exist", () => CheckSeries(source, groups));
@@ -64,13 +65,21 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
         check.Run(source, log);
         RequireDatabases(check.Databases);
         Judge(estimate);
-        NameOwnDefinitions();
+        NameOwnDefinitions(check.Indexes.Select(IndexText).Concat(check.Libraries.Select(LibraryText)));
         _findings.Add("settings-unknown", ImportSeverity.Unknown, "the eviction policy, notifications and users, which no dump has.");
         return _findings;
     }
 
     private static bool IsSame(ScannedServer server, ClusterNode node) => InfoText.Field(server.Info, "run_id") is { } id
         && node.TryRequest(out Reply info, out _, "INFO", "server") && InfoText.Field(info.Text, "run_id") == id;
+
+    private static string IndexText(string name) => $"the index {name}";
+
+    private static string LibraryText(string? name) => $"the library {name}";
+
+    private static IEnumerable<string> DefinitionsIn(Reply? indexes, Reply? libraries) =>
+        (indexes?.Elements ?? []).Select(static name => IndexText(name.Text))
+            .Concat((libraries?.Elements ?? []).Select(static library => LibraryText(library.Find("library_name")?.Text)));
 
     private void Try(string code, string subject, Action check)
     {
@@ -101,16 +110,13 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
     }
 
     // Those of a cluster that imports already are from the source.
-    private void NameOwnDefinitions()
+    private void NameOwnDefinitions(IEnumerable<string> ofSource)
     {
         if (!request.Follow || InfoText.Field(Own("INFO", "standby").Text, "standby_state") == "importing") return;
-        string[] names =
-        [
-            .. Own("FT._LIST").Elements.Select(static name => $"the index {name.Text}"),
-            .. Own("FUNCTION", "LIST").Elements.Select(static library => $"the library {library.Find("library_name")?.Text}"),
-        ];
+        string[] names = [.. DefinitionsIn(Own("FT._LIST"), Own("FUNCTION", "LIST"))];
         if (names.Length == 0) return;
-        _findings.Add("definitions-replaced", ImportSeverity.Warning,
+        // A rehearsal leaves those of the source behind.
+        _findings.Add("definitions-replaced", names.Except(ofSource).Any() ? ImportSeverity.Obstacle : ImportSeverity.Warning,
             $"The cluster will have only the indexes and functions of the source. It loses its own: {string.Join(", ", names)}.");
 
         Reply Own(params string[] command) => Entrance.TryRequest(out Reply reply, out _, command) ? reply : Reply.Null();

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.ClusterTool;
 
 namespace Hexad.Transfer;
@@ -25,7 +26,7 @@ public enum ImportSeverity
     /// <summary>Applications may notice a difference.</summary>
     Warning,
 
-    /// <summary>The import is not expected to succeed, or may overwrite the data of another application.</summary>
+    /// <summary>The import is not expected to succeed, or deletes what the cluster has.</summary>
     Obstacle,
 }
 
@@ -35,6 +36,8 @@ public sealed record ImportFinding(string Code, ImportSeverity Severity, string 
 /// <summary>What an import reports before it changes anything.</summary>
 public sealed class ImportFindings
 {
+    internal const string SourceChanges = "source-changes", DoesNotFit = "does-not-fit";
+
     private readonly List<ImportFinding> _all = [];
 
     public ImportMethod Method { get; internal set; }
@@ -43,34 +46,24 @@ public sealed class ImportFindings
 
     public IReadOnlyList<ImportFinding> All => _all;
 
-    public bool HasObstacle => _all.Exists(static finding => finding.Severity == ImportSeverity.Obstacle);
-
-    public void Print(ClusterLog log)
+    /// <summary>Prints them, and returns whether the import goes on. An obstacle needs consent.</summary>
+    public bool PrintAndAsk(ClusterRequest request, ClusterLog log)
     {
         foreach ((_, ImportSeverity severity, string text) in _all)
         {
             if (severity == ImportSeverity.Note) log.Line(text);
             else if (severity == ImportSeverity.Unknown) log.Note($"*** Unknown: {text}");
-            else log.Warn($"{(severity == ImportSeverity.Obstacle ? "[WARNING]" : "***")} {text}");
+            else if (severity == ImportSeverity.Warning) log.Warn($"*** {text}");
         }
-    }
 
-    /// <summary>
-    /// Prints them, and returns whether the import goes on. An obstacle stops <c>hexad import</c>, which begins with a dry run. The
-    /// cluster tool asks at a terminal, and otherwise goes on.
-    /// </summary>
-    public bool PrintAndAsk(ClusterRequest request, ClusterLog log)
-    {
-        Print(log);
         if (request.DryRun) AddTo(log.Report);
-        if (!HasObstacle || request.Import.IsForced) return true;
-        if (request is { Import.ChoosesWay: true, DryRun: true })
-        {
-            log.Fail("Nothing was changed, because of the warnings above. To begin in spite of them, add --force.");
-            return false;
-        }
-
-        return Question.IsAcceptedIfAsked(request, log, "Begin all the same? (type 'yes' to accept): ");
+        Loss[] losses = [.. _all.Where(static it => it.Severity == ImportSeverity.Obstacle).Select(it => LossOf(it, request, log))];
+        if (!request.Import.ChoosesWay) return LossCheck.Passes(request, log, losses);
+        // The verb begins with a dry run, in which a terminal is asked.
+        ClusterRequest asked = request with { DryRun = request.DryRun && !request.Import.BeginsAfterwards };
+        if (TransferLosses.RefusalOf(asked, log, losses) is not { } refusal) return true;
+        log.Fail(refusal);
+        return false;
     }
 
     internal void Add(string code, ImportSeverity severity, string text) => _all.Add(new ImportFinding(code, severity, text));
@@ -81,4 +74,11 @@ public sealed class ImportFindings
         foreach ((string code, ImportSeverity severity, string text) in _all)
             report.Results.Add([("code", code), ("severity", $"{severity}".ToLowerInvariant()), ("text", text)]);
     }
+
+    private static Loss LossOf(ImportFinding obstacle, ClusterRequest request, ClusterLog log) => obstacle.Code switch
+    {
+        SourceChanges => log.Loss(LossCode.SourceWrites, obstacle.Text, "accept-loss", request.AcceptLoss),
+        DoesNotFit when request.AllowEviction => log.Loss(LossCode.ImportObstacle, obstacle.Text, "allow-eviction", isAccepted: true),
+        _ => log.Loss(LossCode.ImportObstacle, obstacle.Text, "force", request.Import.IsForced),
+    };
 }

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Backup;
@@ -6,34 +7,47 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Transfer;
 
-/// <summary>The settings of a source on which applications depend: its eviction policy, its notifications and its users.</summary>
+/// <summary>
+/// The settings of a source on which applications depend: its eviction policy, its notifications and its users. Missing notifications
+/// cause no error, so they are added without being asked for.
+/// </summary>
 internal sealed class ImportedSettings
 {
     private const string Policy = "maxmemory-policy", Notifications = "notify-keyspace-events";
+
+    private const string ClassesOfAll = "g$lshzxetd";
+
+    private readonly ClusterRequest _request;
 
     // Null where the source does not show it.
     private readonly (string Name, string? Value)[] _options;
     private readonly Reply? _users;
 
-    public ImportedSettings(ScannedServer source)
+    public ImportedSettings(ScannedServer source, ClusterRequest request)
     {
+        _request = request;
         _options = [(Policy, InfoText.Field(source.Info, "maxmemory_policy")), (Notifications, OptionOf(source.Node, Notifications))];
         _users = source.AskIfAllowed("ACL", "LIST");
     }
 
+    // With only the flags of redis-cli, an import changes no option.
+    private bool AddsEvents => !_request.WithSettings && (_request.Follow || _request.Import.TakesAllDatabases);
+
     /// <summary>Names what differs on any node, and what cannot be compared.</summary>
-    public void Compare(ClusterMap map, ClusterRequest request, ClusterLog log, ImportFindings findings)
+    public void Compare(ClusterMap map, ClusterLog log, ImportFindings findings)
     {
         List<string> unknown = [];
         SettingDifference[] all = [.. NodesOf(map).SelectMany(node => DifferencesOf(node, unknown)).DistinctBy(static it => it.Text)];
         foreach ((string code, string text, string[]? command) in all)
         {
             if (command is null) findings.Add(code, ImportSeverity.Warning, text);
-            else if (request.WithSettings) findings.Add(code, ImportSeverity.Note, $"{text} It is copied.");
+            else if (_request.WithSettings) findings.Add(code, ImportSeverity.Note, $"{text} It is copied.");
             else findings.Add(code, ImportSeverity.Warning, $"{text} To copy it, add {log.Option("with-settings")}.");
         }
 
-        if (unknown.Count > 0 && request.WithSettings)
+        if (AddsEvents && NodesOf(map).Any(node => EventsLackedBy(node).Length > 0))
+            findings.Add("option-differs", ImportSeverity.Note, $"{Notifications} is \"{_options[1].Value}\" at the source. It is copied.");
+        if (unknown.Count > 0 && _request.WithSettings)
         {
             findings.Add("settings-not-copied", ImportSeverity.Warning, $"{log.Option("with-settings")} cannot copy these, since the "
                 + $"source refuses CONFIG GET or ACL LIST: {string.Join(", ", unknown.Distinct())}. Allow that, or set them here.");
@@ -49,6 +63,7 @@ internal sealed class ImportedSettings
     /// <summary>Copies what differs and can be copied. It can be repeated.</summary>
     public void CopyTo(ClusterMap map, ClusterLog log)
     {
+        if (!_request.WithSettings && !(AddsEvents && NodesOf(map).Any(node => EventsLackedBy(node).Length > 0))) return;
         bool areShared = FactsCommands.SharesSettings(map.Nodes[0]);
         if (!areShared && map.Missing.FirstOrDefault() is { } missing)
             throw new ImportException($"The settings are not copied, since each node needs them. {map.WhyMissing(missing, log.Commands)}");
@@ -56,7 +71,8 @@ internal sealed class ImportedSettings
         List<string> refusals = [];
         foreach (ClusterNode node in NodesOf(map))
         {
-            foreach ((_, string text, string[]? command) in DifferencesOf(node, unknown: []))
+            if (AddsEvents) count += AddEvents(node, log);
+            foreach ((_, string text, string[]? command) in _request.WithSettings ? DifferencesOf(node, unknown: []) : [])
             {
                 if (command is null) continue;
                 if (node.TryRequest(out _, out string fault, command)) count++;
@@ -77,6 +93,24 @@ internal sealed class ImportedSettings
     private static string? OptionOf(ClusterNode node, string name) =>
         node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
 
+    private string EventsLackedBy(ClusterNode node) => _options[1].Value is [_, ..] wanted && OptionOf(node, Notifications) is { } own
+        ? string.Concat(wanted.Except(own.Contains('A') ? own + ClassesOfAll : own)) : "";
+
+    // The cluster keeps its own classes. Each letter is added alone, since a newer source may have one that Hexad lacks.
+    private int AddEvents(ClusterNode node, ClusterLog log)
+    {
+        int count = 0;
+        foreach (char letter in EventsLackedBy(node))
+        {
+            string own = OptionOf(node, Notifications) ?? throw new ImportException($"{node.Address} does not show {Notifications}.");
+            if (node.TryRequest(out _, out string fault, "CONFIG", "SET", Notifications, own + letter)) count++;
+            else if (fault.Contains("event class", StringComparison.Ordinal)) log.Warn($"*** Hexad has no keyspace events '{letter}'.");
+            else throw new ImportException($"{Notifications} cannot be copied to {node.Address}: {fault}");
+        }
+
+        return count;
+    }
+
     private List<SettingDifference> DifferencesOf(ClusterNode node, List<string> unknown)
     {
         List<SettingDifference> all = [];
@@ -85,7 +119,7 @@ internal sealed class ImportedSettings
             if (value is null || OptionOf(node, name) is not { } own)
                 unknown.Add(name);
             // Servers show the classes of events in different orders.
-            else if (name == Notifications ? !value.ToHashSet().SetEquals(own) : value != own)
+            else if (name == Notifications ? !AddsEvents && !value.ToHashSet().SetEquals(own) : value != own)
                 all.Add(new("option-differs", $"{name} is \"{value}\" at the source, and \"{own}\" here.", ["CONFIG", "SET", name, value]));
         }
 

@@ -22,7 +22,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     private const int LossPolls = 12;
 
     private readonly List<string> _risks = [];
-    private readonly RivalCheck _rivals = new(source, request, log);
+    private readonly HashSet<LossCode> _accepted = [];
     private SourceView _view = new(SourceKind.Server, []);
     private Comparison? _comparison;
     private bool _isSourceLost;
@@ -69,13 +69,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
 
         _run = target.Shards[0].Mark.Run;
         CheckFence();
-        if (request.Import.Compares)
-        {
-            log.Step(">>> Comparing all data");
-            _comparison = new Comparison(source, _view, target, AwaitOffsets, request, log);
-            _comparison.Mark();
-        }
-
+        if (request.Import.Compares != false) Compare();
         request.Import.Progress.Step = "waiting until the cluster has caught up";
         CatchUp();
         RequireCopies();
@@ -109,7 +103,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         target.Waiting = CheckPause;
         SourceFence.Try(fence.Members, static member => member.Close(), TimeoutMs);
         RequireConnected(primaries);
-        foreach (MemberFence open in primaries.Where(static primary => primary.Failure is not null)) Accept(StaysOpen(open));
+        foreach (MemberFence open in primaries.Where(static primary => primary.Failure is not null)) AcceptInPause(StaysOpen(open));
         if (_isSourceLost) return Drain(ReadClosed(primaries));
         AwaitOffsets(ReadClosed(primaries));
         _comparison?.Repair(() => ReadClosed(primaries), LimitsPause ? ClosedAtMs + ComparesUntilMs : long.MaxValue);
@@ -147,12 +141,26 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         fence.Check();
         MemberFence[] primaries = [.. _view.Primaries.Select(primary => fence.At(primary.Address)!)];
         RequireConnected(primaries);
-        if (request.DryRun || !request.AcceptLoss)
-            foreach (MemberFence open in primaries.Where(static primary => primary.Failure is not null)) Accept(StaysOpen(open));
+        if (Array.FindAll(primaries, static primary => primary.Failure is not null) is [_, ..] open)
+            Accept(LossCode.SourceStaysOpen, string.Join(' ', open.Select(StaysOpen)));
         if (!request.DryRun) return;
         _risks.AddRange(fence.Members.Except(primaries).Where(static member => member.Failure is not null)
             .Select(static member => $"{member.Address} cannot be closed ({member.Failure!.Message}), so stop it after the cut-over."));
-        _risks.AddRange(fence.Shortcomings());
+        _risks.AddRange(fence.Shortcomings(log));
+    }
+
+    private void Compare()
+    {
+        log.Step(">>> Comparing all data");
+        _comparison = new Comparison(source, _view, target, AwaitOffsets, request, log);
+        try
+        {
+            _comparison.Mark();
+        }
+        catch (ImportException e) when (e is { IsReplyOfSource: true, Fault: ImportFault.Fatal })
+        {
+            throw new ImportException($"{e.Message} To cut over without comparing the data, add {log.Option("no-compare")}.");
+        }
     }
 
     private void RequireCopies()
@@ -184,7 +192,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             if (problem.Text is null) request.Import.Progress.Step = "waiting until the cluster follows the source";
             Await(() => target.Copy.HasAllSlots);
             if (Ambient.NowMs - beganMs > ObserveMs) problem.SinceMs = Ambient.NowMs;
-            _view = _rivals.Review(source.Observe(target.Copy), target.Copy);
+            _view = source.Observe(target.Copy);
             string? loss = target.Copy.LossIn(_view);
             if (target.Copy.Matches(_view)) break;
             if ((loss ?? _view.Problem) is { } text && text != problem.Text)
@@ -194,16 +202,15 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             }
 
             problem.Text = loss ?? _view.Problem;
-            bool isLate = Ambient.NowMs - problem.SinceMs > PatienceMs && !_rivals.IsWatching;
+            bool isLate = Ambient.NowMs - problem.SinceMs > PatienceMs;
             bool isGone = !_view.Primaries.Any() && (request.AcceptLoss || _view.Servers.Count == 0);
-            // A follower in a terminal may be asking its operator.
-            losses = loss is null || request is { Import.ChoosesWay: false, AcceptLoss: false } ? 0 : losses + 1;
+            losses = loss is null ? 0 : losses + 1;
             if (losses < LossPolls && !isGone && !isLate) continue;
             if (problem.Text is not { } reason) throw NoProgress();
-            if (loss is not null && !isGone && !request.AcceptLoss)
-                log.Note($"*** If the source has all data, copy it again instead of cutting over: {advice.DropCopy}");
-            Accept($"The source {(isGone ? "does not answer" : "cannot be followed")} ({reason.TrimEnd('.')}). "
-                + "If it is lost, the cluster may lack its last writes, or parts of them.");
+            bool mayHaveData = loss is not null && !isGone && !request.AcceptLoss;
+            Accept(LossCode.SourceLost, $"The source {(isGone ? "does not answer" : "cannot be followed")} ({reason.TrimEnd('.')}). "
+                + "If it is lost, the cluster may lack its last writes, or parts of them."
+                + (mayHaveData ? $"\nIf the source has all data, copy it again instead of cutting over: {advice.DropCopy}" : ""));
             _isSourceLost = true;
             break;
         }
@@ -211,8 +218,17 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         source.CheckTyped(_view, log);
     }
 
-    private void Accept(string risk)
+    private void Accept(LossCode code, string risk)
     {
+        if (TransferLosses.RefusalOf(request, log, log.Loss(code, risk, "accept-loss", request.AcceptLoss)) is { } refusal)
+            throw new ImportException(refusal);
+        _accepted.Add(code);
+    }
+
+    // Nobody can be asked while the source is closed.
+    private void AcceptInPause(string risk)
+    {
+        if (_accepted.Contains(LossCode.SourceStaysOpen)) return;
         if (!request.AcceptLoss) throw new ImportException($"{risk} To go on, add {log.Option("accept-loss")}.");
         _risks.Add(risk);
     }
@@ -221,9 +237,6 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     private SourceView Observe(int timeoutMs)
     {
         SourceView view = source.Observe(target.Copy, timeoutMs);
-        foreach (SourceInfo rival in _rivals.NewlyWritten(view))
-            Accept($"Clients now write to {rival.Address}, which is a primary too. The cluster lacks those writes.");
-        view = _rivals.WithoutIgnored(view);
         return target.Copy.Matches(view) ? view : throw Changed(view.Problem ?? "it has had a failover or a restart, or slots have moved");
     }
 

@@ -64,7 +64,7 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
         OpenedAtMs = Ambient.NowMs;
         // A command that cancels the import opens the shards too, but takes the record first.
         lease.Confirm();
-        fence.Finish(log);
+        if (fence.Finish(log) is [_, ..] unsaved && log.Commands.IsOnMachine) store.BeginWatch(lease.Record, unsaved);
         lease.End(stillClosed: []);
         return true;
     }

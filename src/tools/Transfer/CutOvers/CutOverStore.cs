@@ -45,6 +45,10 @@ internal sealed class CutOverStore(ClusterNode entrance, ClusterRequest request)
     public void Beat(CutOverRecord held, long count, int patienceMs) =>
         Facts(patienceMs).TryAmend(new Dictionary<string, string?> { [BeatEntry] = $"{count}" }, Condition(held));
 
+    /// <summary>See <see cref="SourceWatch"/>. If another runner has taken the record, that one does it.</summary>
+    public void BeginWatch(CutOverRecord held, SourceInfo[] servers) => Facts(patienceMs: null)
+        .TryAmend(new Dictionary<string, string?> { [ClosedServers.Entry] = ClosedServers.Encode(servers) }, Condition(held));
+
     public void Dispose() => _client.Dispose();
 
     private static Dictionary<string, string?> Condition(CutOverRecord? record) => new() { [Entry] = record?.ToString() };

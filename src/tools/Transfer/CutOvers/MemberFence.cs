@@ -77,6 +77,19 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
         }
     }
 
+    /// <summary>Connects after the cut-over has ended, when there are no runners.</summary>
+    public void ConnectToWatch(SourceServer source, int timeoutMs)
+    {
+        try
+        {
+            _connection = source.Connect(address, timeoutMs);
+        }
+        catch (ConnectionException e)
+        {
+            Failure = e;
+        }
+    }
+
     /// <summary>Runs one of the steps below unless the connection is lost, and notes its failure.</summary>
     public void Try(Action<MemberFence> step, int timeoutMs)
     {

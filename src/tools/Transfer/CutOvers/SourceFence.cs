@@ -50,7 +50,7 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
     }
 
     /// <summary>After <see cref="Check"/>: what <see cref="Finish"/> could not do on the members that can be closed.</summary>
-    public IEnumerable<string> Shortcomings()
+    public IEnumerable<string> Shortcomings(ClusterLog log)
     {
         MemberFence[] closable = Array.FindAll(Members, static member => member.Failure is null);
         IReadOnlyDictionary<Endpoint, string?> reasons = Ask(closable, static member => member.WhyNoRewrite());
@@ -58,7 +58,7 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
         {
             if (!member.IsExclusive) yield return MemberFence.WithoutRights(member.Address);
             if (reasons.GetValueOrDefault(member.Address) is { } reason)
-                yield return $"{member.Address} will accept writes again if it is restarted after the cut-over: {reason}.";
+                yield return $"After the cut-over, {member.Address} {AfterRestart(log)} ({reason}).";
         }
     }
 
@@ -75,8 +75,8 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
         return answers;
     }
 
-    /// <summary>Sends the clients away, and keeps the refusal through a restart.</summary>
-    public void Finish(ClusterLog log)
+    /// <summary>Sends the clients away, and keeps the refusal through a restart. Returns the servers that cannot store it.</summary>
+    public SourceInfo[] Finish(ClusterLog log)
     {
         List<string> warnings = [.. Members.Where(static member => member is { IsConnected: true, IsExclusive: false })
             .Select(static member => $"*** {MemberFence.WithoutRights(member.Address)}")];
@@ -85,11 +85,13 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
         MemberFence[] closed = Array.FindAll(Members, static member => member is { FormerCount: not null, IsConnected: true });
         Send("CLIENT KILL TYPE normal", "keeps its clients");
         Send("CLIENT KILL TYPE pubsub", "keeps its subscribers");
-        Send("CONFIG REWRITE", "will accept writes again if it is restarted");
+        Send("CONFIG REWRITE", AfterRestart(log));
+        SourceInfo[] unsaved = [.. Ask(closed.Where(static it => it.Failure is not null), static it => it.Describe()).Values];
         if (closed.Length > 0)
             log.Line("The source refuses writes. To undo that, run this and CONFIG REWRITE. It will lack what was written to the cluster:");
         foreach (MemberFence member in closed) log.Line(UndoCommand(member, log));
         warnings.ForEach(log.Warn);
+        return unsaved;
 
         void Send(string command, string consequence) => Step(closed, command, member => member.Call(command.Split(' ')), consequence);
 
@@ -105,6 +107,10 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
         .Node(member.Address.Host, member.Address.Port, $"CONFIG SET {MemberFence.Count} {member.FormerCount ?? 0}");
 
     public void Dispose() => Array.ForEach(Members, static member => member.Dispose());
+
+    // See SourceWatch.
+    private static string AfterRestart(ClusterLog log) => "will accept writes again if it is restarted"
+        + (log.Commands.IsOnMachine ? " more than a day later. Until then, the service closes it again" : "");
 
     private static void InParallel(IEnumerable<MemberFence> members, Action<MemberFence> work)
     {

@@ -15,11 +15,14 @@ namespace Hexad.Transfer;
 /// <summary>The dumps of all shards in a temporary directory, as the source of a transfer. They can be read more than once.</summary>
 internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, ClusterLog log) : IDisposable
 {
+    private const int RestMs = 1_000;
+
     private readonly IScratchFolder _folder = ScratchFolder.Create();
     private readonly List<BackupDump> _dumps = [];
 
     // It takes the lines of the backup's steps, of which only errors are shown.
     private readonly ClusterLog _steps = new(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), log.Commands);
+    private string[] _writeCounts = [];
     private long _writtenBytes;
     private volatile string? _lackOfRoom;
 
@@ -49,6 +52,9 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
         GroupState groups = GroupState.Of(primaries[0]) ?? throw Failure();
         Groups = groups.Groups;
         bool isStandby = Array.Exists(primaries, StandbyGuard.RefusesWrites);
+        // The records of a transaction across shards are deleted after its reply, which counts as a change too.
+        Polling.Until(() => request.AcceptsSnapshot || Array.TrueForAll(primaries, HasNoRecords), RestMs);
+        _writeCounts = WriteCountsOf(map);
         Save(map, primaries);
         // A pause does not hold up what a standby applies.
         if (primaries.Length > 1 && isStandby) IsOfOneMoment = false;
@@ -58,6 +64,13 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
             throw new ImportException("A primary or its slots have changed, so the snapshots may lack keys. Run this command again.");
         GroupState later = GroupState.Of(now.Find(primaries[0].Id)!) ?? throw Failure();
         if (groups.Move is not null || later.Version != groups.Version) throw MovingKeys();
+    }
+
+    /// <summary>Whether the cluster may have run a write since the dumps began. After a failover, that cannot be ruled out.</summary>
+    public bool MayLackWrites()
+    {
+        using ClusterMap? now = ClusterMap.LoadLiving(cluster, _steps, request.Credentials);
+        return now is null || !WriteCountsOf(now).SequenceEqual(_writeCounts);
     }
 
     /// <summary>Gives a target the wanted keys, and perhaps the libraries of all shards and the definitions of search.</summary>
@@ -83,6 +96,21 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
     public void Dispose() => _folder.Dispose();
 
     private static string SignatureOf(ClusterMap map) => Layout.Signature(map.Masters.Select(static primary => primary.View));
+
+    private static InfoFields InfoOf(ClusterNode node, params string[] sections) =>
+        new(node.TryRequest(out Reply info, out _, ["INFO", .. sections]) ? info.Text : "");
+
+    private static bool HasNoRecords(ClusterNode primary) =>
+        InfoOf(primary, "transactions") is var info && info["txn_intents"] is null or "0" && info["txn_decisions"] is null or "0";
+
+    // Expirations are in neither count. Redis has only the second, which a save resets.
+    private static string[] WriteCountsOf(ClusterMap map) =>
+    [
+        .. map.Masters.Where(static primary => primary.Slots.Count > 0).Select(static primary => InfoOf(primary, "server", "persistence"))
+            .Select(static it => $"{it["run_id"]} "
+                + (it["rdb_changes_since_start"] ?? $"{it["rdb_changes_since_last_save"]} {it["rdb_saves"]}"))
+            .Order(StringComparer.Ordinal),
+    ];
 
     // A shard deletes the keys of slots that it has given away only gradually.
     private bool IsOf(BackupDump dump, SplitKey key) =>

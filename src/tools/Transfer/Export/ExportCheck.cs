@@ -20,7 +20,10 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
     /// <summary>The commands for the definitions of search that the target gets.</summary>
     public List<byte[][]> Definitions { get; } = [.. contents.Definitions];
 
-    /// <summary>Prints the findings. Returns whether the operator has accepted all that need it.</summary>
+    /// <summary>The findings that an option accepts. The caller prints them.</summary>
+    public List<Loss> Losses { get; } = [];
+
+    /// <summary>Prints the other findings. Returns false if one of them stops the export.</summary>
     public bool Run(ClusterSnapshot snapshot, TargetSurplus? surplus)
     {
         CheckKeys();
@@ -134,8 +137,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         else if (neededBytes > freeBytes)
         {
             string limit = maxBytes > 0 ? "maxmemory" : "memory";
-            Obstacle("memory", $"{need}, and has {HistoryListing.SizeText(freeBytes)} of its {limit} left.",
-                request.AllowEviction, $"{log.Option("allow-eviction")} tries it, although the target may evict any of its keys.");
+            Add("memory", $"{need}, and has {HistoryListing.SizeText(freeBytes)} of its {limit} left.",
+                log.Loss(LossCode.TargetEvicts, "It may evict any of its keys.", "allow-eviction", request.AllowEviction));
         }
     }
 
@@ -185,10 +188,13 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         ];
         if (!request.Exact)
         {
-            if (surplus.Gap is { } gap) Warn("other-keys-unknown", $"It is unknown what else the target has, since {gap}.");
-            if (parts.Length == 0) return;
-            Warn("other-keys", $"Only the target has {string.Join(", ", parts)}. They stay, even if clients have deleted them in the "
-                + $"cluster. {log.Option("exact")} deletes them.");
+            Loss keeping = log.Loss(LossCode.TargetKeepsKeys, "Such keys stay, even if clients have deleted them in the cluster, "
+                + $"as with finished jobs. For a rollback, add {log.Option("exact")} instead, which deletes them.",
+                "keep-other-keys", request.KeepsOtherKeys);
+            if (surplus.Keys.Count > 0) Add("other-keys", $"Only the target has {string.Join(", ", parts)}.", keeping);
+            else if (parts.Length > 0) Warn("other-libraries", $"Only the target has {string.Join(", ", parts)}.");
+            if (surplus.Gap is { } gap && target.Receiver!.KeyCount > contents.Existing.Count)
+                Add("other-keys-unknown", $"It is unknown which other keys the target has, since {gap}.", keeping);
             return;
         }
 
@@ -206,10 +212,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
 
     private void CheckOverwrites(TargetServer server)
     {
-        string remedy = request.Exact ? "They are overwritten."
-            : $"{log.Option("replace")} overwrites them, and {log.Option("exact")} also deletes all that the cluster lacks.";
-        if (contents.Existing.Count > 0)
-            Obstacle("existing-keys", $"The target already has {contents.Existing}.", request.Replace, remedy);
+        Loss overwriting = log.Loss(LossCode.TargetOverwritten, "The export overwrites them.", "replace", request.Replace);
+        if (contents.Existing.Count > 0) Add("existing-keys", $"The target already has {contents.Existing}.", overwriting);
         if (contents.Libraries.Count == 0) return;
         HashSet<string> differing = [];
         foreach (TargetPrimary primary in server.Primaries)
@@ -233,7 +237,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         }
 
         if (differing.Count == 0) return;
-        Obstacle("existing-libraries", $"The target has other libraries named {string.Join(", ", differing)}.", request.Replace, remedy);
+        Add("existing-libraries", $"The target has other libraries named {string.Join(", ", differing)}.", overwriting);
     }
 
     private void CheckIndexesOf(TargetServer server)
@@ -272,7 +276,13 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
     }
 
     private void Loss(string code, string text) =>
-        Obstacle(code, text, request.AcceptLoss, $"{log.Option("accept-loss")} leaves them out.");
+        Add(code, text, log.Loss(LossCode.TargetLacksData, "The export leaves them out.", "accept-loss", request.AcceptLoss));
+
+    private void Add(string code, string text, Loss consequence)
+    {
+        Losses.Add(consequence with { Description = $"{text} {consequence.Description}" });
+        log.Report.Results.Add([("code", code), ("severity", consequence.IsAccepted ? "warning" : "obstacle"), ("text", text)]);
+    }
 
     private void Obstacle(string code, string text, bool isAccepted, string remedy)
     {

@@ -2,7 +2,7 @@
 //
 //   asks the target ─▶ saves a snapshot of all shards ─▶ reads it, and names the obstacles ─▶ reads it again, and writes
 //
-// The report is of the very data that is written. The cluster is needed only for the snapshot.
+// The report is of the very data that is written. Before and after the writing, the cluster is asked whether it has taken later writes.
 using System;
 using System.Collections.Generic;
 using System.IO;
@@ -31,6 +31,9 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
         {
             using var target = ExportTarget.Open(destination, request, log);
             if (target.Receiver is { Software.IsHexad: true } server) RequireOther(cluster, server);
+            if (target.File is { } file && Files.Exists(file)
+                && !Accepts([log.Loss(LossCode.TargetOverwritten, $"{file} exists, and is overwritten.", "replace", request.Replace)]))
+                return 1;
             using var snapshot = new ClusterSnapshot(cluster, request, log);
             log.Step(">>> Taking a snapshot of all shards");
             ManagerGuard.HoldSlots(cluster, request, log, () =>
@@ -38,7 +41,7 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
                 snapshot.Take();
                 return 0;
             });
-            return Export(snapshot, target);
+            return Export(cluster, snapshot, target);
         }
         catch (ConnectionException e)
         {
@@ -58,7 +61,7 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
         if (server.HasNode(node.Id)) throw new ImportException($"{server.Address} is this cluster itself.");
     }
 
-    private int Export(ClusterSnapshot snapshot, ExportTarget target)
+    private int Export(Endpoint cluster, ClusterSnapshot snapshot, ExportTarget target)
     {
         log.Step($">>> Checking the data for {target}");
         using var contents = new ExportContents(target);
@@ -68,11 +71,7 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
             ("one_moment", request.DryRun ? null : snapshot.IsOfOneMoment)]);
         var check = new ExportCheck(target, contents, request, log);
         using TargetSurplus? surplus = target.Receiver is { } receiver ? new TargetSurplus(receiver, request.Exact) : null;
-        if (!check.Run(snapshot, surplus) || !IsDeletionAccepted(surplus))
-        {
-            log.Line(Unchanged);
-            return 1;
-        }
+        if (!Passes(check, snapshot, target, surplus)) return 1;
 
         ValueNeed[] needs = [.. contents.MetNeeds.Union(check.Definitions.Count > 0 ? [ValueNeed.Search] : [])];
         if (target is { File: not null, Server: null }) DescribeFile(needs, contents.LastDatabase);
@@ -87,6 +86,7 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
         }
 
         log.Step($">>> Writing to {target}");
+        if (target.Server is { } loader) SourceWatch.EndFor(loader, cluster, request, log);
         if (target.File is { } file)
         {
             byte[] searchItems = check.Definitions.Count > 0 ? snapshot.SearchItems : [];
@@ -102,12 +102,66 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
             Copy(snapshot, contents, check.Definitions, writer);
             if (!HasKeptAll(target.Server!, writer)) return 1;
             if (request.Exact) RequireNoOtherKeys(target.Server!, contents);
+            if (!request.AcceptsSnapshot && snapshot.MayLackWrites()) return FailForWrites(target);
         }
 
-        if (snapshot.IsOfOneMoment) log.Line("The data is of one moment. Later writes, users and options are not exported.");
-        else log.Warn("*** The shards' snapshots are of different moments. If clients were writing, stop them and export again.");
+        bool isOfOneMoment = snapshot.IsOfOneMoment || !request.AcceptsSnapshot;
+        log.Line($"The data is of {(isOfOneMoment ? "one moment" : "several moments")}. Later writes, users and options are not exported.");
         log.Good($"[OK] Exported {summary}.");
         return 0;
+    }
+
+    private bool Passes(ExportCheck check, ClusterSnapshot snapshot, ExportTarget target, TargetSurplus? surplus)
+    {
+        if (!check.Run(snapshot, surplus))
+        {
+            foreach (Loss loss in check.Losses.Where(static loss => !loss.IsAccepted))
+                log.Bad($"[ERR] {loss.Description} That needs {loss.Option}.");
+            log.Line(Unchanged);
+            return false;
+        }
+
+        // A file is a snapshot by nature, but must be of one moment. A dry run does not need the writers to stop.
+        bool needsRest = target.File is null || !snapshot.IsOfOneMoment;
+        if (needsRest && !request.DryRun && snapshot.MayLackWrites()) check.Losses.Add(LaterWrites(target));
+        if (!Accepts(check.Losses)) return false;
+        if (IsDeletionAccepted(surplus)) return true;
+        log.Line(Unchanged);
+        return false;
+    }
+
+    // What a terminal has accepted counts like its option from then on.
+    private bool Accepts(List<Loss> losses)
+    {
+        if (TransferLosses.RefusalOf(request, log, losses) is { } refusal)
+        {
+            log.Fail(refusal);
+            return false;
+        }
+
+        request = request with
+        {
+            Replace = request.Replace || Has(LossCode.TargetOverwritten),
+            AllowEviction = request.AllowEviction || Has(LossCode.TargetEvicts),
+            AcceptsSnapshot = request.AcceptsSnapshot || Has(LossCode.WritesNotExported),
+        };
+        return true;
+
+        bool Has(LossCode code) => losses.Exists(loss => loss.Code == code);
+    }
+
+    private Loss LaterWrites(ExportTarget target) => log.Loss(LossCode.WritesNotExported, target.File is null
+        ? "The cluster has taken writes since the snapshot, or has had a failover. The target lacks those writes. "
+            + "For a migration, stop the writers."
+        : "The shards' snapshots are of different moments, and clients have written meanwhile. For one moment, stop them and export again.",
+        "snapshot", request.AcceptsSnapshot);
+
+    private int FailForWrites(ExportTarget target)
+    {
+        Loss loss = LaterWrites(target);
+        log.Report.Losses.Add(loss);
+        return log.Fail($"{loss.Description}\nThe target has the data of the snapshot. To bring it up to date, run this command again"
+            + (request.Exact ? "." : $" with {log.Option(request.KeepsOtherKeys ? "replace" : "exact")}."));
     }
 
     private bool IsDeletionAccepted(TargetSurplus? surplus) => !request.Exact || request.Yes || request.DryRun

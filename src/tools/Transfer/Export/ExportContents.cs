@@ -101,12 +101,17 @@ internal sealed class ExportContents(ExportTarget target) : ITransferTarget, IDi
     }
 
     // #!lua name=NAME
-    public void AddLibrary(byte[] code)
+    public static string NameOfLibrary(byte[] code)
     {
         const string Label = "name=";
         string line = Encoding.Latin1.GetString(code).Split('\n')[0];
-        string name = string.Concat(line[(line.IndexOf(Label, StringComparison.OrdinalIgnoreCase) + Label.Length)..]
+        return string.Concat(line[(line.IndexOf(Label, StringComparison.OrdinalIgnoreCase) + Label.Length)..]
             .Where(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'));
+    }
+
+    public void AddLibrary(byte[] code)
+    {
+        string name = NameOfLibrary(code);
         if (!Libraries.TryAdd(name, code) && !Libraries[name].AsSpan().SequenceEqual(code)) AmbiguousLibraries.Add(name);
     }
 

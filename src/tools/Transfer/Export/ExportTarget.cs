@@ -17,6 +17,8 @@ internal sealed record ExportTarget(string? File, TargetServer? Server, TargetSo
     /// <summary>Connects to a URL or to HOST:PORT, or checks a path.</summary>
     public static ExportTarget Open(string name, ClusterRequest request, ClusterLog log)
     {
+        if (request is { Exact: true, KeepsOtherKeys: true })
+            throw new ImportException($"{log.Option("exact")} deletes the keys that {log.Option("keep-other-keys")} keeps. Choose one.");
         if (IsServer(name))
         {
             return request.ExportFor is null ? Connect(file: null, name, request, log)
@@ -28,7 +30,6 @@ internal sealed record ExportTarget(string? File, TargetServer? Server, TargetSo
         if (request.Exact) throw new ImportException($"{log.Option("exact")} is an option for servers. A file has no other data.");
         if (ProcessArguments.FaultOfPath(name) is { } fault) throw new ImportException(fault);
         if (!Files.FolderExists(DumpWriter.FolderOf(name))) throw new ImportException($"The directory of {name} does not exist.");
-        if (Files.Exists(name) && !request.Replace) throw new ImportException($"{name} exists. {log.Option("replace")} overwrites it.");
         if (request.ExportFor is not { } loader) return new(name, null, TargetSoftware.Newest);
         return IsServer(loader) ? Connect(name, loader, request, log) : new(name, null, TargetSoftware.Named(loader));
     }

@@ -47,7 +47,7 @@ internal sealed class Follower
         _status = new FollowerStatus(target, advice, log);
         _definitions = new MergedDefinitions(target, scratch, _streams);
         _merger = new StreamMerger(target, scratch, _definitions);
-        _restarts = new RestartCheck(target, source, request, log);
+        _restarts = new RestartCheck(target, source, log);
         _dropsCopy = request.Import.DropsCopy;
     }
 

@@ -131,6 +131,8 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (target.IsOpening && Array.Exists(importing, static shard => shard.Mark.Position is not null))
             return log.Fail($"Some shards accept writes already. Run the command with {log.Option("cut-over")} again.");
         string plan = $"Delete the {importing.Sum(static shard => shard.KeyCount)} imported keys from the cluster, and open it";
+        bool isOnlyCopy = target.Copy.Shards.Any(static shard => shard.HasRefusedRestart);
+        if (isOnlyCopy && !LossCheck.Passes(request, log, ClusterImport.LossOfOnlyCopy(log, request.AcceptLoss))) return 1;
         if (request.DryRun) return ShowPlan(plan);
         if (!request.Yes && !Question.IsAccepted(log, $"{plan}? (type 'yes' to accept): ")) return 1;
         if (!new CutOverEnding(target, store, request.FromCredentials, log).TryCancel())

@@ -1,8 +1,7 @@
 // A server that restarts from its append-only file has a new history, and so has Redis 6.2 after any restart.
 //
-//   it has all copied values                 it is copied again
-//   it seems to have started with its data   --cluster-follow asks at a terminal, and otherwise warns; hexad import needs consent
-//   anything else, or after a refusal        both need consent
+//   it has all copied values   it is copied again
+//   anything else              that needs consent, since it may have started from older files
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -12,9 +11,9 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Transfer;
 
-internal sealed class RestartCheck(ImportTarget target, SourceServer source, ClusterRequest request, ClusterLog log)
+internal sealed class RestartCheck(ImportTarget target, SourceServer source, ClusterLog log)
 {
-    private const int SampleKeys = 5_000, KeysPerRead = 64;
+    private const int KeysPerRead = 64;
 
     // A refused process is not compared again at each observation.
     private readonly HashSet<string> _refusedRuns = [];
@@ -33,7 +32,7 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         {
             using var reader = new PrimaryReader(view with { Shards = [shard] });
             reader.Connect(source);
-            hasData = HasAllValues(reader, stream) || (MayHaveData(copy, primary) && HasSimilarKeys(reader, stream, primary) && Confirm());
+            hasData = HasAllValues(reader, stream);
         }
         catch (Exception e) when (e is ConnectionException or ImportException { IsReplyOfSource: true, Fault: ImportFault.Stale })
         {
@@ -42,7 +41,7 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         catch (ImportException e) when (e.IsReplyOfSource)
         {
             // The login may not read keys.
-            hasData = MayHaveData(copy, primary) && HasSimilarCount(primary) && Confirm();
+            hasData = false;
         }
 
         if (hasData)
@@ -52,46 +51,18 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
         }
         else
         {
-            stream.Copy = copy with { Files = SourceFiles.Refused };
+            stream.Copy = copy with { HasRefusedRestart = true };
             _refusedRuns.Add(primary.RunId);
         }
 
         return null;
-
-        bool Confirm()
-        {
-            log.Warn($"*** {primary.Address} has restarted with data that may differ from the copy. That is harmless if only its clients "
-                + "have changed it. If it has started from older files, a new copy loses the later writes.");
-            return Question.IsAcceptedIfAsked(request, log, "Copy it again? (type 'yes' to accept): ");
-        }
-    }
-
-    // A server that names an earlier point of the copied history has started from an older dump. A dump that does not name that history is
-    // from before the import.
-    private bool MayHaveData(ShardCopy copy, SourceInfo primary) =>
-        !request.Import.ChoosesWay && primary is { KeyCount: > 0, LoadedKeyCount: not 0 }
-        && copy.Files != SourceFiles.Refused && (primary.LoadedKeyCount is null || copy.Files == SourceFiles.Saved)
-        && (copy.HasKeptItsFile(primary) || !primary.Continues(copy.Position!.ReplicationId));
-
-    private bool HasSimilarCount(SourceInfo primary) => 2 * primary.KeyCount >= target.Shards.Sum(static shard => shard.KeyCount);
-
-    // Clients write the same names to a server that has started empty, so names suffice only if it has loaded a file.
-    private bool HasSimilarKeys(PrimaryReader reader, ShardStream stream, SourceInfo primary)
-    {
-        SourceKey[] sample = [.. KeysOf(stream).Take(SampleKeys)], missing = [.. reader.Missing(sample)];
-        int commonCount = sample.Length - missing.Length;
-        if (commonCount <= CountUnexpired(missing)) return false;
-        if (stream.Copy.HasKeptItsFile(primary) || primary.LoadedKeyCount > 0) return true;
-        using var scratch = new ScratchServer(databases: 1, log);
-        ValueComparer values = ComparerOf(reader, scratch);
-        SourceKey[] differing = [.. sample.Chunk(ValueComparer.PageKeys).SelectMany(values.Differing)];
-        return sample.Length - differing.Length > CountUnexpired(differing);
     }
 
     private bool HasAllValues(PrimaryReader reader, ShardStream stream)
     {
         using var scratch = new ScratchServer(databases: 1, log);
-        ValueComparer values = ComparerOf(reader, scratch);
+        // The copy stands still, so there are no writes to wait for.
+        var values = new ValueComparer(new ValueSides(reader, target, scratch), unverified: [], catchUp: static () => { });
         bool hasEqualKey = false;
         foreach (SourceKey[] page in KeysOf(stream).Chunk(ValueComparer.PageKeys))
         {
@@ -105,10 +76,6 @@ internal sealed class RestartCheck(ImportTarget target, SourceServer source, Clu
 
         bool HasNone(string list) => target.AskAll(new SourceCommand(0, SourceCommand.Words(list)))[0].Elements.Count == 0;
     }
-
-    // The copy stands still, so there are no writes to wait for.
-    private ValueComparer ComparerOf(PrimaryReader reader, ScratchServer scratch) =>
-        new(new ValueSides(reader, target, scratch), unverified: [], catchUp: static () => { });
 
     private IEnumerable<SourceKey> KeysOf(ShardStream stream) => target.Scan().Where(key => stream.Owns(key.Name));
 

@@ -44,18 +44,6 @@ internal enum CopiedHistory
     Kept,
 }
 
-/// <summary>What is known of the files from which a primary restarts.</summary>
-internal enum SourceFiles
-{
-    /// <summary>Its last dump may lack copied writes.</summary>
-    Unsaved,
-
-    Saved,
-
-    /// <summary>A restart has been refused. That holds although clients fill the server again, and through its further restarts.</summary>
-    Refused,
-}
-
 /// <summary>A server that has had a shard's data.</summary>
 /// <param name="Address">Where it was.</param>
 /// <param name="NodeId">Empty without a cluster.</param>
@@ -72,6 +60,9 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
 {
     private const int CurrentPolls = 60, ForgottenPolls = 3600;
 
+    // The stored form has an unused number before this one, and any lower value means no refusal.
+    private const int RefusedRestart = 2;
+
     /// <summary>Null if nothing has been copied. Unless it is followed, this only names the history that may replace it.</summary>
     public SourcePosition? Position { get; init; }
 
@@ -81,10 +72,8 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
     /// <summary>The names of the shard's libraries and indexes, if the source has other shards too.</summary>
     public ImmutableHashSet<string> Definitions { get; init; } = [];
 
-    /// <summary>The length of the primary's append-only file at the last observation; 0 without one.</summary>
-    public long AppendOnlyBytes { get; init; }
-
-    public SourceFiles Files { get; init; }
+    /// <summary>Whether the primary has restarted without this data, so that this may be the only copy.</summary>
+    public bool HasRefusedRestart { get; init; }
 
     public bool HasAllSlots => Slots.Ranges is [{ First: 0, Last: SlotIndex.Count - 1 }];
 
@@ -98,13 +87,13 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
             members[i] = new(new(fields.Utf8Text(), fields.UpTo(ushort.MaxValue)), fields.Text(), fields.Text(), fields.UpTo(int.MaxValue));
         string[] names = new string[fields.Count()];
         for (int i = 0; i < names.Length; i++) names[i] = fields.Text();
+        fields.Number();
         return new ShardCopy(state, slots ?? SlotRanges.Empty)
         {
             Position = position,
             Members = members,
             Definitions = [.. names],
-            AppendOnlyBytes = fields.Number(),
-            Files = (SourceFiles)fields.UpTo((int)SourceFiles.Refused),
+            HasRefusedRestart = fields.UpTo(RefusedRestart) == RefusedRestart,
         };
     }
 
@@ -117,7 +106,7 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
             fields.Utf8Text(it.Address.Host).Number(it.Address.Port).Text(it.NodeId).Text(it.RunId).Number(it.MissedPolls);
         fields.Number(Definitions.Count);
         foreach (string name in Definitions.Order(StringComparer.Ordinal)) fields.Text(name);
-        fields.Number(AppendOnlyBytes).Number((int)Files);
+        fields.Number(0).Number(HasRefusedRestart ? RefusedRestart : 0);
     }
 
     /// <summary>The same copy, once its stream cannot be continued.</summary>
@@ -148,10 +137,6 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
 
     public bool WasPrimary(SourceInfo server) => Members is [var primary, ..] && primary.RunId == server.RunId;
 
-    /// <summary>Whether that is the primary after a restart, with an append-only file that has not shrunk.</summary>
-    public bool HasKeptItsFile(SourceInfo server) =>
-        AppendOnlyBytes > 0 && server.AppendOnlyBytes >= AppendOnlyBytes && Members[0].IsPlaceOf(server) && !WasPrimary(server);
-
     /// <summary>A replica leaves its primary just before it takes over, so members are forgotten only after a long time.</summary>
     public ShardCopy WithMembersOf(SourceShard shard)
     {
@@ -161,12 +146,10 @@ internal sealed record ShardCopy(CopyState State, SlotRanges Slots)
         IEnumerable<StoredMember> others = shard.Replicas.Concat(shard.Rivals).Select(static it => it.Address)
             .Concat(shard.Absent.Select(static it => it.Address)).Select(static address => new StoredMember(address));
         StoredMember[] all = [.. current, .. missed, .. others];
-        bool isSaved = shard.Primary!.UnsavedChanges == 0 && shard.Primary.Offset >= (Position?.Offset ?? 0);
         return this with
         {
             Members = [.. all.DistinctBy(static it => it.Address).Where(static it => it.MissedPolls < ForgottenPolls)],
-            AppendOnlyBytes = shard.Primary.AppendOnlyBytes,
-            Files = isSaved ? SourceFiles.Saved : SourceFiles.Unsaved,
+            HasRefusedRestart = false,
         };
     }
 }

@@ -119,11 +119,10 @@ internal sealed class ShardStream(ShardCopy copy) : IDisposable
     }
 
     /// <summary>All that the link has returned is queued for the cluster.</summary>
-    public void Advance(bool hasWrites)
+    public void Advance()
     {
         Invariant.That(IsStreaming);
         Copy = Copy with { Position = Link!.Position };
-        if (hasWrites && Copy.Files == SourceFiles.Saved) Copy = Copy with { Files = SourceFiles.Unsaved };
     }
 
     /// <summary>Gives the stream up. A new snapshot follows.</summary>

@@ -34,16 +34,6 @@ internal sealed record SourceInfo(Endpoint Address, string Text)
 
     public long KeyCount => InfoText.Databases(Text).Sum(database => InfoText.KeyCount(Text, database, "keys"));
 
-    /// <summary>The length of its append-only file; 0 without one.</summary>
-    public long AppendOnlyBytes => Math.Max(0, InfoText.Number(Text, "aof_current_size"));
-
-    /// <summary>The keys of the dump from which it has started. Null with an append-only file, and before Redis 7.</summary>
-    public long? LoadedKeyCount =>
-        AppendOnlyBytes == 0 && InfoText.Field(Text, "rdb_last_load_keys_loaded") is { } count ? CNumber.Integer(count) : null;
-
-    /// <summary>It grows with each write, and falls with each dump.</summary>
-    public long UnsavedChanges => InfoText.Number(Text, "rdb_changes_since_last_save");
-
     /// <summary>Whether it has paused its writers, and waits for its replicas before it exits.</summary>
     public bool IsShuttingDown => InfoText.Field(Text, "shutdown_in_milliseconds") is not null;
 

@@ -30,7 +30,7 @@ internal sealed class StreamMerger(ImportTarget target, ScratchServer scratch, M
 
         if (stream.Copy.HasAllSlots) _router.Route(writes);
         else RouteOwn(writes, stream);
-        stream.Advance(hasWrites: writes.Count > 0);
+        stream.Advance();
     }
 
     /// <summary>Deletes the keys of a stream's slots. The cluster may place keys by other rules, so it is scanned.</summary>

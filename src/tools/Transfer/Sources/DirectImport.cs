@@ -91,7 +91,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     {
         List<int> others = Databases.FindAll(static database => database != 0);
         if (others.Count == 0 || others.Intersect(map.Masters.SelectMany(UsedOn)).ToArray() is not [_, ..] shared) return;
-        findings.Add("overwrites-databases", ImportSeverity.Obstacle,
+        findings.Add("overwrites-databases", ImportSeverity.Warning,
             $"The cluster has keys in DB {string.Join(", ", shared)}. This import overwrites those that the source has too. "
             + $"To copy only DB 0, leave {log.Option("all-databases")} out.");
 
@@ -129,9 +129,9 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         WarnOfTheRest();
         if (request.DryRun) return 0;
         source.RequireSameShards();
-        if (request.Copy) WarnOfWrites();
+        if (request.Copy && !AcceptsWrites()) return 1;
         // After the keys, so that the eviction policy of the source drops none of them.
-        if (request.WithSettings) new ImportedSettings(source.Primaries[0]).CopyTo(map, log);
+        if (request.WithSettings || TakesAll) new ImportedSettings(source.Primaries[0], request).CopyTo(map, log);
         state.Delete();
         TransferCommands.WarnOfKeptKeys(import.KeptCount, log);
         log.Good($"[OK] {(request.Copy ? "Copied" : "Moved")} {import.KeyCount} {route}.");
@@ -225,17 +225,22 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         return false;
     }
 
-    private void WarnOfWrites()
+    // With only the flags of redis-cli, a copy succeeds as it does there.
+    private bool AcceptsWrites()
     {
-        if (source.FindWrites() is { } change)
+        if (source.FindWrites() is not { } change)
         {
-            log.Warn($"*** {change} during the copy, so the cluster may differ from it. Stop its writers, and copy again. "
-                + "A copy removes no key that they have deleted.");
+            if (source.MayMissWrites) log.Note($"*** Unknown: {ScanSource.UnknownWrites}");
+            return true;
         }
-        else if (source.MayMissWrites)
-        {
-            log.Note($"*** Unknown: {ScanSource.UnknownWrites}");
-        }
+
+        string text = $"{change} during the copy, so the cluster may differ from it. Stop its writers, and copy again with "
+            + $"{log.Option("replace")}. A copy removes no key that they have deleted.";
+        if (TakesAll) log.Report.Losses.Add(log.Loss(LossCode.SourceWrites, text, "accept-loss", request.AcceptLoss));
+        bool isAccepted = !TakesAll || request.AcceptLoss;
+        if (isAccepted) log.Warn($"*** {text}");
+        else log.Fail($"{text} If their writes may be lost, add {log.Option("accept-loss")}.");
+        return isAccepted;
     }
 
     private void WarnOfNewKeys()

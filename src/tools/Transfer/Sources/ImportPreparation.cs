@@ -35,12 +35,11 @@ internal sealed class ImportPreparation(Endpoint cluster, ImportTarget target, I
 
     private int? FromServer(Endpoint address)
     {
-        if (!IsOfService || request.WithSettings)
+        using (ClusterMap map = LoadMap())
         {
-            using ClusterMap map = LoadMap();
             using var source = ScanSource.Open(address, request.FromCredentials, log, allowsMoves: true);
             if (!IsOfService && Report(map, source) is { } exitCode) return exitCode;
-            if (request is { WithSettings: true, DryRun: false }) CopySettings(map, source.Primaries[0]);
+            if (!request.DryRun) CopySettings(map, source.Primaries[0]);
         }
 
         if (!WantsScan) return null;
@@ -74,7 +73,7 @@ internal sealed class ImportPreparation(Endpoint cluster, ImportTarget target, I
 
     private void CopySettings(ClusterMap map, ScannedServer source)
     {
-        new ImportedSettings(source).CopyTo(map, log);
+        new ImportedSettings(source, request).CopyTo(map, log);
         new ImportedGroups(source.Groups, map, request, log).CopyIfWanted();
     }
 
@@ -108,7 +107,11 @@ internal sealed class ImportPreparation(Endpoint cluster, ImportTarget target, I
             $"{reason}The writers must stop for the scan, and stay stopped. The cluster opens by itself when it has all keys.");
         Ambient.Sleep(WatchMs);
         if (source.FindWrites() is { } change && !request.AcceptLoss)
-            findings.Add("source-changes", ImportSeverity.Obstacle, OfflineImport.TextOfChange(change, log));
+        {
+            findings.Add(ImportFindings.SourceChanges, ImportSeverity.Obstacle,
+                $"The source is not at rest: {change}. Stop its writers, since the cluster would lack their writes.");
+        }
+
         if (!source.MayMissWrites) return;
         findings.Add("writes-unknown", ImportSeverity.Unknown,
             ScanSource.UnknownWrites + (request.AcceptLoss ? "" : " So all keys are read twice, and compared."));

@@ -25,9 +25,6 @@ internal sealed class OfflineImport(ImportTarget target, ImportAdvice advice, Cl
     public static bool IsOpening(ImportTarget target) =>
         target.IsOpening && Array.TrueForAll(target.Shards, static it => !it.IsImporting || it.Mark is { Position: null, Batches: > 0 });
 
-    public static string TextOfChange(string change, ClusterLog log) => $"The source is not at rest: {change}. Stop its writers, and "
-        + $"run this command again. If their writes may be lost, add {log.Option("accept-loss")}.";
-
     public void Scan(Endpoint address)
     {
         using var source = ScanSource.Open(address, request.FromCredentials, log);
@@ -70,14 +67,7 @@ internal sealed class OfflineImport(ImportTarget target, ImportAdvice advice, Cl
     private void Begin(Endpoint address, long keyCount)
     {
         // A scan has no history to compare. A source that has lost its data shows by its size.
-        if (2 * keyCount < KeyCount && !request.Import.DropsCopy)
-        {
-            string reason = $"The source has only {keyCount} keys, and an earlier attempt has copied {KeyCount}, which may be the only "
-                + $"copy. To replace them: {advice.DropCopy}";
-            advice.Progress.NeedsConsent(reason);
-            throw new ImportException(reason);
-        }
-
+        if (2 * keyCount < KeyCount && !request.Import.DropsCopy) RequireConsent(keyCount);
         log.Step($">>> Copying {keyCount} keys from {request.From}. The cluster refuses writes until it has all.");
         advice.Progress.Copying(0, keyCount);
         target.Claim(address);
@@ -85,6 +75,20 @@ internal sealed class OfflineImport(ImportTarget target, ImportAdvice advice, Cl
         target.Restart();
         // So that each shard has a batch, also one that gets no key.
         target.AddToAll(new SourceCommand(0, SourceCommand.Words("FUNCTION FLUSH")));
+    }
+
+    private void RequireConsent(long keyCount)
+    {
+        string risk = $"The source has only {keyCount} keys, and an earlier attempt has copied {KeyCount}, which may be the only copy.";
+        if (request.Import.ChoosesWay)
+        {
+            string reason = $"{risk} To replace them: {advice.DropCopy}";
+            advice.Progress.NeedsConsent(reason);
+            throw new ImportException(reason);
+        }
+
+        if (TransferLosses.RefusalOf(request, log, log.Loss(LossCode.OnlyCopy, risk, "drop-copy", isAccepted: false)) is { } refusal)
+            throw new ImportException(refusal);
     }
 
     private void Compare(ScanSource source, long copied)
@@ -101,5 +105,6 @@ internal sealed class OfflineImport(ImportTarget target, ImportAdvice advice, Cl
 
     // Returns a change that the operator accepts.
     private string? RequireRest(string? change) =>
-        change is null || request.AcceptLoss ? change : throw new ImportException(TextOfChange(change, log));
+        change is null || request.AcceptLoss ? change : throw new ImportException($"The source is not at rest: {change}. "
+            + $"Stop its writers, and run this command again. If their writes may be lost, add {log.Option("accept-loss")}.");
 }

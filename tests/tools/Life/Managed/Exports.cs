@@ -23,7 +23,7 @@ internal static class Exports
         {
             // An earlier attempt may have left keys that the application has deleted since.
             life.Insist(target.Endpoint, "FLUSHALL");
-            return $"export redis://:{Uri.EscapeDataString(life.Password)}@{target} --replace";
+            return $"export redis://:{Uri.EscapeDataString(life.Password)}@{target} --replace --snapshot";
         });
         string? fault = life.Ledger.Judge(Contents.Of(life, target.Endpoint), write => write.AcknowledgedMs < beforeMs);
         ClusterLife.Require(fault is null, Rule.NoFalseOk, $"the export {fault}");

@@ -7,6 +7,8 @@
 //   any of these ─▶ Cancelling ─▶ Cancelled
 //
 // Only Starting may close an open cluster. In any later stage an open cluster means that the import is over, so none begins by itself.
+using System;
+using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Core;
 using Hexad.Transfer;
@@ -66,6 +68,9 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
     /// <summary>The output of the work that has led to this stage.</summary>
     public string Outcome { get; init; } = "";
 
+    /// <summary>The loss that has ended the order to cut over, for the command that waits for it.</summary>
+    public Loss? RefusedLoss { get; init; }
+
     public bool IsActive => Stage is not (ImportStage.Done or ImportStage.Cancelled or ImportStage.Ended);
 
     public bool IsEnding => Stage is ImportStage.CuttingOver or ImportStage.Cancelling;
@@ -93,6 +98,8 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
             CopiesSettings = fields.Has("with-settings"),
             DropsCopy = fields.Has("drop-copy"),
             Outcome = fields["outcome"] ?? "",
+            RefusedLoss = Enum.TryParse(fields["loss"], out LossCode code)
+                ? new Loss(code, fields["loss-text"] ?? "", "--accept-loss", IsAccepted: false) : null,
         };
         return goal with { Unknown = fields.Beyond(goal.Encode()) };
     }
@@ -100,7 +107,7 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
     public string Encode() => Unknown.EncodeWith(("stage", Stage), ("id", Id), ("source", Source), ("method", Method),
         ("machine", Machine), ("home", Home), ("attempt", Attempt), ("accept-loss", AcceptsLoss), ("no-compare", SkipsComparison),
         ("with-settings", CopiesSettings), ("drop-copy", DropsCopy), ("unverified", Unverified is "" ? null : Unverified),
-        ("outcome", Outcome));
+        ("outcome", Outcome), ("loss", RefusedLoss?.Code.ToString()), ("loss-text", RefusedLoss?.Description));
 
     public ImportGoal In(ImportStage next, string outcome = "")
     {
@@ -113,7 +120,7 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
             ImportStage.CuttingOver => Stage != ImportStage.Starting,
             _ => false,
         });
-        return this with { Stage = next, Outcome = outcome };
+        return this with { Stage = next, Outcome = outcome, RefusedLoss = null };
     }
 
     /// <summary>With a new worker on a machine.</summary>

@@ -22,6 +22,9 @@ internal sealed class ImportObservation(Dictionary<string, string> entries)
     /// <summary>Whether that can no longer be undone.</summary>
     public bool IsOpening => CutOverRecord.Parse(entries.GetValueOrDefault(CutOverRecord.Entry)) is { Phase: CutOverPhase.Opening };
 
+    /// <summary>Whether the machines keep the source of the last import closed.</summary>
+    public bool WatchesSource => entries.ContainsKey(ClosedServers.Entry);
+
     /// <summary>The age of the report by the clock of a node; null if unknown.</summary>
     public long? MeasuredSilenceMs { get; private init; }
 
@@ -48,6 +51,8 @@ internal sealed class ImportObservation(Dictionary<string, string> entries)
         // The silence of a new worker counts from now.
         if (next.Worker != Goal?.Worker)
             values[WorkerReport.Entry] = new WorkerReport(next.Worker, Ambient.UnixMs, new ImportReading(ImportPhase.Starting)).Encode();
+        // The login of another import must not reach those servers.
+        if (next.Id != Goal?.Id) values[ClosedServers.Entry] = null;
         if (!next.IsActive) values[WorkerReport.Entry] = null;
         return node.Facts.TryAmend(values, SameGoal.UnionBy(conditions ?? [], static entry => entry.Key).ToDictionary());
     }

@@ -79,6 +79,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new TakeoverDuty(machine).Duty,
             runner.Duty,
             new SourceSecrets(machine, _secrets).Duty,
+            new SourceWatchDuty(machine).Duty,
             new RegionNoteDuty(machine).Duty,
             new BlueprintDuty(machine, _secrets).Duty,
             new RetirementDuty(machine).Duty,

@@ -31,6 +31,9 @@ internal sealed class ImportJob
 
     public string Error { get; private set; } = "";
 
+    /// <summary>The loss for which the work has refused to go on, or null.</summary>
+    public Loss? RefusedLoss { get; private set; }
+
     public string Output => string.Join('\n', _lines);
 
     private static string Shortened(string line) => line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line;
@@ -58,6 +61,7 @@ internal sealed class ImportJob
         }
 
         log.Console.Flush();
+        RefusedLoss = log.Report.Losses.FindLast(static loss => !loss.IsAccepted);
         (Error, EndedAtMs) = (Shortened(error?.Line ?? ""), Ambient.NowMs);
     }
 }

@@ -73,8 +73,9 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
             log.Warn($"*** A cut-over may have closed the source on {goal.Home}. Check its min-replicas-to-write there.");
         if (StageIfOver(log) is { } over) return new(over);
         ClusterRequest request = SourceSecrets.RequestFor(machine, goal) ?? SourceSecrets.RequestWithoutSource(machine);
-        if (Transfer(request with { Yes = true, Import = request.Import with { Cancels = true } }, log) is not { } error)
-            return new(ImportStage.Cancelled);
+        // The command that gave the order has asked.
+        request = request with { Yes = true, AcceptLoss = true, Import = request.Import with { Cancels = true } };
+        if (Transfer(request, log) is not { } error) return new(ImportStage.Cancelled);
         // The end of the import has come first, and has to be finished.
         return new(Shards is { IsOpening: true, KeyCount: > 0 } or { IsImporting: false } ? ImportStage.Running : null, error);
     }

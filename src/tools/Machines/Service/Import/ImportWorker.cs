@@ -132,7 +132,8 @@ internal sealed class ImportWorker(MachineDirectory machine, ToolConsole output)
             KeepCopying(goal, observation);
         if (_end is { HasEnded: true } ended)
         {
-            if (ended.Reached is { } stage && stage != goal.Stage) return goal.In(stage, OutcomeOf(ended, goal));
+            if (ended.Reached is { } stage && stage != goal.Stage)
+                return goal.In(stage, OutcomeOf(ended, goal)) with { RefusedLoss = ended.RefusedLoss };
             _endFailure = ended.Reached is null ? ended.Error : null;
             if (Ambient.NowMs - ended.EndedAtMs > EndAgainMs) _end = null;
         }

@@ -4,7 +4,8 @@
 //   import-ID.ca, import-ID.crt, import-ID.key   its TLS files
 //   import-ID.name, import-ID.sentinel           the name in its certificate, and a URL with the sentinel's own login
 //
-// No name is used twice. So each machine erases them by itself when the import is over, and cannot hit those of the next.
+// No name is used twice. So each machine erases them by itself when the import and its SourceWatch are over, and cannot hit those of
+// the next.
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
@@ -117,18 +118,19 @@ internal sealed class SourceSecrets(MachineDirectory machine, SecretStore store)
         if (Retirement.HasRetired(machine)) return;
         _firstSeenAtMs = NamesOn(machine).ToDictionary(static name => name, name => _firstSeenAtMs.GetValueOrDefault(name, Ambient.NowMs));
         if (_firstSeenAtMs.Count == 0 || _node.KnownGoal() is null) return;
-        if (Unused(ImportGoal.Parse(_node.Known(ImportGoal.Entry))) is []) return;
+        if (Unused(new ImportObservation(_node.KnownEntries(MachineFacts.Prefix))) is []) return;
 
-        string[] unused = Unused(ImportObservation.Read(_node).Goal);
+        string[] unused = Unused(ImportObservation.Read(_node));
         store.Update(ledger => ledger.WithValues(secret => unused.Contains(secret.Name) ? secret with { Used = "" } : secret));
         // A machine that has just been set up has the files, and may lack their entries.
         using (store.Writing.Enter()) Array.ForEach(unused, name => machine.WriteSecret(name, ""));
     }
 
-    private string[] Unused(ImportGoal? goal) =>
+    private string[] Unused(ImportObservation import) =>
     [
         .. from secret in _firstSeenAtMs
-           where IdOf(secret.Key) == goal?.Id ? !goal.IsActive : Ambient.NowMs - secret.Value > UnclaimedMs
+           where IdOf(secret.Key) == import.Goal?.Id
+               ? !import.Goal.IsActive && !import.WatchesSource : Ambient.NowMs - secret.Value > UnclaimedMs
            select secret.Key,
     ];
 }

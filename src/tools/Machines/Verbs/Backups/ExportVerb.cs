@@ -9,12 +9,14 @@ internal static class ExportVerb
 {
     public static readonly MachineCommand Command = new("export", "URL|FILE.rdb", """
         Copies the data to Redis or Valkey, or to an RDB file. That includes all databases, functions and search indexes.
-        It first reports what the target cannot hold. Later writes are not copied, so stop the writers for a migration.
+        It first reports what the target cannot hold. An export to a server fails if clients write meanwhile, so stop them first.
         """,
         [
             new("--for", "SERVER", "What loads the file: a URL, or a name such as redis-7.2 (default: the oldest Redis that can)"),
             new("--replace", "", "Overwrites the file, or keys and function libraries of the same names"),
             new("--exact", "", "Also deletes the keys, libraries and indexes that only the target has, after a question"),
+            new("--keep-other-keys", "", "Leaves the keys that only the target has, although clients may have deleted them here"),
+            new("--snapshot", "", "Succeeds although clients write meanwhile; the target lacks those writes"),
             new("--accept-loss", "", "Leaves out what the target cannot hold, and lets it lose a replica"),
             new("--allow-eviction", "", "Continues even if the target may not have enough memory"),
             new("--user", "NAME", "The user at the target, if the URL has none"),
@@ -50,6 +52,8 @@ internal static class ExportVerb
             ExportFor = line.Value("--for"),
             Replace = line.Has("--replace"),
             Exact = line.Has("--exact"),
+            KeepsOtherKeys = line.Has("--keep-other-keys"),
+            AcceptsSnapshot = line.Has("--snapshot"),
             Yes = line.Has(Consent.Yes.Name),
             AcceptLoss = line.Has("--accept-loss"),
             AllowEviction = line.Has("--allow-eviction"),

@@ -36,9 +36,11 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         ImportMethod former = present?.Method ?? (access.Url is null ? ImportMethod.File : ImportMethod.Stream);
         if ((isEnding ? former : Report(request)) is not { } method) return 1;
         if (isImporting && present is not null) RequireSameImport(present, access, method);
+        if (method == ImportMethod.Scan && present?.Method != method) RequireScan();
         if (line.Has("--dry-run")) return 0;
         bool replacesCopy = isImporting && present is null && !shards.IsOpening;
-        if (method != ImportMethod.Stream && !IsSingleCopyAccepted(method, replacesCopy)) return 1;
+        if (method != ImportMethod.Stream && replacesCopy && !line.Has("--yes")
+            && !Question.IsAccepted(log, "Give up the keys of the unfinished import? (type 'yes' to accept): ")) return 1;
         _gate.Pass();
         if (method == ImportMethod.File && !ImportSetup.CanServiceRead(Machine, access.Location)) return CopyHere(request, present);
 
@@ -46,7 +48,9 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
         ImportGoal goal = ImportSetup.NewGoal(Machine, node, access, method, stage) with
         {
             CopiesSettings = request.WithSettings,
-            AcceptsLoss = request.AcceptLoss && method == ImportMethod.Scan,
+            // A terminal may have accepted that in the report.
+            AcceptsLoss = method == ImportMethod.Scan
+                && (request.AcceptLoss || log.Report.Losses.Exists(static loss => loss.Code == LossCode.SourceWrites)),
         };
         Submit(observation, goal);
         log.Step($">>> The service imports from {goal.Source}. It goes on if this command is ended.");
@@ -116,13 +120,9 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
             + $"First give that up: {line.Typed("import --cancel")}");
     }
 
-    private bool IsSingleCopyAccepted(ImportMethod method, bool replacesCopy)
-    {
-        if (line.Has("--yes")) return true;
-        if (replacesCopy) return Question.IsAccepted(log, "Give up the keys of the unfinished import? (type 'yes' to accept): ");
-        return method == ImportMethod.File || !log.Console.InputIsTerminal
-            || Question.IsAccepted(log, "The cluster opens after one copy. Have all writers stopped? (type 'yes' to accept): ");
-    }
+    private void RequireScan() => Consent.Require(line, new Loss(LossCode.SourceNotFollowed,
+        "The source is copied once, and stays open. The cluster lacks all later writes, so its writers must have stopped.",
+        "--scan", line.Has("--scan")));
 
     // The package's service sees neither home directories nor /tmp. No source is closed meanwhile.
     private int CopyHere(ClusterRequest request, ImportGoal? present)

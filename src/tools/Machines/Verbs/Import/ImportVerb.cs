@@ -24,8 +24,8 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         new("--cacert", "FILE", "The CA that verifies a source at rediss://"),
         new("--cert", "FILE", "A client certificate for the source"),
         new("--key", "FILE", "Its private key"),
-        new("--with-settings", "", "Also copies the eviction policy, the notifications and the users"),
-        new("--scan", "", "Copies once by SCAN, as from a source that cannot be followed; stop the writers first"),
+        new("--with-settings", "", "Also copies the eviction policy and the users"),
+        new("--scan", "", "Copies once by SCAN, which a source that cannot be followed needs; stop the writers first"),
         new("--force", "", "Starts even if the report has found a problem"),
     ];
 
@@ -46,12 +46,14 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             .. OfSource, .. Orders,
             new("--no-compare", "", "Cuts over without comparing the data"),
             new(AcceptUnverified, "KEY", "Leaves this key out of the cut-over's comparison; can be repeated"),
-            new("--accept-loss", "", "Cuts over although the source is lost or cannot be closed, or ends a scan although it changes"),
+            new("--accept-loss", "", "Goes on although the source is lost, keeps taking writes, or lacks data of a copy to cancel"),
             new("--dry-run", "", "Shows the report, or rehearses the cut-over with its comparison, and changes nothing"),
             Consent.Yes,
             VerbRun.Json,
         ], Run)
     { Example = "redis://10.0.0.9:6379 --password-file old-password\n--cut-over" };
+
+    private bool _acceptsLoss = line.Has("--accept-loss");
 
     private string Address => line.Machine.Settings.Address;
 
@@ -141,7 +143,15 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         if (next != goal) next = observation.Store(node, goal.Stage == ImportStage.Running ? next : next.On(goal.Machine));
         log.Step(">>> Cutting over. The service finishes or undoes that, also if this command is ended.");
         log.Line($"To withdraw the order: {line.Typed("import --call-off")}");
-        return Await(next);
+        return new ImportWait(line, node, log) { WhenRefused = _acceptsLoss ? null : CutOverWith }.Run(next);
+    }
+
+    // The worker cannot ask, so it ends the order before any change, and a terminal gives it again.
+    private int CutOverWith(Loss loss)
+    {
+        Consent.Require(line, loss);
+        _acceptsLoss = true;
+        return Continue();
     }
 
     private int PlanCutOver(ImportObservation observation, ImportGoal goal)
@@ -168,7 +178,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
 
     private ImportGoal WithOptions(ImportGoal goal) => goal with
     {
-        AcceptsLoss = line.Has("--accept-loss"),
+        AcceptsLoss = _acceptsLoss,
         DropsCopy = false,
         SkipsComparison = line.Has("--no-compare"),
         Unverified = string.Join(',', line.Values(AcceptUnverified).Select(static name => KeyGroup.Escape(KeyNamed(name)))),
@@ -215,16 +225,16 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             if (!shards.IsImporting && !observation.HasOpenCutOver && observation.Goal is { Stage: ImportStage.Cancelled } over)
                 return Recall(over);
             ClusterRequest request = SourceSecrets.RequestWithoutSource(line.Machine);
-            request = request with { Yes = line.Has("--yes"), DryRun = line.Has("--dry-run") };
+            request = request with { Yes = line.Has("--yes"), DryRun = line.Has("--dry-run"), AcceptLoss = _acceptsLoss };
             return new ClusterImport(request with { Import = request.Import with { Cancels = true } }, log).Run(node.Node);
         }
 
         RequireNotOpening(observation);
         string plan = shards.IsImporting ? $"Delete the {shards.KeyCount} imported keys from the cluster, and open it" : "End the import";
+        if (goal.Stage != ImportStage.Cancelling && observation.Report?.Reading.Phase == ImportPhase.NeedsConsent)
+            Consent.Require(line, ClusterImport.LossOfOnlyCopy(log, _acceptsLoss));
         if (line.Has("--dry-run")) return ShowPlan(plan);
         if (goal.Stage == ImportStage.Cancelling) return Await(goal);
-        if (observation.Report?.Reading.Phase == ImportPhase.NeedsConsent)
-            log.Warn("*** The source has lost its history: this may be the only copy.");
         if (!line.Has("--yes") && !Question.IsAccepted(log, $"{plan}? (type 'yes' to accept): ")) return 1;
         // On the same machine, the worker that copies has ended before the next begins.
         return Await(observation.Store(node, goal.In(ImportStage.Cancelling).On(goal.NeedsWorker ? goal.Machine : Address)));

@@ -13,6 +13,9 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
 
     private long _printAtMs;
 
+    /// <summary>Goes on if the worker has refused a loss of the cut-over, and returns the exit code.</summary>
+    public Func<Loss, int>? WhenRefused { get; init; }
+
     /// <summary>Returns the exit code.</summary>
     public int Run(ImportGoal ordered)
     {
@@ -51,6 +54,7 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
     {
         if (ordered == ImportStage.CuttingOver && goal.Stage == ImportStage.Running)
         {
+            if (goal.RefusedLoss is { } loss && WhenRefused is not null) return WhenRefused(loss);
             log.Line(goal.Outcome);
             return log.Fail($"The order to cut over has ended without success. For the state of the import, see: {line.Typed("status")}");
         }
