@@ -163,6 +163,20 @@ public sealed class MigrationLossTests
         Assert.Equal("xE", old.Call("CONFIG", "GET", "notify-keyspace-events").Elements[1].Text);
     });
 
+    [Fact]
+    public void A_region_of_several_shards_whose_standby_has_taken_over_is_exported_to_a_file_without_an_option() => Play(static machines =>
+    {
+        machines.Form();
+        machines.Type(1, "cli -e mset a 1 b 2 c 3");
+        machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
+        for (int number = 5; number <= 6; number++) machines.Type(number, $"join {machines.Type(4, "token")}");
+        machines.Type(4, "status --wait 120");
+        machines.Type(4, "promote --yes");
+        Ambient.Sleep(15_000);
+        machines.Type(1, "cli -e del none", exitCode: 1);
+        Assert.Contains("Exported 3 keys", machines.Type(1, "export /dump.rdb"));
+    });
+
     private static void GoOn(LossTrial trial, bool answers) =>
         Assert.DoesNotContain("[ERR]", answers ? trial.RefuseAndAnswer() : trial.RefuseAndFollow());
 

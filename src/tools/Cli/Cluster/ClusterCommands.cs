@@ -119,7 +119,7 @@ public static class ClusterCommands
             ("follow", "Copies all databases into an empty durable cluster, and follows the server's writes; deletes nothing"),
             ("cut-over", "While that runs: makes the server refuse writes, and opens the cluster at its last one"),
             ("compare", "Lets the cut-over compare all data first (the default)"), ("no-compare", "Cuts over without that"),
-            ("accept-loss", "Goes on although the server is lost, keeps taking writes, or lacks data of a copy to cancel"), Patience,
+            ("accept-loss", "Goes on although the server is lost or keeps taking writes; lets cancel delete the only copy"), Patience,
             ("force", "Begins although the report has found a problem"),
             ("cancel", "Ends the following, deletes what it has copied, and opens the cluster"),
             ("drop-copy", "Lets the following begin anew, although the source no longer has the history that was copied"),

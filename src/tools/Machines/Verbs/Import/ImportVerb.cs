@@ -46,7 +46,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             .. OfSource, .. Orders,
             new("--no-compare", "", "Cuts over without comparing the data"),
             new(AcceptUnverified, "KEY", "Leaves this key out of the cut-over's comparison; can be repeated"),
-            new("--accept-loss", "", "Goes on although the source is lost, keeps taking writes, or lacks data of a copy to cancel"),
+            new("--accept-loss", "", "Goes on although the source is lost or keeps taking writes; lets --cancel delete the only copy"),
             new("--dry-run", "", "Shows the report, or rehearses the cut-over with its comparison, and changes nothing"),
             Consent.Yes,
             VerbRun.Json,
