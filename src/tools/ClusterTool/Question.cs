@@ -14,10 +14,6 @@ public static class Question
     public static bool IsAccepted(ClusterLog log, string question) =>
         log.Hold is { } hold ? hold.AwaitConsent(() => AskForYes(log, question)) : AskForYes(log, question);
 
-    /// <summary>For a guard that scripts pass with a warning: it asks only at a terminal.</summary>
-    public static bool IsAcceptedIfAsked(ClusterRequest request, ClusterLog log, string question) =>
-        request.Yes || request.DryRun || !log.Console.IsInteractive || IsAccepted(log, question);
-
     private static bool AskForYes(ClusterLog log, string question)
     {
         string? answer = Ask(log, question);
