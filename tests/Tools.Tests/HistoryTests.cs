@@ -177,15 +177,15 @@ public sealed class HistoryTests : IDisposable
     }
 
     [Fact]
-    public void The_cluster_tool_only_warns_if_pruning_leaves_an_unreadable_snapshot()
+    public void The_cluster_tool_deletes_nothing_if_pruning_would_leave_an_unreadable_snapshot()
     {
         BeginWithThreeSnapshots().Dispose();
         string manifest = Path.Combine(_folder.Root, "snapshot-00000003", "nodes.json");
         using FileStream locked = File.Open(manifest, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
         var outcome = ScriptedCluster.Run(["backup-prune", _folder.Root, "--until", "now", "--yes"]);
-        Assert.Equal(0, outcome.Item1);
+        Assert.Equal(1, outcome.Item1);
         Assert.Matches("would remain cannot be restored: .*nodes.json", outcome.Item2);
-        Assert.Equal([40], Stamps());
+        Assert.Equal(3, Stamps().Count());
     }
 
     [Fact]

@@ -43,7 +43,12 @@ public sealed class PruneCommand(ClusterRequest request, ClusterLog log, History
                 log.Warn("*** That is all that this directory has of an earlier cluster.");
             HistoryIndex rest = index.Without(outdated);
             log.Line($"What remains covers {rest.Times}.");
-            if (outdated.Count > 0 && FaultOfFirstSnapshot(rest) is { } fault) ReportDamage(fault);
+            if (outdated.Count > 0 && FaultOfFirstSnapshot(rest) is { } fault)
+            {
+                throw new InvalidDataException($"The first snapshot that would remain cannot be restored: {fault} "
+                    + "Nothing was deleted. Choose a time after a newer snapshot.");
+            }
+
             int exitCode = outdated.Count == 0 ? 0 : new PlanRun(request, log).Run(
                 new Plan([new PlanStep("prune", $"Delete {outdated.Count} snapshots", () => Prune(outdated[^1]))])
                 {
@@ -74,14 +79,6 @@ public sealed class PruneCommand(ClusterRequest request, ClusterLog log, History
         {
             return e.Message;
         }
-    }
-
-    // Scripts of earlier releases call backup-prune, so that only warns before its question.
-    private void ReportDamage(string fault)
-    {
-        string text = $"The first snapshot that would remain cannot be restored: {fault}";
-        if (IsOfService) throw new InvalidDataException($"{text} Nothing was deleted. Choose a time after a newer snapshot.");
-        log.Warn($"*** {text}");
     }
 
     private long Horizon(HistoryIndex index)
