@@ -22,6 +22,8 @@ public sealed class MixedBucketTests
 
         terminal.Install(SourceTree.Hexad);
         terminal.Require("hexad service restart --dir a && hexad status --wait 120 && hexad cli -e set after 1");
+        terminal.Require("! hexad status && cp a/secrets/backup.key . && hexad backup --check --key-file backup.key");
+        terminal.Require("hexad status --wait 120 --json | grep -c backup-key-unsaved | grep -x 0");
         terminal.Require("eventually test ! -e a/backup/1/changes-00000001.bin");
         Patience.Until(() => terminal.Require("find a/backup -name '*.rdb'").Length == 0, "the dumps have left the machine");
         Assert.Equal((copy, snapshots), (terminal.Require(Copy), terminal.Require(Snapshots)));

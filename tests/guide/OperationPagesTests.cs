@@ -274,8 +274,11 @@ public sealed class OperationPagesTests : MachinesScene
         refused 'hexad join' hexad join "$token" --dir c --address 127.0.0.3
         hexad join "$(hexad token)" --dir c --address 127.0.0.3
         for user in web shop prometheus viewer; do hexad add-user $user --new-password; done
-        await refused '^1 problem' hexad status
+        await refused '^2 problems' hexad status
         grep "bucket's credentials from before the theft" said
+        cp a/secrets/backup.key .
+        hexad backup --check --key-file backup.key
+        await refused '^1 problem' hexad status
         hexad cli flushall
         hexad backup --now
         refused 'not in the key file' hexad restore --before-flush --key-file copy/secrets/backup.key
@@ -352,14 +355,15 @@ public sealed class OperationPagesTests : MachinesScene
     [Fact, Trait("stage", "soak")]
     public void The_recipes_work_one_after_the_other_on_one_cluster() => RunWithBucket(
     [
-        .. Setup, .. Clients, .. Upkeep, .. SecondRegion, .. Recipes("object-storage"), .. Theft, .. Switch, .. Disaster, .. Losses,
+        .. Setup, .. Clients, .. Upkeep, .. SecondRegion, .. Recipes("object-storage"), .. Theft,
+        "hexad backup s3://backups/west --dir x", .. Switch, .. Disaster, .. Losses,
         "hexad cli exists alice bob price late hello news     # prints 6",
     ]);
 
     [Fact, Trait("stage", "soak")]
     public void Several_shards_also_come_back_from_a_flush_and_from_the_loss_of_all_machines() => RunWithBucket(
     [
-        .. ThreeShardedMachines, "hexad backup history", .. DeletedData.Select(WithoutOutput), "hexad backup s3://backups/shop",
+        .. ThreeShardedMachines, "hexad backup history", .. DeletedData.Select(WithoutOutput), "hexad backup s3://backups/shop --replace",
         .. TotalLoss.Select(WithoutOutput), "grep 'single-shard no' c/machine.conf",
     ]);
 

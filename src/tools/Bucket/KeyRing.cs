@@ -29,6 +29,9 @@ public sealed class KeyRing
     /// <summary>For backups without encryption.</summary>
     public static KeyRing None { get; } = new([(PlainId, new byte[KeyBytes])]);
 
+    /// <summary>The ids of all its keys, which are no secrets.</summary>
+    public IReadOnlyCollection<string> Ids => _keys.Keys;
+
     internal string FirstId { get; }
 
     /// <summary>Reads a file with a key on each line, in hexadecimal digits or Base64. A comment begins with #.</summary>

@@ -21,7 +21,7 @@ hexad add-user web >web-password
 eventually has_settings 2
 
 # The backup uploads its last changes before it goes on in a directory.
-hexad backup history
+hexad backup history --replace
 hexad status --wait 120
 hexad token --valid 7300d >token
 

@@ -124,7 +124,7 @@ public sealed class BucketDialectTests
         AwaitFinding(isExpected: false);
 
         void AwaitFinding(bool isExpected) => Assert.True(Polling.Until(
-            () => machines.Type(2, "status --json").Contains("backup-not-pruned") == isExpected, 180_000, 10_000));
+            () => machines.Type(2, "status --wait 30 --json").Contains("backup-not-pruned") == isExpected, 180_000, 10_000));
     });
 
     private static void Play(Action<VirtualBucket, IObjectStore> story) => SimulatedMachines.Play(machines =>

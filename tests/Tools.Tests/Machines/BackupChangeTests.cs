@@ -24,8 +24,20 @@ public sealed class BackupChangeTests
     public void The_first_age_applies_at_once_unless_the_target_has_a_longer_history()
     {
         Assert.Equal(new BackupAssignment(1, "a", "/backups", "1m"), (Repetition with { MaxAge = "1m" }).ApplyTo(null));
-        BackupAssignment next = (Repetition with { FoundAge = "30d" }).ApplyTo(null);
+        BackupAssignment next = (Repetition with { FoundAge = "30d", MaxAge = "7d" }).ApplyTo(null);
         Assert.Equal(("30d", "7d"), (next.MaxAge, next.NextAge?.Age));
+    }
+
+    [Theory]
+    [InlineData("30d", "30d")]
+    [InlineData("3d", "7d")]
+    public void Without_an_age_no_history_at_the_target_is_shortened(string found, string kept)
+    {
+        foreach (BackupAssignment? present in (BackupAssignment?[])[null, Shortening with { Target = "/other" }])
+        {
+            BackupAssignment next = (Repetition with { FoundAge = found }).ApplyTo(present);
+            Assert.Equal((kept, null), (next.MaxAge, next.NextAge));
+        }
     }
 
     [Fact]

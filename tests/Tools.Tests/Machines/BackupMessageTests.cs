@@ -12,14 +12,15 @@ public sealed class BackupMessageTests
     private const string Url = "s3://backups/shop";
 
     [Fact]
-    public void A_mistyped_flag_or_address_is_a_directory_and_the_warning_names_what_was_meant() => Play(static machines =>
+    public void A_mistyped_flag_or_address_is_refused_with_what_was_meant() => Play(static machines =>
     {
         // The package's directory would refuse a working directory that is temporary.
         machines.Type(1, "create --dir /own");
         foreach (int number in (int[])[2, 3]) machines.Type(number, $"join {machines.Type(1, "token --dir /own")}");
         foreach ((string typed, string meant) in new[] { ("list", "--list"), ("check", "--check"), ("now", "--now"), ("s3:/x", "s3://x") })
-            Assert.Matches($"(?s)Did you mean '[^']*backup {meant} .*is backed up to /", machines.Type(1, $"backup {typed} --dir /own"));
-        Assert.DoesNotContain("Did you mean", machines.Type(1, "backup ./list --dir /own"));
+            Assert.Matches($"Did you mean '[^']*backup {meant} ", machines.Type(1, $"backup {typed} --dir /own", exitCode: 1));
+        Assert.Contains("Backup:   none", machines.Type(1, "status --wait --dir /own"));
+        Assert.Contains("is backed up to /", machines.Type(1, "backup ./list --dir /own"));
         Assert.StartsWith("hexad backup: All machines need the credentials", machines.Type(1, $"backup {Url} --dir /own", exitCode: 1));
     });
 
@@ -34,6 +35,7 @@ public sealed class BackupMessageTests
     public void On_another_machine_it_names_the_move_and_no_unchanged_key() => Play(static machines =>
     {
         BackUp(machines);
+        BackupDefaultsTests.SaveKey(machines, 1);
         string output = machines.Type(2, $"backup {Url}");
         Assert.Contains("in place of 10.1.0.1", output);
         Assert.DoesNotContain("to a safe place", output);

@@ -63,14 +63,14 @@ public sealed class BackupTakeoverTests
     {
         TheftTests.FormSingleShard(machines);
         machines.Type(1, "backup /var/lib/hexad/old");
-        Assert.DoesNotContain("may get writes", machines.Type(2, $"backup {target}"));
+        Assert.DoesNotContain("may get writes", machines.Type(2, $"backup {target} --replace"));
         machines.Type(2, "cli -e flushall");
         Ambient.Sleep(6000);
         Assert.Contains("[OK] 3 keys", machines.Type(1, "backup --check /var/lib/hexad/old"));
 
-        machines.Type(3, "backup /var/lib/hexad/last");
+        machines.Type(3, "backup /var/lib/hexad/last --replace");
         machines.Type(3, "service stop");
-        Assert.Contains("may get writes until 10.1.0.3", machines.Type(2, $"backup {target}"));
+        Assert.Contains("may get writes until 10.1.0.3", machines.Type(2, $"backup {target} --replace"));
     });
 
     [Fact]

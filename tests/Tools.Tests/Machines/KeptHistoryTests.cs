@@ -1,4 +1,3 @@
-using System.IO;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -24,9 +23,9 @@ public sealed class KeptHistoryTests
     {
         (VirtualBucket bucket, long unixMs) = DeleteInOutage(machines);
         CreateBucket(machines, "other", "second");
-        Assert.Contains($"This ends the backup to {Url}.", machines.Type(2, "backup s3://other/shop"));
+        Assert.Contains($"This ends the backup to {Url}.", machines.Type(2, "backup s3://other/shop --replace"));
         Ambient.Sleep(8000);
-        Assert.Contains($"which {Url} lacks", machines.Type(3, "status"));
+        Assert.Contains($"which {Url} lacks", machines.Type(3, "status --wait 1"));
         machines.Type(1, "service restart");
 
         bucket.Fault = BucketFault.None;
@@ -41,7 +40,8 @@ public sealed class KeptHistoryTests
         (VirtualBucket bucket, long unixMs) = DeleteInOutage(machines);
         CreateBucket(machines, "backups at https://other.test", "first");
         Ambient.SetVariable("AWS_ENDPOINT_URL", "https://other.test");
-        Assert.Contains("has been at AWS", machines.Type(2, $"backup {Url}"));
+        Assert.Contains("has been at AWS", machines.Type(2, $"backup {Url}", exitCode: 1));
+        machines.Type(2, $"backup {Url} --replace");
         Ambient.Sleep(8000);
         machines.Type(3, "backup --check");
 
@@ -65,14 +65,19 @@ public sealed class KeptHistoryTests
         Assert.NotNull(machines[2].Disk.Peek($"{Spools}/2026-notes/text"));
     });
 
-    [Fact]
-    public void A_drain_names_history_that_is_not_uploaded_and_another_machine_restores_and_uploads_it() => Play(static machines =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = ["stage", "soak"])]
+    public void A_drain_names_history_that_is_not_uploaded_and_another_machine_restores_and_uploads_it(bool isTyped) => Play(machines =>
     {
         (VirtualBucket bucket, long unixMs) = DeleteInOutage(machines);
         machines.Type(2, "backup off");
         machines.Join(4);
-        Assert.Contains("Nothing was changed", Answer(machines, 2, "drain 10.1.0.1", "no", exitCode: 1));
-        Assert.Contains($"First copy {Spools}/1 to another machine", machines.Type(2, "drain 10.1.0.1"));
+        var trial = new LossTrial(machines, 2, "drain 10.1.0.1", LossCode.HistoryNotUploaded, "--accept-gap")
+        {
+            IsUnchanged = () => Assert.Matches(@"10\.1\.0\.1 +up ", machines.Type(2, "status --wait")),
+        };
+        Assert.Contains($"First copy {Spools}/1 to another machine", isTyped ? trial.RefuseAndAnswer() : trial.RefuseAndFollow());
         Assert.Null(machines[1].Disk.Peek($"{Spools}/1/login"));
 
         bucket.Fault = BucketFault.None;
@@ -98,7 +103,9 @@ public sealed class KeptHistoryTests
         Assert.False(disk.HasFolder(Folder));
 
         // The operator takes the disk for lost, and later finds it.
-        Assert.Contains("Is its disk mounted?", machines.Type(1, $"backup {Folder}"));
+        Assert.Contains("Is its disk mounted?", machines.Type(1, $"backup {Folder}", exitCode: 1));
+        Assert.False(disk.HasFolder(Folder));
+        machines.Type(1, $"backup {Folder} --replace");
         byte[]? index = disk.Peek("/unmounted/history.txt");
         disk.RenameFolder(Folder, "/hidden");
         disk.RenameFolder("/unmounted", Folder);
@@ -106,7 +113,7 @@ public sealed class KeptHistoryTests
         Ambient.Sleep(8000);
         Assert.Contains("in place of", machines.Type(2, "status", 1));
         Assert.Equal(index, disk.Peek($"{Folder}/history.txt"));
-        machines.Type(1, $"backup {Folder}");
+        machines.Type(1, $"backup {Folder} --replace");
         machines.Type(2, "status --wait 60");
         AssertRestores(machines, 1, Folder, unixMs);
     });
@@ -122,7 +129,7 @@ public sealed class KeptHistoryTests
         machines.Type(2, "backup --now");
         // The history of an idle cluster ages only once a minute.
         SetAndDelete(machines);
-        Assert.Contains("from 7 days to 1 second", Answer(machines, 2, "backup --max-age 1s", "yes"));
+        Assert.Contains("from 7 days to 1 second", machines.Type(2, "backup --max-age 1s"));
         Ambient.Sleep(6000);
         AssertRestores(machines, 1, Folder, unixMs);
         Assert.Contains(PrintedFinding.AllIn(machines.Type(3, "status --json")), static it => it.Code == FindingCode.BackupShortens);
@@ -196,20 +203,20 @@ public sealed class KeptHistoryTests
     {
         Form(machines, "/other");
         machines.Type(1, "backup --now");
-        machines.Type(1, $"backup {Folder}");
+        machines.Type(1, $"backup {Folder} --replace");
         machines[1].Disk.RenameFolder(Folder, "/unmounted");
         machines[1].Disk.RenameFolder("/other", Folder);
         Assert.Contains("in place of", machines.Type(1, "backup --prune-until now --yes", exitCode: 1));
     });
 
     [Fact, Trait("stage", "soak")]
-    public void The_return_to_a_bucket_with_a_longer_age_has_its_day_of_grace() => Play(static machines =>
+    public void The_return_to_a_bucket_with_a_longer_age_keeps_that_age() => Play(static machines =>
     {
         Form(machines, Url);
         long unixMs = SetAndDelete(machines);
         machines[2].Disk.MakeFolder($"{Folder}/snapshot.new");
-        machines.Type(2, $"backup {Folder} --max-age 1s --prune-now");
-        Assert.Contains("from 7 days to 1 second. Older history is deleted in a day", machines.Type(3, $"backup {Url}"));
+        machines.Type(2, $"backup {Folder} --replace --max-age 1s --prune-now");
+        Assert.DoesNotContain("shortens", machines.Type(3, $"backup {Url} --replace"));
         Assert.Contains(machines[2].Disk.ListFolders(Folder), static name => name.Contains("snapshot.new."));
         SetAndDelete(machines);
         // A writer prunes other copies at its start.
@@ -242,8 +249,7 @@ public sealed class KeptHistoryTests
     public void Any_machine_adds_a_snapshot_and_rehearses_a_restore(string target) => Play(machines =>
     {
         VirtualBucket bucket = Form(machines, target);
-        foreach (string command in (string[])["backup /before-upgrade", "backup off", "backup --max-age 1m"])
-            Assert.Contains("Nothing was changed", Answer(machines, 2, command, "", exitCode: 1));
+        Assert.Contains("use 'hexad backup --now'", machines.Type(2, "backup /before-upgrade", exitCode: 1));
         Assert.Contains("takes no name", machines.Type(2, "backup --now before-upgrade", 1));
         Assert.Contains("cannot be combined", machines.Type(2, "backup --check --max-age 1m", 1));
         Assert.Contains("[OK] 0 keys", machines.Type(1, "backup --check"));
@@ -310,16 +316,6 @@ public sealed class KeptHistoryTests
 
     private static void AwaitSpools(SimulatedMachines machines, int number) =>
         Assert.True(Polling.Until(() => machines[number].Disk.ListFolders(Spools) is [], 60_000), "a former backup stays");
-
-    // Types a command at a terminal.
-    private static string Answer(SimulatedMachines machines, int number, string command, string answer, int exitCode = 0)
-    {
-        using var input = new MemoryStream(Encoding.UTF8.GetBytes($"{answer}\n"));
-        string[] words = command.Split(' ');
-        MachineCommand verb = words[0] == "drain" ? DrainCommand.Command : BackupCommands.Backup;
-        int Run(Stream output) => verb.Run(words[1..], new(input, output, output) { InputIsTerminal = true, OutputIsTerminal = true });
-        return AssertExit(exitCode, new VirtualTool(machines.World, Run) { Machine = machines[number] });
-    }
 
     private static void Copy(Disk source, string from, Disk target, string to)
     {

@@ -109,7 +109,7 @@ public sealed class RecoveryLimitTests
         Exhaust(machines, 4);
         // The standby asks for the limit of its source only every few seconds.
         Ambient.Sleep(5000);
-        string output = machines.Type(4, "switch --yes");
+        string output = machines.Type(4, "switch --yes --no-backup");
         Assert.All(["has no backup", Refused, "maxmemory", "Backup: none"], text => Assert.Contains(text, output));
         Assert.DoesNotContain("has no backup", machines.Type(1, "switch --dry-run"));
 

@@ -19,7 +19,7 @@ public sealed class SingleMachineTests
         machines[1].Disk.MakeFolder("/mnt/other");
         machines.Type(1, "backup /var/lib/hexad/history");
         Assert.Contains("on the same disk", machines.Type(1, "status --wait 5", exitCode: 1));
-        machines.Type(1, "backup /mnt/other/history --yes");
+        machines.Type(1, "backup /mnt/other/history --replace");
         Assert.Matches("(?s)Note: This machine has the only copy.*last few seconds.*OK$", machines.Type(1, "status --wait"));
         machines.Type(1, "status --strict");
         Assert.Equal(200, Deployment.Probe("10.1.0.1", "synced"));

@@ -172,7 +172,7 @@ public sealed class VerbOutputTests
         Assert.Equal((true, "restore", 0), ((bool)plan["dry_run"]!, $"{plan["plan"]![0]!["action"]}", (int)plan["done_steps"]!));
         VerbDocument.Of(machines, 1, $"{restore} --pattern *", "not-confirmed");
         VerbDocument.Of(machines, 1, restore);
-        VerbDocument.Of(machines, 1, "backup off", "not-confirmed", answer: "no\n");
+        VerbDocument.Of(machines, 1, "backup /other", "not-confirmed", answer: "no\n");
 
         VerbDocument status = VerbDocument.Of(machines, 3, "status --wait");
         Assert.Equal((3, 2), ((int)status.One("shard")["keys"]!, status.One("shard")["replicas"]!.AsArray().Count));

@@ -170,7 +170,8 @@ public sealed class VerifiedBackupTests
     {
         TheftTests.FormSingleShard(machines);
         MeantRestoreTests.NewBucket(machines);
-        machines.Type(1, $"backup {target}");
+        machines[1].Disk.Place("/own.key", Encoding.ASCII.GetBytes(new string('a', 64)));
+        machines.Type(1, $"backup {target}{(target == Url ? " --key-file /own.key" : "")}");
     }
 
     // The oldest first.

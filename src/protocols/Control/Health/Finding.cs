@@ -48,6 +48,7 @@ public enum FindingCode
     OfLaterRelease, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
     AllListsRedelivered, SecretDiffers, SettingDiffers,
     ListsAdded, ListsNotRedelivered,
+    BackupKeyUnsaved, BackupNotContinued,
 }
 
 /// <summary>Something that is wrong.</summary>

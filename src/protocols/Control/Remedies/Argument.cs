@@ -6,7 +6,7 @@ namespace Hexad.Control;
 public enum Placeholder
 {
     Age, Backup, Bucket, Bytes, Folder, HostAndPort, Ip, Machine, MoreNodes, NewHost, NewNode, NewPort, Password, RightNode, Size, Slot,
-    SourceAddress, SourceNode, StandbyNode, Token, Value, Zone, Position, Slots, Url,
+    SourceAddress, SourceNode, StandbyNode, Token, Value, Zone, Position, Slots, Url, File,
 }
 
 /// <summary>An argument of an <see cref="AdvisedCommand"/>.</summary>

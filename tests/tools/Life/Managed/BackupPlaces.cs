@@ -28,7 +28,7 @@ internal sealed class BackupPlaces(ManagedLife life)
         return target;
     }
 
-    public void Assign(Region region, string target) => life.Operator.Achieve(region, $"backup {target}");
+    public void Assign(Region region, string target) => life.Operator.Achieve(region, $"backup {target} --replace");
 
     /// <summary>Gives each region that has a bucket a new login for it.</summary>
     public void ReplaceLogins()

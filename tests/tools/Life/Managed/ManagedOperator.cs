@@ -13,6 +13,7 @@ namespace Hexad.Life;
 internal sealed partial class ManagedOperator(ManagedLife life)
 {
     private const int Attempts = 6, CommandMs = 700_000, MendMs = 240_000, AdviceAfterMs = 30_000, LongestPauseMs = 8000, ToldLines = 40;
+    private const string CopyOfKey = "/saved-backup.key";
 
     private readonly Dictionary<Server, Episode> _lastServiceCommands = [];
 
@@ -105,6 +106,7 @@ internal sealed partial class ManagedOperator(ManagedLife life)
         PrintedFinding[] problems = Array.FindAll(PrintedFinding.AllIn(status.Output), static found => found.Severity > Severity.Note);
         ClusterLife.Require(status.IsOk == (problems.Length == 0), Rule.NoDeadEnd, $"status fails without a finding: {LastLine(status)}");
         if (status.IsOk) OkChecks.WriteAtRest(life, region, status.Output);
+        if (problems is [{ Code: FindingCode.BackupKeyUnsaved } unsaved]) SaveKey(server, unsaved.Commands[0]);
         if (!followsAdvice) return problems;
         PrintedCommand[] commands = [.. problems.SelectMany(static found => found.Commands)];
         foreach (PrintedCommand command in commands.DistinctBy(static it => (it.Machine, it.Text)))
@@ -127,6 +129,14 @@ internal sealed partial class ManagedOperator(ManagedLife life)
     {
         if (!Applies(server, command) || command.Fill(ValueOf) is not { } arguments) return;
         if (Await(Begin(server, arguments)).IsOk) life.Count(ManagedEvent.RemedySucceeded);
+    }
+
+    // The next look at the status shows whether that has worked.
+    private void SaveKey(Server server, PrintedCommand proof)
+    {
+        if (!server.IsUp || server.Hardware.Disk.Peek($"{Server.Root}/secrets/backup.key") is not { } key) return;
+        server.Hardware.Disk.Place(CopyOfKey, key);
+        Await(Begin(server, proof.Fill(static _ => CopyOfKey)!));
     }
 
     private string? ValueOf(Placeholder placeholder) => placeholder switch

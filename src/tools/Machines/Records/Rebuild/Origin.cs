@@ -1,5 +1,4 @@
 using Hexad.Client;
-using Hexad.Control;
 
 namespace Hexad.Machines;
 
@@ -17,16 +16,4 @@ internal sealed record Origin(string Request, string Target, string MaxAge)
             ? new Origin(request, target, age) : null;
 
     public string Encode(string cluster) => $"{Request}\n{Target}\n{MaxAge}\n{cluster}";
-
-    /// <summary>Makes the finding that there is no backup name the former one.</summary>
-    public Finding Explain(Finding found, CommandText commands)
-    {
-        if (found.Code != FindingCode.NoBackup || Target.Length == 0) return found;
-        Argument[] age = MaxAge.Length == 0 ? [] : ["--max-age", commands.Quoted(MaxAge)];
-        return found with
-        {
-            Remedy = "This cluster writes nothing to the one from which it was built. Unless this is a rehearsal, go on there: "
-                + commands.ForMachine("backup", [commands.Quoted(Target), .. age]).If(Precondition.Chosen),
-        };
-    }
 }

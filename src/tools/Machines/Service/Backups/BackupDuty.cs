@@ -98,7 +98,8 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         if (folder.LackOf(id) is not { } lack) return own with { HistoryId = id };
         StopWriter();
         throw new MachineException($"{lack} Nothing is written there. Mount its disk, and the backup goes on. "
-            + $"To go on with the directory as it is, run on that machine: hexad backup {Invocation.Word(own.Target)}");
+            + "To go on with the directory as it is, run on that machine: "
+            + $"hexad backup {Invocation.Word(own.Target)} {AdvisedFlags.Replace}");
     }
 
     private static BackupAssignment WithDueAge(BackupAssignment own, long? reachedMs) =>

@@ -48,6 +48,8 @@ internal sealed class Rebuilder(MachineDirectory machine)
         if (!isRepeated)
         {
             if (plan.Ports.Length > 0) node.Facts.Update(ClientPorts.Entry, _ => plan.Ports);
+            // They are from the operator's file.
+            if (S3Store.IsAddress(plan.Point.Place)) SavedKeys.Add(node, KeyRing.Read(machine.SecretFile(BackupTarget.KeySecret)));
             if (plan.Settings is { } saved) Import(Inherit(saved, node).WhileRestoring(), node);
             plan = plan.Advance(machine, RebuildStage.Copying);
         }

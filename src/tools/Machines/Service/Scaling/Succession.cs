@@ -28,8 +28,8 @@ internal static class Succession
         if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true, IsBucket: false } backup
             && backup.Machine == predecessor)
         {
-            throw new MachineException(
-                $"The backup is written on {predecessor}. Run 'hexad backup {Invocation.Word(backup.Target)}' on another machine first.");
+            throw new MachineException($"The backup is written on {predecessor}. "
+                + $"Run 'hexad backup {Invocation.Word(backup.Target)} {AdvisedFlags.Replace}' on another machine first.");
         }
 
         if (machine.FindSecret(BackupTarget.KeySecret) is null || PendingUploads.IsUploaded(machine, predecessor)) return [];

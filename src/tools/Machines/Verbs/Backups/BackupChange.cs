@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -14,7 +15,7 @@ internal sealed record BackupChange(string Machine, string? Target, long UnixMs)
     /// <summary>How long history stays that only a shorter age would delete.</summary>
     public const long GraceMs = 86_400_000;
 
-    /// <summary>Null keeps the age.</summary>
+    /// <summary>Null keeps the age, or takes a longer <see cref="FoundAge"/>.</summary>
     public string? MaxAge { get; init; }
 
     /// <summary>Whether a shorter age applies at once.</summary>
@@ -32,35 +33,44 @@ internal sealed record BackupChange(string Machine, string? Target, long UnixMs)
             : present is { IsOn: true } ? present : throw OwnBackup.NoBackup();
         if (Break is not null) next = next.Renewed();
         string wanted = MaxAge ?? next.NextAge?.Age ?? next.MaxAge;
+        if (MaxAge is null && FoundAge is not null && IsShorter(wanted, FoundAge)) wanted = AgeBefore(present)!;
         if (PrunesNow || AgeBefore(present) is not { } before || !IsShorter(wanted, before))
             return next with { MaxAge = wanted, NextAge = null };
         bool isPending = next.NextAge?.Age == wanted && next.MaxAge == before;
         return isPending ? next : next with { MaxAge = before, NextAge = new PendingAge(wanted, UnixMs + GraceMs) };
     }
 
-    /// <summary>A warning for each way in which the cluster is protected less afterwards.</summary>
-    public IEnumerable<string> LossesOf(BackupAssignment? present, CommandLine line)
+    /// <summary>The loss of the running backup, if this ends it.</summary>
+    public IEnumerable<Loss> EndOf(BackupAssignment? present, CommandLine line)
     {
         BackupAssignment next = ApplyTo(present);
-        if (present is { IsOn: true } && (present.Place != next.Place || Break is not null))
+        if (present is not { IsOn: true } || (present.Place == next.Place && Break is null)) yield break;
+        string text = $"This ends the backup to {present.Place}. What it has written stays, but it gets no later writes.";
+        if (Break is not null) text = $"{Break} {text}";
+        if (next is { IsOn: true, IsBucket: false } && next.Target != present.Target)
         {
-            if (Break is not null) yield return Break;
-            yield return $"This ends the backup to {present.Place}. What it has written stays, but it gets no later writes.";
-            if (next is { IsOn: true, IsBucket: false } && next.Target != present.Target)
-            {
-                yield return $"The only backup will be the directory {next.Place}. "
-                    + $"For one more snapshot in a running backup, use: {line.Typed("backup --now")}";
-            }
+            text += $" The only backup will be the directory {next.Place}. "
+                + $"For one more snapshot in a running backup, use '{line.Typed("backup --now")}'.";
         }
 
+        yield return next.IsOn ? line.Loss(LossCode.BackupEnds, text, BackupCommands.Replace)
+            : new Loss(LossCode.BackupEnds, text, BackupAssignment.Off, IsAccepted: true);
+    }
+
+    /// <summary>The loss of older history, if this shortens the age. Only the options that ask for that do so.</summary>
+    public IEnumerable<Loss> ShorteningOf(BackupAssignment? present, CommandLine line)
+    {
+        BackupAssignment next = ApplyTo(present);
         if (AgeBefore(present) is not { } before) yield break;
         if (IsShorter(next.MaxAge, before))
         {
-            yield return $"{Shortening(before, next.MaxAge)} Older history is deleted now.";
+            yield return line.Loss(LossCode.HistoryDeleted,
+                $"{Shortening(before, next.MaxAge)} Older history is deleted now.", BackupCommands.PruneNow);
         }
         else if (next.NextAge is { } pending && pending != present?.NextAge)
         {
-            yield return $"{Shortening(before, pending.Age)} Older history is deleted in a day, or when its disk is full.";
+            yield return line.Loss(LossCode.HistoryDeleted,
+                $"{Shortening(before, pending.Age)} Older history is deleted in a day, or when its disk is full.", BackupCommands.MaxAge);
         }
     }
 

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Linq;
 using Hexad.Backup;
 using Hexad.Bucket;
 using Hexad.Client;
@@ -11,21 +12,10 @@ namespace Hexad.Machines;
 /// <summary><c>hexad backup --check</c>. For the cluster's own backup, it stores or deletes the <see cref="FailedCheck"/>.</summary>
 internal static class BackupChecks
 {
-    public static int Run(CommandLine line)
+    public static int Run(CommandLine line, bool readsAll)
     {
-        if (line.Argument is not { } place) return CheckOwn(line, line.Value("--key-file"));
-        ClusterLog log = line.Log(line.Commands);
-        int exitCode = Rehearse(new RestoreRehearsal(log), place, RestoreVerb.AccessTo(place, line), log) is null ? 0 : 1;
-        Reconcile(line, hasPassed: exitCode == 0);
-        return exitCode;
-    }
-
-    /// <summary>With <c>--all</c>.</summary>
-    public static int RunOnAll(CommandLine line)
-    {
-        int exitCode = BackupListing.CheckAll(line);
-        if (exitCode == 0 && line.Argument is null) ForgetPastFailures(line);
-        Reconcile(line, hasPassed: exitCode == 0);
+        int exitCode = readsAll ? CheckAll(line) : CheckLatest(line);
+        if (exitCode == 0 && line.Value("--key-file") is { } file && line.Directory.Exists) NoteCopyOfKeys(line, file);
         return exitCode;
     }
 
@@ -36,6 +26,45 @@ internal static class BackupChecks
         line.Print($"The backup has failed its last check: {failure.Reason}");
         if (BackupActions.TakeSnapshot(line) != 0 || CheckOwn(line, keyFile: null) != 0)
             throw new MachineException("The backup runs, but fails its check even with a new snapshot.");
+    }
+
+    private static int CheckLatest(CommandLine line)
+    {
+        if (line.Argument is not { } place) return CheckOwn(line, line.Value("--key-file"));
+        ClusterLog log = line.Log(line.Commands);
+        int exitCode = Rehearse(new RestoreRehearsal(log), place, RestoreVerb.AccessTo(place, line), log) is null ? 0 : 1;
+        Reconcile(line, hasPassed: exitCode == 0);
+        return exitCode;
+    }
+
+    private static int CheckAll(CommandLine line)
+    {
+        int exitCode = BackupListing.CheckAll(line);
+        if (exitCode == 0 && line.Argument is null) ForgetPastFailures(line);
+        Reconcile(line, hasPassed: exitCode == 0);
+        return exitCode;
+    }
+
+    private static void NoteCopyOfKeys(CommandLine line, string file)
+    {
+        try
+        {
+            MachineDirectory machine = line.Machine;
+            if (machine.FindSecret(BackupTarget.KeySecret) is null) return;
+            string stored = machine.SecretFile(BackupTarget.KeySecret);
+            var keys = KeyRing.Read(file);
+            if (!keys.Ids.Intersect(KeyRing.Read(stored).Ids).Any()) return;
+            using NodeSession node = NodeSession.ToCluster(machine);
+            bool isCopy = SavedKeys.IsOutside(file);
+            if (isCopy) SavedKeys.Add(node, keys);
+            if (SavedKeys.AreComplete(machine, node)) return;
+            line.Warn(isCopy ? $"{file} lacks a key of {stored}. Copy that file again."
+                : $"{file} would be lost with its machine, so it does not count as a copy of the key.");
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            WarnUnstored(line, e);
+        }
     }
 
     // A check with a place or with --all may have used the shell's login, or have failed on older history, which no new snapshot mends.

@@ -10,14 +10,15 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad backup</c> changes the <see cref="BackupAssignment"/>. Its other actions are flags: any word is a directory.</summary>
+/// <summary><c>hexad backup</c> changes the <see cref="BackupAssignment"/>. Its other actions are flags: a word is a directory.</summary>
 internal static class BackupCommands
 {
     private const int PollEveryMs = 250, FailureMs = 30_000, LastUploadMs = 5000;
     private const int SpreadMs = 5000, SpreadPollMs = 500, AnswerMs = 2000;
 
-    private static readonly Flag MaxAge = new("--max-age", "DURATION", "The retention period, such as 30d (default: as before, or 7d)");
-    private static readonly Flag PruneNow = new("--prune-now", "", "Applies a shorter retention at once, instead of after a day");
+    public static readonly Flag Replace = new(AdvisedFlags.Replace, "", "Ends the running backup, and begins one at the new target");
+    public static readonly Flag MaxAge = new("--max-age", "DURATION", "The retention period, such as 30d (default: as before, or 7d)");
+    public static readonly Flag PruneNow = new("--prune-now", "", "Applies a shorter retention at once, instead of after a day");
     private static readonly Flag PruneUntil = new(MachineVerbs.PruneUntil, "TIME", "Deletes a directory's history before that time");
     private static readonly Flag DryRun = new(ToolCall.DryRun.Name, "", $"With {PruneUntil.Name}: shows what would be deleted");
     private static readonly Flag Now = new("--now", "", "Adds a snapshot to the running backup, and waits until it can be restored");
@@ -26,12 +27,12 @@ internal static class BackupCommands
     private static readonly Flag All = new("--all", "", "With --check: reads all history, and replays it from each snapshot to the next");
 
     public static readonly MachineCommand Backup = new("backup", "[DIRECTORY|s3://BUCKET/PREFIX|off]", """
-        Starts, lists or verifies the continuous backup. A cluster has one backup, so a new target replaces the old one.
+        Starts, lists or verifies the continuous backup. A cluster has one backup, so another target needs --replace.
         A directory is one on this machine.
         For a bucket, all machines get AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL and AWS_CA_BUNDLE
         from this command, so that another can take over. To change the credentials or the key, run it again.
         """,
-        [Now, List, Check, All, MaxAge, PruneNow, PruneUntil, DryRun, .. BucketSetup.Flags, Consent.Yes, VerbRun.Json],
+        [Now, List, Check, All, Replace, MaxAge, PruneNow, PruneUntil, DryRun, .. BucketSetup.Flags, Consent.Yes, VerbRun.Json],
         Run)
     { Example = "s3://backups/shop\n--list" };
 
@@ -47,13 +48,14 @@ internal static class BackupCommands
         if (action == PruneUntil) return BackupActions.Prune(line, line.Value(PruneUntil.Name)!);
         line.ShowProgress(action == Now ? "Taking a snapshot" : "Reading the backup");
         if (action == List) return BackupListing.Run(line);
-        if (action == Check) return line.Has(All.Name) ? BackupChecks.RunOnAll(line) : BackupChecks.Run(line);
+        if (action == Check) return BackupChecks.Run(line, readsAll: line.Has(All.Name));
         return line.Argument is null ? BackupActions.TakeSnapshot(line)
             : throw MachineException.Usage($"{Now.Name} takes no name or target. It adds a snapshot to the running backup.");
     }
 
     private static int Assign(CommandLine line)
     {
+        RefuseMistypedTarget(line);
         MachineDirectory machine = line.Machine;
         bool setsOnlyAge = line.Argument is null && (line.Has(MaxAge.Name) || line.Has(PruneNow.Name))
             && !BucketSetup.Flags.Any(flag => line.Has(flag.Name));
@@ -66,19 +68,18 @@ internal static class BackupCommands
         using var node = NodeSession.ForVerb(machine, machine.Nodes);
         node.RequireCluster();
         BackupAssignment? present = BackupAssignment.Parse(node.Facts.Get(BackupAssignment.Entry));
-        // Before the examination, which may refuse that directory.
-        if (ProbablyMeant(line.Argument) is { } meant)
-            line.Print($"*** '{line.Argument}' names a directory. Did you mean '{line.Typed($"backup {meant}")}'?");
         if (target is not (null or BackupAssignment.Off)) change = Examine(line, node, change, present);
-        Consent.Require(line, [.. change.LossesOf(present, line).Select(loss => line.Outage(LossCode.BackupEnds, loss))]);
+        if (present is null && Origin.Of(machine) is { MaxAge: [_, ..] age }) change = change with { FoundAge = change.FoundAge ?? age };
+        bool hasLostItsPlace = present is { IsBucket: false } && node.KnownGoal() is { } goal
+            && goal.Find(present.Machine) is null or { State: MachineState.Lost };
+        Consent.Require(line, [.. hasLostItsPlace ? [] : change.EndOf(present, line), .. change.ShorteningOf(present, line)]);
 
         bool namesBucket = target is not null && S3Store.IsAddress(target);
         bool keepsBucket = namesBucket && target == present?.Target;
-        bool keepsKey = keepsBucket && !line.Has("--key-file") && machine.FindSecret(BackupTarget.KeySecret) is not null;
         if (namesBucket) BucketSetup.Run(line, node, target!);
         BackupAssignment assignment = BackupAssignment.Parse(
             node.Facts.Update(BackupAssignment.Entry, text => change.ApplyTo(BackupAssignment.Parse(text)).Encode()))!;
-        if (namesBucket) BucketSetup.PrintNotice(line, keepsKey);
+        if (namesBucket) BucketSetup.PrintNotice(line, node, assignment);
         if (keepsBucket && present!.Machine != assignment.Machine)
             line.Print($"This machine now writes the backup, in place of {present.Machine}.");
         if (assignment.IsOn && (setsOnlyAge || assignment.NextAge is not null)) PrintAge(line, assignment);
@@ -150,13 +151,20 @@ internal static class BackupCommands
         return MachineException.Usage($"{BackupTarget.Kinds}\n{state}");
     }
 
+    private static void RefuseMistypedTarget(CommandLine line)
+    {
+        if (ProbablyMeant(line.Argument) is not { } meant) return;
+        throw MachineException.Usage($"Did you mean '{line.Typed($"backup {meant}")}'? "
+            + $"For a directory of that name, write {Invocation.Word($"./{line.Argument}")}. Nothing was changed.");
+    }
+
     // The flag, word or address that the name of a directory resembles; null if there is none.
     private static string? ProbablyMeant(string? typed) => typed?.ToLowerInvariant() switch
     {
         null => null,
         _ when typed == BackupAssignment.Off || S3Store.IsAddress(typed) => null,
-        "list" => List.Name,
-        "check" => Check.Name,
+        "list" or "ls" or "show" or "status" => List.Name,
+        "check" or "verify" => Check.Name,
         "now" => Now.Name,
         "help" => "--help",
         "of" or "off" or "stop" => BackupAssignment.Off,

@@ -46,14 +46,19 @@ internal static class BucketSetup
         change.Begin();
         line.Print(SavedSecrets.Notice);
         change.Store(BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name), line.Print));
+        if (line.Value("--key-file") is { } file && SavedKeys.IsOutside(file)) SavedKeys.Add(node, KeyRing.Read(file));
         foreach (string warning in change.AbsenceWarnings(line.Commands)) line.Warn(warning);
         new BlueprintWriter(machine, node).WriteFirst(target, line.Print);
     }
 
     /// <summary>Follows once the backup is assigned.</summary>
-    public static void PrintNotice(CommandLine line, bool keepsKey) => line.Print(keepsKey
-        ? $"This has not changed {line.Machine.SecretFile(BackupTarget.KeySecret)}. Keep its copy outside the cluster."
-        : BackupTarget.KeyNotice(line.Machine));
+    public static void PrintNotice(CommandLine line, NodeSession node, BackupAssignment assignment)
+    {
+        if (SavedKeys.AreComplete(line.Machine, node)) return;
+        line.Print(BackupTarget.KeyNotice(line.Machine));
+        line.Print($"'{line.Typed("status")}' fails until this has passed with your copy: "
+            + SavedKeys.Proof(assignment, node.IsStandby(), line.Commands).Text);
+    }
 
     /// <summary>Says that this command's login names another server than the stored one; null if it does not.</summary>
     public static string? ServerChange(CommandLine line) =>

@@ -15,6 +15,9 @@ internal static class DrainCommand
         + "Until then, lost machines that reach each other can form the old cluster again, and acknowledge writes that this one never "
         + "gets. Nothing here can prevent that: keep them off, or take them out of all clients and load balancers.";
 
+    public static readonly Flag AllowEviction =
+        new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines");
+
     public static readonly MachineCommand Command = new("drain", "MACHINE", """
         Removes a machine from the cluster, after moving its data to the others. The machine then deletes its secrets, and stops.
         MACHINE is an address, or the name of a container. If this command is interrupted, the cluster finishes the drain.
@@ -22,7 +25,7 @@ internal static class DrainCommand
         [
             new("--lost", "", "Removes a machine that will not come back"),
             new("--cancel", "", "Keeps a machine whose drain has not finished"),
-            new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines"), Consent.Yes, VerbRun.Json,
+            AllowEviction, UploadBacklog.AcceptGap, Consent.Yes, VerbRun.Json,
         ],
         Run)
     { Example = "10.0.0.4\n10.0.0.3 --lost" };
@@ -49,7 +52,8 @@ internal static class DrainCommand
 
         if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true, IsBucket: false } backup && backup.Machine == name)
         {
-            string advice = $"The backup is written on {name}. Run 'hexad backup {Invocation.Word(backup.Target)}' on another machine";
+            string advice = $"The backup is written on {name}. "
+                + $"Run 'hexad backup {Invocation.Word(backup.Target)} {AdvisedFlags.Replace}' on another machine";
             if (!isLost) throw new MachineException($"{advice} first, or 'hexad backup off'. Nothing was changed.");
             log.Warn($"*** {advice}.");
         }
@@ -62,7 +66,7 @@ internal static class DrainCommand
         bool uploads = BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsBucket: true } own && own.Machine == name;
         // The container of a lost machine may return with an empty volume.
         if (container.Length > 0) IdleNames.Set(node.Facts, [container], areIdle: !isLost);
-        if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(line, cluster, name)) return 1;
+        if (!cluster.Drain(name, isLost, line.Has(AllowEviction.Name)) || !AwaitRemoval(line, cluster, name)) return 1;
         if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, PollEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
         line.Print(isLost

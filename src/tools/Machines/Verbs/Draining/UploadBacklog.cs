@@ -9,9 +9,11 @@ internal static class UploadBacklog
 {
     private const int PollEveryMs = 1000, FailureMs = 15_000, PatienceMs = 600_000;
 
+    public static readonly Flag AcceptGap = new("--accept-gap", "", "Drains a machine even if it has history that its bucket lacks");
+
     /// <summary>
-    /// Waits while the machine catches up with its uploads. If those fail or take too long, it needs <see cref="Consent"/>, and returns
-    /// what the operator has to do afterwards; otherwise null.
+    /// Waits while the machine catches up with its uploads. If those fail or take too long, it needs <see cref="AcceptGap"/>, and
+    /// returns what the operator has to do afterwards; otherwise null.
     /// </summary>
     public static string? Await(CommandLine line, string address)
     {
@@ -27,8 +29,8 @@ internal static class UploadBacklog
         }
 
         if (backlog.Length == 0) return null;
-        Consent.Require(line, [.. backlog.Select(spool => line.Outage(LossCode.HistoryNotUploaded,
-            $"{spool.Folder} on {address} has history that its bucket lacks, and the drain ends its upload. {spool.Failure}"))]);
+        Consent.Require(line, [.. backlog.Select(spool => line.Loss(LossCode.HistoryNotUploaded,
+            $"{spool.Folder} on {address} has history that its bucket lacks, and the drain ends its upload. {spool.Failure}", AcceptGap))]);
         return $"First copy {string.Join(" and ", backlog.Select(static spool => spool.Folder))} to another machine, and there move it "
             + "into the directory 'backup' beside machine.conf, with the same owner. That machine then uploads the history.";
     }

@@ -30,7 +30,7 @@ internal static class RoleVerbs
         Performs a planned switchover to a standby region, without data loss. Its source becomes the standby.
         The service does the work, and continues if this command or its machine is lost.
         {WhichRegion}
-        """, [Via, AcceptGap, ToolCall.Patience, .. ToolCall.Flags], RunSwitch)
+        """, [Via, AcceptGap, BackupCoverage.NoBackup, ToolCall.Patience, .. ToolCall.Flags], RunSwitch)
     { Example = "west --dry-run\nwest" };
 
     public static readonly MachineCommand Promote = new(MachineVerbs.Promote, Argument, $"""
@@ -83,10 +83,11 @@ internal static class RoleVerbs
         }
 
         tool.Log.Step($">>> The writes are to move from {roles.Describe(former)} to {roles.Describe(next)}.");
-        BackupCoverage.WarnBeforeSwitch(line, roles, former, tool.Log);
+        bool endsBackup = BackupCoverage.RequireForSwitch(line, roles, former);
         line.ShowProgress("Switching");
         tool = tool with { Request = tool.Request with { Via = line.Value(Via.Name) } };
         string[] flags = tool.Request.Via is { } given ? [Via.Name, given] : [];
+        if (endsBackup) flags = [.. flags, BackupCoverage.NoBackup.Name];
         int exitCode = operation.Run(node, former, tool, tool.Request.AcceptGap ? [.. flags, AcceptGap.Name] : flags);
         if (exitCode != 0 && roles.StatusOf(former) is null)
             line.Print($"{LackOfShard(roles, former)} Or give that region up: {Promotion(line, roles, next)}");

@@ -27,6 +27,8 @@ internal sealed record BackupCoverage(CoverageState State, string Text)
 {
     private const string NotCovered = "new writes are NOT backed up";
 
+    public static readonly Flag NoBackup = new("--no-backup", "", "Continues even if only the former source has a backup");
+
     public static BackupCoverage Of(CommandLine line, ManagedState state, BackupAssignment? backup, FailedCheck? failure)
     {
         InfoFields info = state.Cluster.Nodes[0].Info;
@@ -53,16 +55,20 @@ internal sealed record BackupCoverage(CoverageState State, string Text)
             : new(CoverageState.Behind, $"{NotCovered} until {backup.Place} has caught up. To wait: {line.Typed("status --wait")}");
     }
 
-    /// <summary>Precedes the question of a switch. Each region has its own backup, which runs only while it takes the writes.</summary>
-    public static void WarnBeforeSwitch(CommandLine line, RegionRoles roles, KnownRegion former, ClusterLog log)
+    /// <summary>
+    /// Precedes the question of a switch. Each region has its own backup, which runs only while it takes the writes. Returns whether the
+    /// switch ends the only one, which the operator has then accepted.
+    /// </summary>
+    public static bool RequireForSwitch(CommandLine line, RegionRoles roles, KnownRegion former)
     {
         KnownRegion next = roles.Subject;
-        if (AssignmentOf(next) is { IsOn: true }) return;
-        BackupAssignment? ending = AssignmentOf(former);
-        string target = ending is { IsOn: true } ? Invocation.Word(ending.Target) : "s3://BUCKET/PREFIX";
-        log.Warn($"[WARNING] The region {next.Name} has no backup of its own"
-            + (ending is { IsOn: true } ? $", and that of {former.Name} gets no writes after the switch." : ".")
-            + $" To begin one, run this on {roles.NodeOf(next).Host}: hexad backup {target}");
+        // Once the source is sealed, a refusal would leave both regions without writes.
+        if (!roles.TakesWrites(former) || AssignmentOf(next) is { IsOn: true } || AssignmentOf(former) is not { IsOn: true } ending)
+            return false;
+        Consent.Require(line, line.Loss(LossCode.BackupEnds,
+            $"The region {next.Name} has no backup of its own, and that of {former.Name} gets no writes after the switch. "
+            + $"To begin one, run this on {roles.NodeOf(next).Host}: hexad backup {Invocation.Word(ending.Target)}", NoBackup));
+        return true;
 
         BackupAssignment? AssignmentOf(KnownRegion region)
         {

@@ -33,9 +33,10 @@ internal sealed class SmallClusterFindings(ManagedState state, CommandText comma
                 "If its disk is lost, so are the writes that the backup lacks: usually those of the last few seconds.", grow);
         }
 
+        Argument[] target = sharesDisk ? [Placeholder.Bucket, AdvisedFlags.Replace] : [Placeholder.Bucket];
         return Finding.Risk(FindingCode.OneCopy, address, Problem,
             "If its disk is lost, so is all data." + (sharesDisk ? " The backup is on the same disk." : ""),
-            "Keep a backup on other storage: " + commands.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen)
+            "Keep a backup on other storage: " + commands.ForMachine("backup", target).If(Precondition.Chosen)
             + "\n    Or let two more machines join. " + Join);
     }
 

@@ -87,7 +87,7 @@ internal static class StatusCommand
             Finding[] ofSecrets = [.. UnconfirmedSecrets.OfCluster(machine, node, commands), .. OpenRotations(commands, machine)];
             IEnumerable<Finding> ofCluster = report.Problems().Select(found => StandbyUserFindings.InTermsOfRegions(found, node));
             if (regions is not null) ofCluster = ofCluster.Select(found => regions.Explain(found, commands));
-            if (report.Backup is null && Origin.Of(machine) is { } origin) ofCluster = ofCluster.Select(it => origin.Explain(it, commands));
+            ofCluster = new BackupDecisions(machine, node, report).Amend(ofCluster);
             ofCluster = ofCluster.Concat(SavedSecrets.Findings(machine, report.Backup, commands));
             ofCluster = ofCluster.Select(size.WithNextStep).Concat(size.All());
             var import = new ImportStatus(ImportObservation.Known(node), commands, Ambient.UnixMs);
@@ -100,6 +100,7 @@ internal static class StatusCommand
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             ofCluster = ofCluster.Concat(ContainerFindings.Of(line, node, goal));
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. Beside(operations, ofSecrets, commands)];
+            if (line.Has("--wait") && !line.Has("--strict")) findings = findings.ConvertAll(PendingDecisions.WhileWaiting);
             IEnumerable<string> ofOperations = operations.Select(static it => $"Work:     {it.Summary}");
             var observation = new Observation([.. report.Overview(), .. import.Overview, .. ofOperations, ""], findings,
                 report.MayShowHandover || report.MayShowElection(findings) || report.State.Status.Reason == WaitReason.NewGoal)

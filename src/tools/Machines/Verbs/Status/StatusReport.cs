@@ -54,14 +54,14 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     public bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
 
+    // The cluster's own backup stays registered for a while after it is switched off.
+    public bool HasSeparateBackup => Readers.Except(Backup?.ReplacedIn(Readers) ?? []).Any(static reader => reader.IsBackup);
+
     private ObservedCluster Cluster => State.Cluster;
 
     private bool HasContainers => State.Goal.Machines.Any(machine => ContainerOf(machine) is not null);
 
     private RegisteredReader[] Readers => [.. RegisteredReader.AllOf(Cluster.Nodes[0].Info)];
-
-    // The cluster's own backup stays registered for a while after it is switched off.
-    private bool HasSeparateBackup => Readers.Except(Backup?.ReplacedIn(Readers) ?? []).Any(static reader => reader.IsBackup);
 
     private string DataText => Primaries.Any(primary => Cluster.Find(primary.Id) is null) ? "unknown while a primary does not respond"
         : SizeText.Of(State.DataBytes) + (State.IsFull ? ", which fills the cluster"
@@ -355,7 +355,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         if (IsStandby) yield break;
         if (FailedCheck.Of(backup, FailedCheckEntry) is { } failure) yield return failure.ToFinding(Commands);
         Remedy move = "To move it to this machine: "
-            + Commands.ForMachine("backup", Commands.Quoted(backup.Target)).If(Precondition.Chosen);
+            + Commands.ForMachine("backup", Commands.Quoted(backup.Target), AdvisedFlags.Replace).If(Precondition.Chosen);
         long? ageMs = (Cluster.Nodes[0].Info.Number("server_time_usec") / 1000) - backup.RestorableUntilMs(Readers);
         long toleranceMs = backup.IsBucket ? ChangeFindings.UploadToleranceMs : ChangeFindings.BackupToleranceMs;
         if (Services.GetValueOrDefault(backup.Machine) is not { Answers: true })

@@ -68,7 +68,11 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
             && !region.HasMachine(backup.Machine))
             yield return $"The backup was on a machine that is shut out. Begin another: hexad backup {Invocation.Word(backup.Target)}";
         if (region.List.ValueOf(AccessKind.Secret, BackupTarget.KeySecret) is not null)
-            yield return $"Copy secrets/{BackupTarget.KeySecret} to a safe place again. It has a new key, and the old ones.";
+        {
+            yield return $"Copy secrets/{BackupTarget.KeySecret} to a safe place again. It has a new key, and the old ones. "
+                + "Then try your copy: hexad backup --check --key-file FILE";
+        }
+
         if (shown.In(region.Id).ValueOf(AccessKind.Secret, BackupTarget.LoginSecret) is not null)
         {
             yield return "Revoke the bucket's credentials, and run 'hexad backup' with new ones. Until then, the stolen ones can read "
