@@ -39,7 +39,7 @@ cache: false
 
 # A continuous backup. The Secret needs the entries backup.key, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 backup:
-  # s3://BUCKET/PREFIX, or "off". Empty leaves the backup as it is.
+  # s3://BUCKET/PREFIX, or "off". Another address ends the running backup. Empty leaves the backup as it is.
   address: ""
   # The URL of a server other than AWS.
   endpoint: ""
@@ -47,9 +47,10 @@ backup:
   # If all volumes are empty and the bucket has a backup, the pods wait for "restore" or "ignore" here.
   existing: ""
   # With "restore": which of several backups below the address, and the point in time. The first pod's log lists them if there is a choice.
-  # Clear all three after the restore, or the next loss of all volumes restores the same old data.
   restoreFrom: ""
   restoreUntil: ""
+  # These two and "ignore" count for one loss of all volumes. To use the same choice again, set the number that the first pod's log names.
+  repeatChoice: 0
 
 # Makes a new cluster the standby of another region, whose token is the Secret's entry standby-token.
 standby: false
@@ -82,6 +83,8 @@ zoneLookup: true
 terminationGracePeriodSeconds: 120
 # Seconds after which the hooks of an upgrade give up. Helm's --timeout should be longer.
 patienceSeconds: 280
+# Options with which the hooks accept a loss that they have refused: --accept-gap, --allow-eviction or --yes. Their log names the option.
+hookFlags: []
 
 podAnnotations: {}
 podLabels: {}

@@ -160,34 +160,6 @@ public sealed class ContainerTests
         Ambient.Sleep(1000);
         pods.StartAll();
         Assert.Equal("2", pods.Type(0, "cli get key"));
-        Assert.Contains("still has --restore-from", AwaitStatus(pods));
-
-        pods.Stop(0);
-        List<string> options = pods.Deployment.Options;
-        options.RemoveRange(options.IndexOf("--existing-backup"), count: 6);
-        pods.StartAll();
-        Assert.DoesNotContain("still has", AwaitStatus(pods));
-        Assert.Equal("2", pods.Type(0, "cli get key"));
-    });
-
-    [Fact]
-    public void A_cluster_that_begins_without_data_says_so_and_names_an_option_that_would_do_it_again() => Play(1, static pods =>
-    {
-        GiveBucket(pods);
-        List<string> options = pods.Deployment.Options;
-        options.AddRange(["--existing-backup", "restore"]);
-        pods.StartAll();
-        pods.AwaitLog(0, "no backup to restore");
-        pods.Type(0, "cli -e set key 1");
-        pods.Stop(0);
-        options[^1] = "ignore";
-        pods.StartAll();
-        Assert.Contains("still has --existing-backup ignore", AwaitStatus(pods));
-        pods.Stop(0);
-        options.RemoveRange(options.Count - 2, count: 2);
-        pods.StartAll();
-        Assert.DoesNotContain("still has", AwaitStatus(pods));
-        Assert.Equal("1", pods.Type(0, "cli get key"));
     });
 
     [Theory]

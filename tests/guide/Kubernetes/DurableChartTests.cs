@@ -50,6 +50,17 @@ public sealed class DurableChartTests
     }
 
     [Fact]
+    public void Only_the_hooks_get_the_options_that_accept_a_loss()
+    {
+        List<object> objects = Chart.Parse(Template("hookFlags={--accept-gap,--yes}", "backup.repeatChoice=2").Output);
+        Assert.Contains("--repeat-choice=2", PodOf(objects).Containers[0].Args);
+        Assert.DoesNotContain("--yes", PodOf(objects).Containers[0].Args);
+        V1Container[] hooks = [.. objects.OfType<V1Job>().Select(static job => job.Spec.Template.Spec.Containers[0])];
+        Assert.Equal(2, hooks.Count(static hook => hook.Args.Contains("--accept-gap") && hook.Args.Contains("--yes")));
+        Assert.All(hooks, static hook => Assert.Contains(hook.Env, static variable => variable.Name == "HEXAD_HELM_RELEASE"));
+    }
+
+    [Fact]
     public void Rendering_repeats_itself_and_growing_restarts_no_pod()
     {
         Assert.Equal(Template(Everything).Output, Template(Everything).Output);

@@ -26,10 +26,16 @@ spec:
         - name: apply
           {{- include "durable.container" $ | nindent 10 }}
           {{- include "durable.smallResources" $ | nindent 10 }}
+          env:
+            - name: HEXAD_HELM_RELEASE
+              value: {{ printf "%s/%s" $.Release.Namespace $.Release.Name | quote }}
           args:
             - apply
             - --peers={{ include "durable.peers" $ }}
             - --wait={{ int $.Values.patienceSeconds }}
+            {{- range $.Values.hookFlags }}
+            - {{ quote . }}
+            {{- end }}
             {{- include "durable.settings" $ | nindent 12 }}
             {{- if eq $when "pre" }}
             - --before-update

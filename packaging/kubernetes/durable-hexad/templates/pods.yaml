@@ -104,7 +104,8 @@ spec:
             - --cache
             {{- end }}
             {{- range $flag, $value := dict "existing-backup" .Values.backup.existing "restore-from" .Values.backup.restoreFrom
-                  "restore-until" .Values.backup.restoreUntil }}
+                  "restore-until" .Values.backup.restoreUntil
+                  "repeat-choice" (ternary "" (toString (int .Values.backup.repeatChoice)) (empty .Values.backup.repeatChoice)) }}
             {{- with $value }}
             - {{ printf "--%s=%s" $flag . | quote }}
             {{- end }}

@@ -53,7 +53,7 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
     /// <summary>Runs this verb as a step of another, for the same machine, and throws if it fails.</summary>
     public void RunWithin(CommandLine line, params string[] arguments)
     {
-        if (Body(new CommandLine(this, [.. arguments, $"--dir={line.Directory.Root}"], line.Console)) != 0)
+        if (Body(new CommandLine(this, [.. arguments, $"--dir={line.Directory.Root}"], line.Console) { Outer = line }) != 0)
             throw new MachineException($"'hexad {Name}' has failed.");
     }
 
@@ -82,6 +82,9 @@ internal sealed class CommandLine
     public string Verb { get; }
 
     public ToolConsole Console { get; }
+
+    /// <summary>The command of which this one is a step; null if the operator has typed it. A refusal repeats that command.</summary>
+    public CommandLine? Outer { get; init; }
 
     /// <summary>What <c>--json</c> prints at the end.</summary>
     public ClusterReport Report { get; } = new();
@@ -126,7 +129,7 @@ internal sealed class CommandLine
     {
         Program = name => (Value("--dir") is { } dir ? $"{MachineDirectory.Variable}={Invocation.Word(dir)} " : "") + Invocation.Of(name),
         MachineFrame = new CommandFrame(Invocation.Command, Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : ""),
-        Typed = $"{Invocation.Command} {TypedCommand.Of([Verb, .. _words.Select(WithoutToken)])}",
+        Typed = Outer?.Commands.Typed ?? $"{Invocation.Command} {TypedCommand.Of([Verb, .. _words.Select(WithoutToken)])}",
         HidesSlots = () => Directory.Exists && Directory is { Settings.StartsAlone: true, IsSingleShard: true },
     };
 

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.Machines;
 
@@ -25,6 +26,9 @@ internal sealed record ContainerSettings(string Name, string PeerSource, string 
     /// <summary>What a new cluster does with a backup that it finds; empty if it waits for a choice.</summary>
     public string ExistingBackup { get; init; } = "";
 
+    /// <summary>See <see cref="UsedChoice.Repetition"/>.</summary>
+    public long ChoiceRepetition { get; init; }
+
     /// <summary>The names of all containers, this one included. A mounted file may change at any time.</summary>
     public string[] Peers => PeerList.Read(PeerSource);
 
@@ -44,6 +48,7 @@ internal sealed record ContainerSettings(string Name, string PeerSource, string 
             ClusterArguments = [.. lines["argument"]],
             RestoreArguments = [.. lines["restore"]],
             ExistingBackup = Value("existing-backup"),
+            ChoiceRepetition = InfoFields.NumberIn(Value("repeat-choice")) ?? 0,
         };
     }
 
@@ -52,7 +57,7 @@ internal sealed record ContainerSettings(string Name, string PeerSource, string 
         (string Name, string Value)[] lines =
         [
             ("name", Name), ("peers", PeerSource), ("secrets", SecretsFolder), ("runs-on", RunsOn), ("bind", Bind),
-            ("existing-backup", ExistingBackup),
+            ("existing-backup", ExistingBackup), ("repeat-choice", $"{ChoiceRepetition}"),
             .. ClusterArguments.Select(static argument => ("argument", argument)),
             .. RestoreArguments.Select(static argument => ("restore", argument)),
         ];

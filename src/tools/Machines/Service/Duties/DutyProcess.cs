@@ -59,6 +59,12 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private static ClusterLog LogTo(ToolConsole console) => new(console, ClusterLog.CommandsFor(CommandLineForm.Verbs));
 
+    private Duty[] DutiesOf(ContainerSettings container) =>
+    [
+        new ContainerDuty(machine, container).Duty,
+        .. UsedChoice.Of(container) is { } choice ? [new UsedChoiceDuty(machine, choice).Duty] : (Duty[])[],
+    ];
+
     private Duty[] Duties()
     {
         var manager = new ManageLoop(machine.Nodes, () => machine.Login, LogTo(ConsoleOf("manager")));
@@ -89,7 +95,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new DutyPause(machine).DutyWith(endDuties: () => _exit.TrySetResult(MachineService.PauseCode)),
             Registration.DutyOf(machine),
             new PeerSearch(machine).Duty,
-            .. ContainerSettings.Of(machine) is { } container ? [new ContainerDuty(machine, container).Duty] : (Duty[])[],
+            .. ContainerSettings.Of(machine) is { } container ? DutiesOf(container) : [],
             new NoticeDuty(machine).Duty,
             new ClientPortsDuty(machine).Duty,
             new DefaultsDuty(machine, () => manager.IsActive && _membership.State.Phase == MembershipPhase.Member).Duty,

@@ -26,6 +26,11 @@ internal static class ApplyCommand
     private static readonly Flag KeepOthers = new("--keep-others", "", "Drains no container (default in a container, without --peers)");
 
     private static readonly Flag Wait = new("--wait", "SECONDS", $"How long a job keeps trying (default: {DefaultWaitSeconds})");
+    private static readonly Flag HelmRelease =
+        new("--helm-release", "NAMESPACE/NAME", "For a job of the chart: its release, for the command that a refusal prints");
+
+    // The steps get these only if this command has got them.
+    private static readonly Flag[] Consents = [UploadBacklog.AcceptGap, DrainCommand.AllowEviction, Consent.Yes];
 
     public static readonly MachineCommand Command = new("apply", "", $"""
         Applies changed options of 'hexad run' to a cluster of containers. With --peers, it drains the other containers.
@@ -35,7 +40,7 @@ internal static class ApplyCommand
         [
             new(ContainerOptions.Peers.Name, ContainerOptions.Peers.Value, "The containers that the cluster is to have"),
             new(ContainerOptions.Secrets.Name, ContainerOptions.Secrets.Value, "Has the file join-key"),
-            ContainerOptions.Port, .. ClusterSettings.Flags, BeforeUpdate, FormerPeers, KeepOthers, Wait,
+            ContainerOptions.Port, .. ClusterSettings.Flags, BeforeUpdate, FormerPeers, KeepOthers, Wait, HelmRelease, .. Consents,
         ], Run)
     { Example = "--peers hexad-0,hexad-1,hexad-2 --secrets /run/secrets", IsForContainers = true };
 
@@ -67,7 +72,7 @@ internal static class ApplyCommand
             $"{ContainerOptions.Peers.Name}={ContainerOptions.SourceOfPeers(line) ?? container.PeerSource}",
             // Its own list may be from before the cluster has grown. Another list is given to shrink, and not for its other options.
             .. hasOtherPeers ? [] : container.ClusterArguments.Where(it => !IsGiven(it)).Append(KeepOthers.Name),
-            .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate, KeepOthers]),
+            .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate, KeepOthers, .. Consents]),
         ]);
         return 0;
     }
@@ -124,7 +129,7 @@ internal static class ApplyCommand
         IdleNames.Set(node.Facts, peers, areIdle: false);
         foreach (KnownMachine member in facts.Roster.Members.Where(member => peers.Contains(member.Name)))
             if (facts.Goal.Find(member.Address)?.State == MachineState.Draining) Drain(line, member, "--cancel");
-        foreach (KnownMachine member in leaving) Drain(line, member, Consent.Yes.Name);
+        foreach (KnownMachine member in leaving) Drain(line, member, line.ArgumentsOf(Consents));
     }
 
     // A StatefulSet updates its last pod first, and does not look at the others. If only that one is down, the update may be its cure.
@@ -148,8 +153,8 @@ internal static class ApplyCommand
             .Select(listed => new DepartureCheck(cluster, listed).WhyNeeded()).FirstOrDefault(static reason => reason is not null);
     }
 
-    private static void Drain(CommandLine line, KnownMachine member, string option) =>
-        DrainCommand.Command.RunWithin(line, member.Address, option);
+    private static void Drain(CommandLine line, KnownMachine member, params string[] options) =>
+        DrainCommand.Command.RunWithin(line, [member.Address, .. options]);
 
     private static int AskMember(CommandLine line)
     {
@@ -162,7 +167,7 @@ internal static class ApplyCommand
         string[] arguments =
         [
             $"{ContainerOptions.Peers.Name}={string.Join(',', peers)}",
-            .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate, KeepOthers]),
+            .. line.ArgumentsOf([.. ClusterSettings.Flags, BeforeUpdate, KeepOthers, .. Consents]),
         ];
         string[] mayLeave = line.Value(FormerPeers.Name) is not { } former ? peers
             : PeerList.IsFile(former) && !Files.Exists(former) ? [] : [.. PeerList.Read(former).Except(peers)];
@@ -178,8 +183,22 @@ internal static class ApplyCommand
                 : Call(protocol, members[attempt % members.Length], arguments);
             if (text != printed) line.Print(printed = text);
             if (isDone) return 0;
-            if (Ambient.NowMs >= endMs) throw new MachineException("The settings are not applied. The lines above say why.");
+            if (Ambient.NowMs < endMs) continue;
+            throw new MachineException($"The settings are not applied. The lines above say why.{WayOn(line, text)}");
         }
+    }
+
+    // The last line of a member's refusal has the options that accept it. Its command is one for that container, and not for this job.
+    private static string WayOn(CommandLine line, string refusal)
+    {
+        string last = refusal.Split('\n')[^1];
+        string[] given = line.ArgumentsOf(Consents);
+        string[] missing = [.. Consents.Select(static flag => flag.Name).Where(last.Contains).Except(given)];
+        if (missing is []) return "";
+        if (line.Value(HelmRelease.Name)?.Split('/') is not [var space, var release])
+            return $" To accept that in this job:\n{line.Commands.Typed} {string.Join(' ', missing)}";
+        return " To accept that, repeat your upgrade with its chart and values, and with hookFlags:\n"
+            + $"helm upgrade {release} CHART --namespace {space} VALUES --set 'hookFlags={{{string.Join(',', [.. given, .. missing])}}}'";
     }
 
     // The update may be what lets the containers start. It must not take one from their list that may have data: they would form a

@@ -77,7 +77,8 @@ internal sealed class ClusterSettings
         if (_nodeBytes is { } bytes && bytes != presentBytes)
         {
             yield return new Difference($"maxmemory is {SizeText.Of(presentBytes)}, and not {SizeText.Of(bytes)}",
-                line => ScaleVerb.Command.RunWithin(line, $"{NodeMemory.Name}={bytes}", Consent.Yes.Name))
+                line => ScaleVerb.Command.RunWithin(line,
+                    [$"{NodeMemory.Name}={bytes}", .. line.ArgumentsOf(Consent.Yes, DrainCommand.AllowEviction)]))
             {
                 PrecedesUpdate = bytes < presentBytes,
             };
@@ -96,7 +97,8 @@ internal sealed class ClusterSettings
         if (Target is not null && WhyBackupDiffers(node, machine, secrets) is { } reason)
         {
             string[] key = HasBucket ? [$"--key-file={secrets.PathOf(MountedSecrets.BackupKeyFile)}"] : [];
-            yield return new Difference(reason, line => BackupCommands.Backup.RunWithin(line, [Target, .. key, Consent.Yes.Name]));
+            // The options name the only backup that the cluster is to have.
+            yield return new Difference(reason, line => BackupCommands.Backup.RunWithin(line, [Target, .. key, AdvisedFlags.Replace]));
         }
     }
 
@@ -148,6 +150,7 @@ internal sealed class ClusterSettings
     {
         BackupAssignment? backup = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
         if ((backup?.Target ?? BackupAssignment.Off) != Target) return $"the backup does not go to {Target}";
+        if (backup is null && Origin.Of(machine) is not null) return "the backup has not been switched off since the restore";
         if (backup is { IsOn: true, IsBucket: false } && node.KnownGoal()?.Find(backup.Machine) is not { Stays: true })
             return "the machine of the backup has left";
         if (!HasBucket) return null;

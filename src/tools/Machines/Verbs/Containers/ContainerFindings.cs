@@ -18,7 +18,6 @@ internal static class ContainerFindings
             return
             [
                 .. OfPeers(container, machine, goal), .. new MountedSecretChange(machine, container.Secrets, node).Findings(line.Commands),
-                .. OfRestore(container),
                 .. ApplyCommand.SettingsOf(container, line).DifferencesIn(node, machine, container.Secrets).Select(difference =>
                     Finding.Note(FindingCode.SettingDiffers, container.Name, $"Unlike in this container's options, {difference.Text}.",
                         "A container that starts never changes its cluster.",
@@ -30,22 +29,6 @@ internal static class ContainerFindings
             return [Finding.Risk(FindingCode.NotExamined, container.Name, "The options of this container cannot be examined.", e.Message,
                 "Fix that cause.")];
         }
-    }
-
-    private static IEnumerable<Finding> OfRestore(ContainerSettings container)
-    {
-        string? effect = (container.ExistingBackup, container.RestoreArguments) switch
-        {
-            (ContainerOptions.Ignore, []) => "the cluster would begin anew, without its backup",
-            (_, []) => null,
-            (ContainerOptions.Restore, _) => "that older data would be restored again",
-            _ => "the containers would offer that older data",
-        };
-        if (effect is null) yield break;
-        string[] choice = container.ExistingBackup is "" ? [] : [ContainerOptions.ExistingBackup.Name, container.ExistingBackup];
-        yield return Finding.Note(FindingCode.SettingDiffers, container.Name,
-            $"This container still has {string.Join(' ', [.. container.RestoreArguments, .. choice])}.",
-            $"After a loss of all volumes, {effect}.", "Remove that from its options.");
     }
 
     private static Remedy RemedyOf(Difference difference, CommandText commands) =>

@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 /// <summary>The options of <c>hexad run</c>. The constructor checks them and the mounted secrets, and changes nothing.</summary>
 internal sealed class ContainerOptions
 {
-    public const string Restore = "restore", Ignore = "ignore";
+    public const string Restore = "restore", Ignore = UsedChoice.Ignore;
 
     public static readonly Flag Name = new("--name", "NAME", "The host name that leads to this container (default: its own host name)");
     public static readonly Flag Peers = new("--peers", "NAME,...|FILE", "All containers; the first forms the cluster (default: only this)");
@@ -25,6 +25,8 @@ internal sealed class ContainerOptions
 
     public static readonly Flag RestoreUntil = new("--restore-until", "TIME", $"With {Restore}: the point in time (default: latest)");
 
+    public static readonly Flag RepeatChoice =
+        new("--repeat-choice", "NUMBER", "Uses such a choice although a former cluster has used it; the log names the number");
     public static readonly Flag StandbyOf = new("--standby-of", "FILE", "Makes a new cluster the standby of the one with this token");
 
     public static readonly Flag HostName =
@@ -43,12 +45,13 @@ internal sealed class ContainerOptions
     private static readonly Flag Address = new("--address", "IP", "Its address, if it has several; it then listens on no other");
     private static readonly Flag Zone = new("--zone", "NAME|FILE", "The availability zone, or the file of 'hexad kubernetes-zone'");
     private static readonly Flag RunsOn = new("--runs-on", "NAME", "The computer under this container, over which copies are spread");
+    private static readonly Flag SmallJoin = new(Consent.Yes.Name, "", "Joins even with less memory than the cluster's maxmemory needs");
     private static readonly Flag StopDelay = new("--stop-delay", "SECONDS", "How long it serves on after SIGTERM (default: 3; alone: 0)");
 
     public static readonly Flag[] Flags =
     [
         Name, Peers, Secrets, HostName, Address, Zone, RunsOn, .. Certificate, .. ClusterSettings.Flags, ExistingBackup, RestoreFrom,
-        RestoreUntil, StandbyOf, .. OfNewCluster, StopDelay,
+        RestoreUntil, RepeatChoice, StandbyOf, .. OfNewCluster, StopDelay, SmallJoin,
     ];
 
     private const int DefaultStopDelaySeconds = 3, MaxStopDelaySeconds = 600, MaxLabelLength = 253;
@@ -72,6 +75,7 @@ internal sealed class ContainerOptions
             ClusterArguments = line.ArgumentsOf(ClusterSettings.Flags),
             RestoreArguments = line.ArgumentsOf(RestoreFrom, RestoreUntil),
             ExistingBackup = line.Value(ExistingBackup.Name) ?? "",
+            ChoiceRepetition = line.Number(RepeatChoice.Name, 0, int.MaxValue) ?? 0,
         };
         string[] peers = Settings.Peers;
         // A mounted file may still be that of a smaller cluster.

@@ -12,11 +12,12 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
     private const int LookEveryMs = 10_000;
 
     private (string? Reason, long UntilMs) _lastLook;
-    private bool _hasBackup;
 
     private MountedSecrets Secrets => options.Settings.Secrets;
 
     private string Choice => options.Settings.ExistingBackup;
+
+    private bool Restores => Choice == ContainerOptions.Restore;
 
     private bool IsStandby => line.Has(ContainerOptions.StandbyOf.Name);
 
@@ -25,11 +26,10 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
     /// <summary>Why no cluster may be formed; null if one may. A backup suggests that a former one has lost all its volumes.</summary>
     public string? WhyNotNow()
     {
-        if (options.Settings.RestoreArguments is [var argument, ..]) return WhyNotChosen(argument.Split('=')[0]);
-        if (IsStandby && Choice == ContainerOptions.Restore) return WhyNotChosen(ContainerOptions.ExistingBackup.Name);
-        if (Choice == ContainerOptions.Ignore) return null;
-        if (options.Cluster.Target is not { } target) return null;
-        if (Ambient.NowMs >= _lastLook.UntilMs) _lastLook = (Look(target), Ambient.NowMs + LookEveryMs);
+        string? flag = options.Settings.RestoreArguments is [var argument, ..] ? argument.Split('=')[0]
+            : Restores ? ContainerOptions.ExistingBackup.Name : null;
+        if (flag is not null && WhyNotChosen(flag) is { } reason) return reason;
+        if (Ambient.NowMs >= _lastLook.UntilMs) _lastLook = (Look(), Ambient.NowMs + LookEveryMs);
         return _lastLook.Reason;
     }
 
@@ -37,9 +37,7 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
     {
         if (line.Has("--cache") && options.Cluster.Target is not (null or BackupAssignment.Off))
             throw new MachineException("A cache keeps no change log, which a backup needs.");
-        if (Choice == ContainerOptions.Restore && !_hasBackup)
-            line.Warn($"There is no backup to restore (--backup is {Source}), so the new cluster has no data.");
-        string[] source = _hasBackup ? ArgumentsOfRestore() : line.ArgumentsOf(ContainerOptions.StandbyOf);
+        string[] source = Restores ? ArgumentsOfRestore() : line.ArgumentsOf(ContainerOptions.StandbyOf);
         string[] arguments =
         [
             .. options.OwnArguments(address), .. source,
@@ -50,7 +48,7 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
         {
             new InitCommand(create) { Password = Secrets.Password }.SetUp();
         }
-        catch (MachineException e) when (_hasBackup)
+        catch (MachineException e) when (Restores)
         {
             throw new MachineException($"{e.Message}\nIn a container, choose the time with {ContainerOptions.RestoreUntil.Name}, and one "
                 + $"of several backups with {ContainerOptions.RestoreFrom.Name}.", e.Code);
@@ -60,19 +58,19 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
     public void Join(string token)
     {
         MachineCommand verb = RunCommand.VerbWith(JoinCommand.Flags) with { Argument = "TOKEN" };
-        var join = new CommandLine(verb, [token, .. options.OwnArguments(address), Consent.Yes.Name], line.Console);
+        string[] arguments = [token, .. options.OwnArguments(address), .. line.ArgumentsOf(Consent.Yes)];
+        var join = new CommandLine(verb, arguments, line.Console) { Outer = line };
         new JoinCommand(join) { ChecksPortsOfOthers = false }.SetUp();
     }
 
-    // Whoever names a backup or a time expects data. So the restore is tried, and fails if there is none.
+    // Whoever asks for a restore expects data, so no cluster is formed without it.
     private string? WhyNotChosen(string flag)
     {
         if (IsStandby) return $"A standby gets its data from its source. Give either {flag} or {ContainerOptions.StandbyOf.Name}.";
-        if (Choice != ContainerOptions.Restore)
+        if (!Restores)
             return $"All volumes are empty, and {flag} is given. To restore, use {ContainerOptions.ExistingBackup.Name} restore.";
         if (Source == BackupAssignment.Off) return $"{flag} needs a backup. Name it with {ContainerOptions.RestoreFrom.Name}.";
         if (S3Store.IsAddress(Source)) options.Cluster.UseBucketSecrets(Secrets);
-        _hasBackup = true;
         return null;
     }
 
@@ -83,30 +81,52 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
         .. line.Values(ContainerOptions.RestoreUntil.Name).Select(static time => $"--until={time}"),
     ];
 
-    private string? Look(string target)
+    private string? Look()
     {
-        if (target == BackupAssignment.Off) return null;
-        if (!options.Cluster.HasBucket) BackupTarget.CheckFolder(line.Directory, target);
-        try
+        string target = options.Cluster.Target ?? BackupAssignment.Off;
+        if (target != BackupAssignment.Off && !options.Cluster.HasBucket) BackupTarget.CheckFolder(line.Directory, target);
+        // The former cluster may have gone on in the place from which it was restored.
+        string named = S3Store.IsAddress(Source) ? BucketCopy.Split(Source).Prefix : Source;
+        foreach (string place in ((string[])[target, named]).Except([BackupAssignment.Off]))
         {
-            _hasBackup = options.Cluster.HasBucket ? HasBackupInBucket(target) : new HistoryFolder(target).HasHistory;
-        }
-        catch (Exception e) when (MachineException.IsExpected(e))
-        {
-            return $"No cluster is formed until it is known whether {target} has a backup: {e.Message}";
+            try
+            {
+                if (ObstacleIn(place) is { } obstacle) return obstacle;
+            }
+            catch (Exception e) when (MachineException.IsExpected(e))
+            {
+                return $"No cluster is formed until it is known whether {place} has a backup: {e.Message}";
+            }
         }
 
-        string flag = ContainerOptions.ExistingBackup.Name;
-        (string proviso, string otherwise) =
-            IsStandby ? ($", and without {ContainerOptions.StandbyOf.Name}", "as a standby") : ("", "without data");
-        return !_hasBackup || Choice == ContainerOptions.Restore ? null
-            : $"All volumes are empty, but {target} has a backup. To restore it, start this container with {flag} "
-                + $"{ContainerOptions.Restore}{proviso}. To begin {otherwise}, use {flag} {ContainerOptions.Ignore}.";
+        return null;
     }
 
-    private static bool HasBackupInBucket(string target)
+    private string? ObstacleIn(string place)
     {
-        using IObjectStore store = S3Store.Open(target, Ambient.Variable, false);
-        return BucketCopy.IdsIn(store).Any();
+        using IObjectStore? bucket = S3Store.IsAddress(place) ? S3Store.Open(place, Ambient.Variable, false) : null;
+        string flag = ContainerOptions.ExistingBackup.Name;
+        if (bucket is null ? !new HistoryFolder(place).HasHistory : !BucketCopy.IdsIn(bucket).Any())
+        {
+            // The restore itself refuses a backup that is named and missing.
+            return !Restores || line.Has(ContainerOptions.RestoreFrom.Name) ? null
+                : $"There is no backup to restore in {place}. Correct that address. To begin without data, remove {flag}.";
+        }
+
+        if (UsedChoice.Of(options.Settings) is { } choice)
+        {
+            UsedChoice unused = choice;
+            while (bucket is null ? unused.IsIn(place) : unused.IsIn(bucket)) unused = unused with { Repetition = unused.Repetition + 1 };
+            return unused == choice ? null
+                : $"All volumes are empty, and a former cluster has had {choice.Options} already. It has written newer data to {place}. "
+                    + $"To restore that, give only {flag} {ContainerOptions.Restore}. To pass over it, add "
+                    + $"{ContainerOptions.RepeatChoice.Name} {unused.Repetition}.";
+        }
+
+        (string proviso, string otherwise) =
+            IsStandby ? ($", and without {ContainerOptions.StandbyOf.Name}", "as a standby") : ("", "without data");
+        return Restores ? null
+            : $"All volumes are empty, but {place} has a backup. To restore it, start this container with {flag} "
+                + $"{ContainerOptions.Restore}{proviso}. To begin {otherwise}, use {flag} {ContainerOptions.Ignore}.";
     }
 }
