@@ -1,7 +1,6 @@
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
-using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Life;
