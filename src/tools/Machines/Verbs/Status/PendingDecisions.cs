@@ -10,5 +10,6 @@ namespace Hexad.Machines;
 internal static class PendingDecisions
 {
     public static Finding WhileWaiting(Finding found) =>
-        found.Code is FindingCode.BackupKeyUnsaved or FindingCode.BackupNotContinued ? found with { Severity = Severity.Note } : found;
+        found.Code is FindingCode.BackupKeyUnsaved or FindingCode.BackupNotContinued or FindingCode.KeysLost or FindingCode.KeptData
+            ? found with { Severity = Severity.Note } : found;
 }
