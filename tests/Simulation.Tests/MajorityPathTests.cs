@@ -110,7 +110,8 @@ public sealed class MajorityPathTests
         Disk counted = path.Cluster.Machines[2].Disk;
         long before = counted.SyncCount;
         List<long> durationsUs = path.Run(seat: 0, [Set], clientCount: 48, rounds: 40);
-        Assert.InRange(durationsUs.Count / (counted.SyncCount - before), 20, 48);
+        // A member that a commit has not waited for can sync two rounds at once.
+        Assert.InRange(durationsUs.Count / (counted.SyncCount - before), 20, 2 * 48);
         Assert.InRange(durationsUs.Max(), 0, PromptUs);
     }
 

@@ -134,11 +134,11 @@ public sealed class FindingTests
             .SingleOrDefault()?.Severity);
 
     [Fact]
-    public void A_takeover_is_advised_with_a_fence()
+    public void A_takeover_is_advised_for_a_lost_source()
     {
         StandbyStatus status = StandbyStatus.Of(static name =>
             name == "state" ? "following" : name == "cause" ? "source-unreachable" : null)!;
-        Assert.EndsWith("promote a:1 --cluster-fence", StandbyText.Trouble("a:1", status, CommandText.Plain)!.Remedy.Text);
+        Assert.EndsWith("promote a:1", StandbyText.Trouble("a:1", status, CommandText.Plain)!.Remedy.Text);
     }
 
     private static string[] Backup(int restorable, int uploaded) =>

@@ -68,6 +68,7 @@ public sealed class RoleChangeToolTests
 
     [Theory]
     [InlineData("0-99@2000", "--fence", "(?s)slots 0-99 have the writes up to .*3.000 s.*can be partial", true)]
+    [InlineData("0-99@2000", "--no-fence", "can be partial", true)]
     [InlineData("0-99@0", "--fence", "slots 0-99 have no complete copy.*accept-loss", false)]
     [InlineData("0-99@0", "--accept-loss", "slots 0-99 have no complete copy", true)]
     public void A_promotion_without_a_cut_says_what_is_missing(string behind, string flag, string pattern, bool opens)
@@ -75,7 +76,7 @@ public sealed class RoleChangeToolTests
         using ScriptedServer side = Side(["state", "following", "stamp", "0", "behind", behind, "newest-stamp", "5000"]);
         Assert.Matches(pattern, Run("promote", "--yes", flag, At(side)).Output);
         Assert.Equal(opens, side.Asked.Contains("CLUSTER STANDBY PROMOTE FORCE"));
-        Assert.Equal(opens && flag == "--fence", side.Asked.Contains($"CLUSTER STANDBY FENCE 127.0.0.1 {side.Port}"));
+        Assert.Equal(opens && flag != "--no-fence", side.Asked.Contains($"CLUSTER STANDBY FENCE 127.0.0.1 {side.Port}"));
     }
 
     [Theory]

@@ -70,15 +70,16 @@ public sealed class ConversionTests
     }
 
     [Fact]
-    public void Exactly_the_calls_that_are_counted_fail_afterwards()
+    public void Exactly_the_calls_that_are_counted_fail_afterwards_or_write_on_copies()
     {
         const string Get = "EVAL redis.call('get',ARGV[1])redis.call('get',ARGV[1])";
         const string Set = "EVAL for\t_,k\tin\tipairs(ARGV)do\tredis.call('set',k,1)end";
         string many = string.Join(' ', Enumerable.Range(0, 22));
+        // They work only while their values are small enough to copy.
+        string[] onCopies = [$"{Set} 1 a a b", $"{Set} 0 {{a}} b", $"{Set} 2 a b {{c}} a"];
         string[] failing =
         [
-            // A script fails only once after a redirect, so the third has another source.
-            $"{Set} 1 a a b", $"{Set} 0 {{a}} b", $"{Set}\t 2 a b {{c}} a", $"{Set} 0 {many} q",
+            $"{Set} 0 {many} q",
             "EVAL redis.call('keys','*') 1 a", "SORT l BY w* GET v*", "SORT_RO l GET v*",
             "MULTI; GET a; DBSIZE; GET b; EXEC",
             "WATCH a; MULTI; DBSIZE; GET b; EXEC", "SCRIPT DEBUG NO",
@@ -94,16 +95,17 @@ public sealed class ConversionTests
         ];
         var scene = new ShardScene();
         LimitCopies();
-        Assert.All([.. failing, .. working], calls =>
+        Assert.All([.. onCopies, .. failing, .. working], calls =>
         {
             Assert.NotEqual('-', Play(scene, scene[1], "CONFIG RESETSTAT; " + calls)[0]);
-            Assert.Equal(failing.Contains(calls) ? 1 : 0, scene[0].Node.State.Statistics.UnshardableCalls);
+            Assert.Equal(working.Contains(calls) ? 0 : 1, scene[0].Node.State.Statistics.UnshardableCalls);
         });
 
         Assert.Equal(Ok, scene.Ask(scene[0], Convert));
         foreach (NetHost host in scene.Net.Hosts) Restart(scene, host);
         LimitCopies();
-        Assert.All([.. failing, .. working], calls => Assert.Equal(failing.Contains(calls), Play(scene, scene[1], calls)[0] == '-'));
+        Assert.All([.. onCopies, .. failing, .. working],
+            calls => Assert.Equal(failing.Contains(calls), Play(scene, scene[1], calls)[0] == '-'));
 
         // That is enough to find 22 keys one by one.
         void LimitCopies() => scene.Net.Hosts.ForEach(static host => host.Node.State.Options.ClusterTransactionMaxBytes = 32_000);

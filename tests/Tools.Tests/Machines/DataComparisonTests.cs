@@ -24,7 +24,7 @@ public sealed class DataComparisonTests
     {
         DataComparison comparison = Compare([Copy("0-16383", 100, 100)], new SourceReach(Bucket, [(Era, 90), (Era + 1, 500)]));
         Assert.Null(OrderOf(comparison));
-        Assert.Contains("has diverged", Assert.Single(comparison.Warnings()));
+        Assert.Contains("has diverged", Assert.Single(comparison.Doubts()));
     }
 
     [Fact]

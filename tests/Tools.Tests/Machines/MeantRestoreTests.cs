@@ -107,12 +107,13 @@ public sealed class MeantRestoreTests
     });
 
     [Fact]
-    public void Without_a_terminal_it_warns_of_other_databases_and_counts_no_parked_key() => Play(static machines =>
+    public void Without_a_terminal_it_needs_consent_for_other_databases_and_counts_no_parked_key() => Play(static machines =>
     {
         FormSingleShard(machines);
         machines.Type(1, $"backup {Folder}");
         Send(machines, "-n 1 mset price 10 {{7}moving:price 10", "set job 1", "-n 1 flushdb", "del job");
-        string printed = machines.Type(1, "restore --before-flush --only-missing");
+        Assert.EndsWith("--only-missing --yes", machines.Type(1, "restore --before-flush --only-missing", exitCode: 1));
+        string printed = machines.Type(1, "restore --before-flush --only-missing --yes");
         Assert.Matches("(?s)also has database 0.*Not counted: 1 under.*Restored 2 keys", printed);
     });
 
@@ -129,7 +130,7 @@ public sealed class MeantRestoreTests
         Send(machines, "acl deluser first second");
 
         string latest = machines.Type(2, "restore --replace --with-settings --dry-run");
-        Assert.Matches(@"(?s)snapshot-00000001 .*purpose: first \S+ second ", latest);
+        Assert.Matches(@"(?s)snapshot-00000001 .*logins of first \S+ second ", latest);
         machines.Type(2, $"restore --until {betweenMs} --only-definitions --with-settings");
         Assert.Equal(["first"], machines.Type(1, "cli acl users").Split('\n').Intersect(["first", "second"]));
     });
@@ -144,7 +145,7 @@ public sealed class MeantRestoreTests
         long beforeMs = Ambient.UnixMs;
         Send(machines, "acl deluser shop");
         machines.Type(1, "backup --now");
-        Assert.Contains("purpose: shop", machines.Type(1, $"restore --until {beforeMs} --only-definitions --with-settings"));
+        Assert.Contains("logins of shop", machines.Type(1, $"restore --until {beforeMs} --only-definitions --with-settings"));
     });
 
     [Fact]
