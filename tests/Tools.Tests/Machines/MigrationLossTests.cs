@@ -121,6 +121,12 @@ public sealed class MigrationLossTests
 
         machines.Type(1, "cli -e flushall");
         ImportAndLoseSource();
+        // The worker then only waits for its source.
+        old.Machines[0].Disable();
+        Ambient.Sleep(30_000);
+        Assert.Contains("--accept-loss", machines.Type(2, "import --cancel --yes", exitCode: 1));
+        old.Machines[0].Enable();
+        Ambient.Sleep(10_000);
         Accept("import --cancel", LossCode.OnlyCopy, "1");
 
         machines.Type(1, "cli -e flushall");

@@ -46,11 +46,14 @@ public sealed class SourceWatchTests
     [InlineData("other data")]
     [InlineData("a day later")]
     [InlineData("exported to")]
+    [InlineData("in use for long", Traits = ["stage", "soak"])]
+    [InlineData("given an exported file")]
     public void It_stays_open_if_it_is(string state) => Play(machines =>
     {
         OldServers old = CutOver(machines, "create");
         VirtualMachine[] cluster = [.. Enumerable.Range(1, 3).Select(number => new VirtualMachine(machines[number]))];
         if (state == "exported to") machines.Type(2, $"export /dump.rdb --for {old.Url}");
+        if (state == "given an exported file") machines.Type(2, "export /dump.rdb");
         if (state == "a day later")
         {
             string[] lines = machines.Type(2, $"cli cluster facts get {Entry}").Split('\n')[1..];
@@ -64,6 +67,7 @@ public sealed class SourceWatchTests
         if (state != "reopened") Restart(old, state is "empty" or "other data" ? "NOSAVE" : "SAVE");
         if (state == "other data") old.Call("MSET", "a", "1", "v", "1", "w", "1", "x", "1", "y", "1", "z", "1");
         if (state.EndsWith("reopened", StringComparison.Ordinal)) old.Call("CONFIG", "SET", "min-replicas-to-write", "0");
+        if (state == "in use for long") Ambient.Sleep(11 * 60_000);
         mend();
         AssertReleased(machines, old);
     });

@@ -72,12 +72,12 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             {
                 Facts = [("node", $"{side}"), ("source", $"{source}")],
             },
-            new PlanStep("copy", "Wait until it has all keys, and can be promoted", () => AwaitCopy(side)),
+            new PlanStep("copy", "Wait until it has all keys, and can be promoted", () => EndLosses(side) && AwaitCopy(side)),
         ];
         foreach (Step step in steps) log.Line(step.Text);
         int exitCode = new PlanRun(request, log) { Perform = side.Perform }.Run(plan with { Steps = steps, IsShown = true });
         if (exitCode != 0 || request.DryRun) return exitCode;
-        if (side.Status() is not { } now || !EndLosses(side)) return 1;
+        if (side.Status() is not { } now) return 1;
         log.Report.Results.Add(now.Facts);
         log.Good($"[OK] {log.Commands.Role($"{side}", now)} {StandbyText.Lag(now)}");
         log.Line((log.Commands.UsesVerbs ? "Options are not copied. To compare them and the users: "
@@ -86,7 +86,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         return 0;
     }
 
-    // The copy has the keys of all slots, also of those that a recovery has emptied and closed.
+    // The copy brings the keys of all slots, also of those that a recovery has emptied and closed.
     private bool EndLosses(Side side)
     {
         // A user without this right has no cluster of machines, and only those record losses.

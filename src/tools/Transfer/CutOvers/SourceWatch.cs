@@ -2,6 +2,7 @@
 //
 //   it is the process that was closed, or has had a CONFIG SET   it stays as it is; if that is open, its watch ends
 //   it has restarted with the imported data                      it is closed again
+//   it has run unwatched for long                                its watch ends, since it may be in use again
 //   it has restarted with other data, or none                    its watch ends
 using System;
 using System.Collections.Generic;
@@ -16,7 +17,7 @@ namespace Hexad.Transfer;
 /// <summary>Keeps the source of a finished import closed through its restarts.</summary>
 public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, ClusterLog log)
 {
-    private const int TimeoutMs = 2_000, SampleKeys = 100;
+    private const int TimeoutMs = 2_000, SampleKeys = 100, UnwatchedSeconds = 600;
 
     // The cluster's clients delete keys, so one in this many is enough.
     private const int SharedKeyRatio = 4;
@@ -32,14 +33,14 @@ public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, Cluste
         return goesOn;
     }
 
-    /// <summary>An export makes its target the side that takes writes, together with its replicas.</summary>
-    internal static void EndFor(TargetServer target, Endpoint cluster, ClusterRequest request, ClusterLog log)
+    /// <summary>An export makes its target the side that takes writes, with its replicas. Any server may load a file.</summary>
+    internal static void EndFor(TargetServer? target, Endpoint cluster, ClusterRequest request, ClusterLog log)
     {
         using ClusterNode node = ClusterNode.LoadAny(cluster, log, request.Credentials)
             ?? throw new ImportException("The cluster cannot be read.");
         // Only a durable cluster has such entries.
         if (!node.TryRequest(out Reply copy, out _, "CLUSTER", "FACTS", "COPY", ClosedServers.Entry) || copy.Elements.Count == 0) return;
-        SourceInfo[] primaries = [.. target.Primaries.Select(static primary => new SourceInfo(primary.Address, primary.Info))];
+        SourceInfo[] primaries = [.. target?.Primaries.Select(static it => new SourceInfo(it.Address, it.Info)) ?? []];
         try
         {
             new ClusterFacts(node.Connection).Update(ClosedServers.Entry, text => text is null ? null : WithoutTarget(new(text)));
@@ -49,7 +50,7 @@ public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, Cluste
             throw new ImportException($"The cluster cannot end its watch over the source of its import: {e.Message}.");
         }
 
-        string? WithoutTarget(ClosedServers watched) => watched.Without(watched.All.Where(IsOfTarget));
+        string? WithoutTarget(ClosedServers watched) => watched.Without(watched.All.Where(it => target is null || IsOfTarget(it)));
 
         bool IsOfTarget(ClosedServer server) => Array.Exists(primaries, it => it.Address == server.Address || it.RunId == server.RunId
             || it.Continues(server.ReplicationId) || it.Replicas.Contains(server.Address));
@@ -68,6 +69,8 @@ public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, Cluste
         if (InfoText.Number(now.Text, "loading") == 1 || now is { IsPrimary: false, KeyCount: 0 }) return true;
         if (now.KeyCount == 0 || !(now.Continues(server.ReplicationId) || HasKeysOfCluster(member, now)))
             return End(server, "has restarted without the imported data");
+        if (InfoText.Number(member.Call("INFO", "server").Text, "uptime_in_seconds") > UnwatchedSeconds)
+            return End(server, "has accepted writes for over ten minutes, and may be in use");
         if (WasConfigured(member)) return true;
         member.Close();
         log.Line($"{server.Address} has restarted with the imported data, and is made to refuse writes again.");

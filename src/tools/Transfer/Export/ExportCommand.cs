@@ -86,7 +86,7 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
         }
 
         log.Step($">>> Writing to {target}");
-        if (target.Server is { } loader) SourceWatch.EndFor(loader, cluster, request, log);
+        SourceWatch.EndFor(target.Server, cluster, request, log);
         if (target.File is { } file)
         {
             byte[] searchItems = check.Definitions.Count > 0 ? snapshot.SearchItems : [];

@@ -14,6 +14,9 @@ namespace Hexad.Transfer;
 /// <param name="HasWholeCopy">Whether each shard of a followed source has been copied.</param>
 public sealed record ImportShards(bool IsImporting, bool IsOpening, long KeyCount, bool HasWholeCopy)
 {
+    /// <summary>Whether the source has restarted without the copied data.</summary>
+    public bool MayBeOnlyCopy { get; private init; }
+
     /// <exception cref="IOException">A shard does not answer.</exception>
     public static ImportShards Of(Endpoint node, Credentials login)
     {
@@ -24,7 +27,10 @@ public sealed record ImportShards(bool IsImporting, bool IsOpening, long KeyCoun
             target.Observe();
             return new ImportShards(Array.Exists(target.Shards, static shard => shard.IsImporting), target.IsOpening,
                 target.Shards.Sum(static shard => shard.KeyCount),
-                Array.TrueForAll(target.Shards, static it => it.Mark.Position?.Offset >= 0));
+                Array.TrueForAll(target.Shards, static it => it.Mark.Position?.Offset >= 0))
+            {
+                MayBeOnlyCopy = target.Copy.Shards.Any(static shard => shard.HasRefusedRestart),
+            };
         }
         catch (ImportException e)
         {

@@ -193,7 +193,8 @@ internal static class ApplyCommand
     {
         string last = refusal.Split('\n')[^1];
         string[] given = line.ArgumentsOf(Consents);
-        string[] missing = [.. Consents.Select(static flag => flag.Name).Where(last.Contains).Except(given)];
+        string[] missing = [.. Consents.Select(static flag => flag.Name)
+            .Where(flag => (flag == ScaleVerb.AllowEviction ? refusal : last).Contains(flag)).Except(given)];
         if (missing is []) return "";
         if (line.Value(HelmRelease.Name)?.Split('/') is not [var space, var release])
             return $" To accept that in this job:\n{line.Commands.Typed} {string.Join(' ', missing)}";
@@ -215,8 +216,12 @@ internal static class ApplyCommand
     {
         try
         {
-            return protocol.Call(member, PeerProtocol.Apply, arguments) is [var exitCode, var output]
-                ? (exitCode == "0", output.TrimEnd()) : (false, $"{member.Name} has sent an unknown reply.");
+            return protocol.Call(member, PeerProtocol.Apply, arguments) is not [var exitCode, var output]
+                ? (false, $"{member.Name} has sent an unknown reply.")
+                // The previous release has none of these options, and needs none.
+                : Array.Find(Consents, it => arguments.Contains(it.Name) && output.Contains($"Unknown option {it.Name}")) is { } unknown
+                    ? Call(protocol, member, [.. arguments.Where(word => word != unknown.Name)])
+                    : (exitCode == "0", output.TrimEnd());
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {

@@ -231,7 +231,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
 
         RequireNotOpening(observation);
         string plan = shards.IsImporting ? $"Delete the {shards.KeyCount} imported keys from the cluster, and open it" : "End the import";
-        if (goal.Stage != ImportStage.Cancelling && observation.Report?.Reading.Phase == ImportPhase.NeedsConsent)
+        if (goal.Stage != ImportStage.Cancelling && (shards.MayBeOnlyCopy || observation.Report?.Reading.Phase == ImportPhase.NeedsConsent))
             Consent.Require(line, ClusterImport.LossOfOnlyCopy(log, _acceptsLoss));
         if (line.Has("--dry-run")) return ShowPlan(plan);
         if (goal.Stage == ImportStage.Cancelling) return Await(goal);

@@ -39,7 +39,9 @@ internal sealed class ResizeCommand(CommandLine line, ScaleObservation observati
     {
         if (proposal.Refusals.Count > 0 || line.Has(ScaleVerb.DryRun)) return ScaleOutput.Show(line, proposal);
         ScaleOutput.Print(line, proposal with { Warnings = [] });
-        Consent.Require(line, [.. proposal.Warnings.Select(warning => line.Outage(LossCode.RiskyResize, warning))]);
+        Consent.Require(line, [.. proposal.Warnings.Select(warning => warning == ResizePlan.Eviction
+            ? new Loss(LossCode.RiskyResize, warning, ScaleVerb.AllowEviction, IsAccepted: true)
+            : line.Outage(LossCode.RiskyResize, warning))]);
         line.ShowProgress("Changing the size");
         using NodeSession node = NodeSession.ToCluster(line.Machine);
         node.RequireCluster();

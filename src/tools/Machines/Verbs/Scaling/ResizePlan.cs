@@ -19,6 +19,9 @@ internal sealed record ResizeRequest(long? NodeMemoryBytes, int? Replicas, int? 
 /// <summary>Turns a request into a <see cref="Resize"/>, and describes it. It does no I/O.</summary>
 internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest request)
 {
+    /// <summary>The warning that <see cref="ScaleVerb.AllowEviction"/> has accepted.</summary>
+    public const string Eviction = "The keys that do not fit are evicted.";
+
     public const string CostOfTwoCopies = "While a machine is down, a shard with two copies acknowledges writes on one disk. "
         + "If that fails too, they are lost.";
 
@@ -114,7 +117,7 @@ internal sealed class ResizePlan(ScaleObservation observation, ResizeRequest req
         }
 
         var refusals = new SizeRefusals(observation, Wanted, request with { IsForced = false, AllowsEviction = false });
-        if (request.AllowsEviction && observation.CanEvict && refusals.OfData().Any()) yield return "The keys that do not fit are evicted.";
+        if (request.AllowsEviction && observation.CanEvict && refusals.OfData().Any()) yield return Eviction;
         foreach (Finding overridden in request.IsForced ? refusals.OfRegions() : [])
             yield return $"{overridden.Problem} {overridden.Reason}";
     }
