@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Hexad.Commands;
 using Hexad.Wire.Resp;
 
@@ -19,7 +20,7 @@ public enum Certainty
     Possible,
 }
 
-/// <summary>A command that gives a key of a database its former value and expiration, or deletes it.</summary>
+/// <summary>A command that takes back writes to a key of a database.</summary>
 public readonly record struct RestoringCall(int Database, ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<ArgumentRange> Ranges)
 {
     public Arguments Words => new(Bytes.Span, Ranges.Span);
@@ -27,6 +28,9 @@ public readonly record struct RestoringCall(int Database, ReadOnlyMemory<byte> B
     /// <summary>In place of a record's own, which cannot print spans.</summary>
     public override string ToString() => $"{Bytes.Length} bytes for database {Database}";
 }
+
+/// <summary>The commands that take back a write with this reply, in Latin-1. The last of them must run first.</summary>
+public delegate IEnumerable<RestoringCall> Inverse(string reply);
 
 /// <summary>The node's data as the writes of a dry run would leave it. The data itself does not change.</summary>
 public interface IDataOverlay : IDisposable
@@ -42,4 +46,7 @@ public interface IDataOverlay : IDisposable
 
     /// <summary>The command that makes a key of the node's own data as it is now; null if there is none.</summary>
     RestoringCall? CallToRestore(int database, string key);
+
+    /// <summary>What takes back the next write to a key of the node's own data; null if it is small, or must be saved whole.</summary>
+    Inverse? InverseOf(CommandRow row, in Arguments call, int database, string key);
 }

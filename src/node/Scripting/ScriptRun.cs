@@ -203,7 +203,9 @@ public class ScriptRun(
             return Encoding.Latin1.GetBytes($":{serving.Messages.CountOnAllNodes(arguments[1], isSharded: false)}\r\n");
         MayRestart = false;
         ReleaseMessages();
-        return Dispatch(row!, arguments);
+        ReadOnlySpan<byte> result = Dispatch(row!, arguments);
+        Undo?.NoteReply(result);
+        return result;
     }
 
     // It does not return: the interrupt raises an error that pcall cannot catch.
@@ -340,7 +342,7 @@ public class ScriptRun(
         if ((row.Flags & Flags.Write) == 0) return null;
         if (_refusesWrites) return $"ERR {MustPropagate}";
         if (_isObeyed && serving.ScriptScreen?.Refuse(session.Db, row, call) is { } difference) return difference;
-        if (Undo?.TrySave(row, call, session.Db.Index) == false) return Ending(ScriptUndo.TooLarge);
+        if (Undo?.TrySave(row, call, session.Db.Index) == false) return UndoneBy = Ending(ScriptUndo.TooLarge);
         if (Data.Serving == serving) serving.Atomic.Writes();
         return null;
     }

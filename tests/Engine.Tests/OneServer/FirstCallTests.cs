@@ -96,6 +96,39 @@ public sealed class FirstCallTests
         Assert.Equal(":2 :2", _cluster.Talk("EXISTS c {c}d; EVAL return(redis.call('DEL',unpack(KEYS))) 2 c {c}d"));
     }
 
+    [Fact]
+    public void A_script_cannot_catch_that_refusal_and_go_on_without_its_write()
+    {
+        _cluster.Talk("CONFIG SET proto-max-bulk-len 1mb; SETRANGE c 1000000 x; SETRANGE {c}d 1000000 x");
+        string reply = _cluster.Talk($"EVAL {Unknown}redis.pcall('DEL','c','{{c}}d')redis.call('SET','{{c}}done',1) 1 c");
+        Assert.Contains("has written nothing", reply, StringComparison.Ordinal);
+        Assert.Equal(":2", _cluster.Talk("EXISTS c {c}d {c}done"));
+    }
+
+    [Theory]
+    [InlineData("SADD c 1# 2# 3#", "SPOP c|SADD c new 2#|SPOP c 9|SPOP c")]
+    [InlineData("SADD c 1# 2# 3#", "SREM c 1# none|SPOP c 0|SPOP c -1")]
+    [InlineData("RPUSH c 1 2 3#", "LPOP c 2|RPUSH c 4 5|LPUSHX c 6|RPOP c|RPOPLPUSH c {c}to|LMOVE {c}to c left right|RPOP c 9")]
+    [InlineData("HSET c a 1 b 2 large #", "HINCRBY c a 5|HSET c b 3 new 4 b 5|HINCRBY c large 1|HSETNX c n 1|HDEL c a b new n large")]
+    [InlineData("ZADD c 0.1 a -inf 2 3 #", "ZADD c GT CH 2 a 7 new|ZINCRBY c 1e-9 #|ZREM c 2|ZREM c a new #")]
+    public void Writes_to_the_elements_of_a_large_key_are_undone(string fill, string writes)
+    {
+        _cluster.Talk($"{fill.Replace("#", Large)}; EXPIRE c 1000");
+        string calls = string.Concat(writes.Split('|').Select(static call => $"redis.pcall('{call.Replace(" ", "','")}')"));
+        string script = $"local\tlarge=string.rep('x',{Large.Length}){Unknown}redis.setresp(3){calls.Replace("#'", "'..large")}";
+        string before = _cluster.Ask(_cluster[1], "DEBUG DIGEST");
+        Assert.Contains("writes have been undone", _cluster.Talk($"EVAL {script}redis.call('GET','a') 1 c"), StringComparison.Ordinal);
+        _cluster.Net.Run(100);
+        Assert.Equal([before, before], [_cluster.Ask(_cluster[1], "DEBUG DIGEST"), _cluster.Ask(_cluster[4], "DEBUG DIGEST")]);
+    }
+
+    [Fact]
+    public void A_script_pops_from_a_set_that_is_too_large_to_save()
+    {
+        _cluster.Talk($"CONFIG SET proto-max-bulk-len 1mb; SADD c {string.Join(' ', Enumerable.Range(0, 60).Select(i => i + Large))}");
+        Assert.Equal(":1 :59", _cluster.Talk("EVAL return(redis.call('RPUSH',ARGV[1],redis.call('SPOP',KEYS[1]))) 1 c {c}taken; SCARD c"));
+    }
+
     private string Call(string way, string source, int node)
     {
         _cluster.Call(_cluster.Port(), "FUNCTION", "LOAD", $"#!lua name=l\nredis.register_function('take',function(KEYS,ARGV){source}end)");

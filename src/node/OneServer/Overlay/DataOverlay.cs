@@ -10,6 +10,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.CrossShard;
 using Hexad.Keyspace;
 using Hexad.Scripting;
 using Hexad.Serving;
@@ -35,9 +36,7 @@ internal sealed class DataOverlay(OverlayStore store) : IDataOverlay
 
     public byte[]? Run(CommandRow row, in Arguments call, int database, bool isResp3)
     {
-        string[] arguments = new string[call.Count];
-        arguments[0] = row.FullName.Split('|')[0].ToUpperInvariant();
-        for (int i = 1; i < arguments.Length; i++) arguments[i] = Encoding.Latin1.GetString(call[i]);
+        string[] arguments = TextsOf(row, call);
         List<string> keys = [];
         for (var each = new CallKeys(row, call); each.MoveNext();) keys.Add(arguments[each.Position]);
 
@@ -67,7 +66,27 @@ internal sealed class DataOverlay(OverlayStore store) : IDataOverlay
         return store.CallToRestore(key) is { } call ? new RestoringCall(database, call.Bytes, call.Ranges) : null;
     }
 
+    public Inverse? InverseOf(CommandRow row, in Arguments call, int database, string key)
+    {
+        if (BytesOf(database, key) <= MaxCopyBytes) return null;
+        EntryRef entry = store.Original(key);
+        // A key that loses its last element also loses its expiration.
+        string[][] last = entry.TryGetExpiry(out UnixMs at) ? [["PEXPIREAT", key, $"{at.Value}"]] : [];
+        if (new InverseCalls(store, key).Of(entry.Type, TextsOf(row, call)) is not { } inverse) return null;
+        return reply => last.Concat(inverse(reply))
+            .Select(words => TransactionCall.Of(0, database, Array.ConvertAll(words, Encoding.Latin1.GetBytes)))
+            .Select(each => new RestoringCall(database, each.Bytes, each.Ranges));
+    }
+
     public void Dispose() => store.Clear();
+
+    private static string[] TextsOf(CommandRow row, in Arguments call)
+    {
+        string[] arguments = new string[call.Count];
+        arguments[0] = row.FullName.Split('|')[0].ToUpperInvariant();
+        for (int i = 1; i < arguments.Length; i++) arguments[i] = Encoding.Latin1.GetString(call[i]);
+        return arguments;
+    }
 
     private static bool CanFollow(CommandRow row) =>
         row is { IsDataCommand: true, NamesAllKeys: true } && !row.Has(Traits.ShowsAccesses) && !CopyRun.IsUnavailable(row);
