@@ -61,6 +61,30 @@ public sealed class StandbyUsersTests
         AssertReplies(("AUTH report two", Refused));
     }
 
+    [Theory]
+    [InlineData("off", "AUTH report one", Refused)]
+    [InlineData("-get", "ACL DRYRUN report get a", "$")]
+    public void Nor_do_other_rights(string change, string call, string reply)
+    {
+        foreach (string each in (string[])["on >one ~* +get", change]) Change(_both.Source, $"SETUSER report {each}");
+        Change(_both.Standby, "SETUSER report on +get");
+        AssertReplies((call, reply));
+    }
+
+    [Fact]
+    public void After_a_promotion_a_restart_brings_back_no_revoked_password_unless_it_was_given_anew()
+    {
+        foreach (string change in (string[])[">one >two", "<one <two >three"]) Change(_both.Source, $"SETUSER report on {change}");
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        Change(_both.Standby, "SETUSER report >two");
+        foreach (NetHost host in _both.Standby.Hosts) host.Kill();
+        foreach (NetHost host in _both.Standby.Hosts) host.Change = static o => o.Users.Add(["report", "on", ">one", ">two"]);
+        foreach (NetHost host in _both.Standby.Hosts) host.Boot();
+        _both.Net.Run(10_000);
+        AssertReplies(("AUTH report one", Refused), ("AUTH report two", Ok));
+    }
+
     [Fact]
     public void The_nodes_of_a_standby_keep_their_own_login_until_they_have_another()
     {

@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
 using Hexad.Control;
 
 namespace Hexad.SharedFacts;
@@ -9,13 +11,17 @@ namespace Hexad.SharedFacts;
 /// <param name="Pairing">It changes when the cluster becomes a standby anew.</param>
 /// <param name="First">The users at the first contact. Differences from before it may be on purpose, and stay.</param>
 /// <param name="Present">Those at the last contact.</param>
-/// <param name="Revoked">The latest logins that the source has taken away, each as a user's name, a space and the login.</param>
+/// <param name="Revoked">The latest grants that the source has taken away, each as a user's name, a space and the grant.</param>
 internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUser[] Present, string[] Revoked)
 {
     public const string Entry = "source-users";
 
     private const int MaxRevoked = 1000;
+    private const string Ended = "ended", On = "on";
     private const char FirstMark = '0', PresentMark = '=', RevokedMark = '-';
+
+    /// <summary>Whether the standby was promoted. Only the revocations still count, for nodes that start with outdated files.</summary>
+    public bool HasEnded => Pairing == Ended;
 
     public static SourceUsers? Parse(string? text)
     {
@@ -32,7 +38,11 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
         .Prepend(Pairing));
 
     public SourceUsers With(ListedUser[] users) =>
-        this with { Present = users, Revoked = [.. Revoked.Concat(LoginsOf(Present)).Except(LoginsOf(users)).TakeLast(MaxRevoked)] };
+        this with { Present = users, Revoked = [.. Revoked.Concat(GrantsOf(Present)).Except(GrantsOf(users)).TakeLast(MaxRevoked)] };
+
+    /// <summary>What a promoted standby with these users keeps; null if nothing. It may have granted something anew.</summary>
+    public SourceUsers? AfterPromotion(ListedUser[] own) =>
+        Revoked.Except(GrantsOf(own)).ToArray() is [_, ..] revoked ? new SourceUsers(Ended, Present, Present, revoked) : null;
 
     /// <summary>The users of a standby that change, if it has followed up to <paramref name="before"/>. Null is no user.</summary>
     public IEnumerable<(string Name, ListedUser? Own, ListedUser? Next)> ChangesFor(ListedUser[] before, ListedUser[] standby)
@@ -45,12 +55,22 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
             ListedUser? next = ListedUser.Merge(former.GetValueOrDefault(name), present.GetValueOrDefault(name), own);
             // After a start, a node has the users of its files, which may be from any time.
             next = next?.WithLogins(next.EachLogin.Where(login => !revoked.Contains($"{name} {login}")));
+            if (next is not null && present.TryGetValue(name, out ListedUser? ofSource))
+            {
+                if (revoked.Contains($"{name} {On}")) next = next with { IsOn = false };
+                if (revoked.Contains($"{name} {DigestOf(next.Permissions)}")) next = next with { Permissions = ofSource.Permissions };
+            }
+
             if (next != own) yield return (name, own, next);
         }
     }
 
     private static Dictionary<string, ListedUser> ByName(ListedUser[] users) => users.ToDictionary(static user => user.Name);
 
-    private static IEnumerable<string> LoginsOf(ListedUser[] users) =>
-        users.SelectMany(static user => user.EachLogin, static (user, login) => $"{user.Name} {login}");
+    // A grant is a login, the right to log in at all, or all other rules together.
+    private static IEnumerable<string> GrantsOf(ListedUser[] users) => users.SelectMany(
+        static user => user.EachLogin.Append(DigestOf(user.Permissions)).Concat(user.IsOn ? [On] : []),
+        static (user, grant) => $"{user.Name} {grant}");
+
+    private static string DigestOf(string rules) => Convert.ToHexStringLower(SHA256.HashData(Encoding.Latin1.GetBytes(rules)), 0, 8);
 }

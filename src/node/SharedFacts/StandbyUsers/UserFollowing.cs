@@ -49,13 +49,14 @@ internal sealed class UserFollowing(
         ApplyHere();
         bool leads = calls.OwnerOf(0) is { IsMyself: true } && node.Phase == NodePhase.Ready;
         Ask(leads && standby.Role.Role.IsStandby() ? standby.Role.Source : null);
-        if (leads && !standby.Role.Role.IsStandby() && copy.Document[SourceUsers.Entry] is not null) Store(Forget);
+        if (leads && !standby.Role.Role.IsStandby()) StoreIfDue(EndFollowing);
     }
 
     /// <summary>Changes the users of this node, unless they are shared.</summary>
     public void ApplyHere()
     {
         if (SourceUsers.Parse(copy.Document[SourceUsers.Entry]) is not { } source) return;
+        if (source.HasEnded && _applied is { HasEnded: true }) return;
         ListedUser[] before = _applied?.Pairing == source.Pairing ? _applied.Present : source.First;
         _applied = source;
         if (SettingEntries.AreShared(copy.Document)) return;
@@ -67,7 +68,14 @@ internal sealed class UserFollowing(
         }
     }
 
-    private static string? Forget(SharedDocument document, Dictionary<string, string?> values) => values[SourceUsers.Entry] = null;
+    private string? EndFollowing(SharedDocument document, Dictionary<string, string?> values)
+    {
+        if (SourceUsers.Parse(document[SourceUsers.Entry]) is not { } known) return null;
+        ListedUser[] own = SourceUsers.UsersIn(users.All.Select(static user => $"{user}"));
+        string? text = SettingEntries.AreShared(document) ? null : known.AfterPromotion(own)?.Encode();
+        if (text != document[SourceUsers.Entry]) values[SourceUsers.Entry] = text;
+        return null;
+    }
 
     private void Ask(StandbySource? source)
     {
@@ -88,9 +96,7 @@ internal sealed class UserFollowing(
     private void Take(string pairing, ListedUser[] present)
     {
         if (present is [] || !standby.Role.Role.IsStandby()) return;
-        Dictionary<string, string?> changes = [];
-        Plan(copy.Document, changes);
-        if (changes.Count > 0) Store(Plan);
+        StoreIfDue(Plan);
 
         string? Plan(SharedDocument document, Dictionary<string, string?> values)
         {
@@ -106,9 +112,11 @@ internal sealed class UserFollowing(
         }
     }
 
-    private void Store(SettingsPlan plan)
+    private void StoreIfDue(SettingsPlan plan)
     {
-        if (_isStoring) return;
+        Dictionary<string, string?> changes = [];
+        plan(copy.Document, changes);
+        if (changes.Count == 0 || _isStoring) return;
         _isStoring = true;
         settings.ChangeAsSource(plan, error =>
         {
