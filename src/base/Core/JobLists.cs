@@ -10,4 +10,7 @@ public static class JobLists
 
     /// <summary>The field of INFO with the lists that have workers, and match no pattern; for <see cref="All"/>, no known one.</summary>
     public const string UnmatchedField = "cluster_unmatched_lists";
+
+    /// <summary>The most lists that this field has. There may be more.</summary>
+    public const int MaxUnmatched = 256;
 }

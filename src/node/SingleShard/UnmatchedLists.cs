@@ -8,11 +8,11 @@ namespace Hexad.SingleShard;
 
 /// <summary>
 /// The lists that workers ask for, and that no pattern of <c>redelivery-lists</c> names. A list has workers if a client waits for it, or
-/// if it was asked for repeatedly: one that carries a single reply is no queue.
+/// if it was asked for repeatedly, or once and has more elements: one that carries a single reply is no queue.
 /// </summary>
 internal sealed class UnmatchedLists(NodeState node, ServingModule serving)
 {
-    private const int MaxCount = 256, MaxKeyBytes = 200, RepeatedCount = 3, LifetimeMs = 600_000, SweepEveryMs = 1000;
+    private const int MaxCount = JobLists.MaxUnmatched, MaxKeyBytes = 200, RepeatedCount = 3, LifetimeMs = 600_000, SweepEveryMs = 1000;
 
     private readonly Dictionary<byte[], Use> _uses = new(new KeyComparer());
     private MonotonicMs _sweepAt;
@@ -28,8 +28,9 @@ internal sealed class UnmatchedLists(NodeState node, ServingModule serving)
             uses[key] = new Use(database, Math.Min(use.Count + 1, RepeatedCount), node.Now.Monotonic);
     }
 
-    private bool HasWorkers(byte[] key, Use use) =>
-        (use.Count == RepeatedCount && node.Now.Monotonic - use.LastAt < LifetimeMs) || serving.KeyWaits.HasWaiters(use.Database, key);
+    private bool HasWorkers(byte[] key, Use use) => serving.KeyWaits.HasWaiters(use.Database, key)
+        || (node.Now.Monotonic - use.LastAt < LifetimeMs
+            && (use.Count == RepeatedCount || node.Databases[use.Database].PeekRaw(key).Found));
 
     private bool HasRoom()
     {

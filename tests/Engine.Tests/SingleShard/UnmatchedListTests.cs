@@ -33,6 +33,13 @@ public sealed class UnmatchedListTests
     }
 
     [Fact]
+    public void A_queue_with_a_backlog_and_slow_jobs_has_workers()
+    {
+        _cluster.Talk("RPUSH c 1 2; BLPOP c 0");
+        Assert.Equal("c", Field("cluster_unmatched_lists"));
+    }
+
+    [Fact]
     public void Lists_for_single_replies_leave_room_for_a_queue()
     {
         _cluster.Talk(string.Join("; ", Enumerable.Range(0, 300).Select(static i => $"RPUSH {{c}}{i} 1; BLPOP {{c}}{i} 0")));

@@ -46,7 +46,7 @@ internal static class RedeliveredLists
                 "Add those that are job queues: " + Set(string.Join(',', unmatched.Take(MaxNamed).Prepend(value))));
         }
 
-        if (value != JobLists.Known && value == upgrade?.Lists)
+        if (value is not (All or JobLists.Known) && value == upgrade?.Lists)
         {
             yield return Finding.Note(FindingCode.ListsAdded, Option,
                 $"The upgrade has added the lists that had workers to {Option}: {Named(value[(JobLists.Known.Length + 1)..].Split(','))}.",

@@ -1,7 +1,7 @@
 // A cluster of the former "hexad init" stores the server's defaults of that time as its shared options. Once, they are replaced:
 //
 //   maxmemory-clients 0    by the share that "hexad create" chooses
-//   redelivery-lists all   by the known patterns, and the lists that have workers
+//   redelivery-lists all   by the known patterns, and the lists that have workers, unless those are too many to name
 //
 // Any other value is the operator's, and so is one that this machine's files have too, or that a cluster of "hexad create" has. A standby
 // has inherited its options, and has no workers, so it repeats what its source has replaced.
@@ -97,6 +97,7 @@ internal sealed class DefaultsDuty(MachineDirectory machine, Func<bool> isInChar
         string known = primaries.All(id => fields[id] is not null) ? string.Join(' ', primaries.Order(StringComparer.Ordinal)) : "";
         if (known != _observed.Primaries) _observed = (known, Ambient.NowMs);
         if (known.Length == 0 || Ambient.NowMs - _observed.SinceMs < ObserveMs) return null;
+        if (fields.Values.Any(static field => RedeliveredLists.UnmatchedIn(field).Count() >= JobLists.MaxUnmatched)) return JobLists.All;
         IEnumerable<string> used = fields.Values.SelectMany(RedeliveredLists.UnmatchedIn).Distinct().Order(StringComparer.Ordinal);
         return string.Join(',', used.Prepend(JobLists.Known));
     }
