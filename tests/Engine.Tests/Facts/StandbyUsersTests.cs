@@ -13,6 +13,9 @@ public sealed class StandbyUsersTests
 
     private readonly TwoRegions _both = new TwoRegions(sourceShards: 2, shards: 1, change: Scenes.Configure).Follow();
 
+    // Users that differ at the first contact stay as they are.
+    public StandbyUsersTests() => _both.Net.Run(2000);
+
     [Theory]
     [InlineData("DELUSER report")]
     [InlineData("SETUSER report off")]
