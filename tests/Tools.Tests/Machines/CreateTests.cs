@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Life;
 using Hexad.Machines;
@@ -102,6 +103,22 @@ public sealed class CreateTests
 
         FormSecond(machines, $"create --standby-of {machines.Type(1, "token")}");
         Assert.Equal("all yes 7%", OptionsOn(machines, 5));
+    });
+
+    [Fact]
+    public void A_join_goes_on_after_a_power_failure_in_which_the_cluster_has_forgotten_the_new_node() => Play(static machines =>
+    {
+        const string NodesFile = "node-1/nodes.conf";
+        machines.Type(1, "create");
+        string join = $"join {machines.Type(1, "token")}";
+        byte[] before = machines[1].Disk.Peek($"{Root}/{NodesFile}")!;
+        machines.Begin(2, join);
+        Assert.True(Polling.Until(() => machines.FileOn(2, NodesFile)?.Contains("myself,slave") == true, 10_000, 1));
+        foreach (int number in (int[])[1, 2]) machines.Reboot(number);
+        machines[1].Disk.Place($"{Root}/{NodesFile}", before);
+        machines.Type(1, "service start");
+        machines.Type(2, join);
+        machines.Type(2, "cli -e set key 1");
     });
 
     [Fact]

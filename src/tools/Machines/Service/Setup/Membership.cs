@@ -182,6 +182,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             }
 
             Endpoint member = Enter(contact.Host, _nodes.HaveMet ? null : MachineAt(machine.Settings, Self.Host));
+            MeetAgain(member);
             _cluster = new GoalStore(member, machine.Login, log.Commands);
         }
 
@@ -207,6 +208,20 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         if (new Registration(machine, member).Enter(nodes)) return member.Node;
         Retirement.Begin(machine);
         throw new MachineException(Retirement.Explanation(machine));
+    }
+
+    // In a power failure, a member can forget a node that it has just met. The manager cannot add that again, since it admits nobody.
+    private void MeetAgain(Endpoint member)
+    {
+        List<NodeView> theirs = _nodes.ViewsOf(member);
+        if (theirs.Find(static view => view.IsMyself) is not { } peer) return;
+        foreach (Endpoint node in machine.Nodes)
+        {
+            List<NodeView> ours = _nodes.ViewsOf(node);
+            bool isForgotten = ours.Exists(view => view.Id == peer.Id)
+                && ours.Exists(self => self.IsMyself && !theirs.Exists(view => view.Id == self.Id));
+            if (isForgotten) _nodes.Call(member, "CLUSTER", "MEET", node.Host, $"{node.Port}");
+        }
     }
 
     // A small backup is restored before each machine's ClientPortsDuty has seen them.
