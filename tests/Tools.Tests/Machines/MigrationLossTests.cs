@@ -97,6 +97,26 @@ public sealed class MigrationLossTests
     });
 
     [Fact]
+    public void An_import_leaves_no_function_and_no_compaction_rule_behind_without_consent() => Play(static machines =>
+    {
+        OldServers old = Prepare(machines, "", "create --sharded");
+        old.Call("FUNCTION", "LOAD", "#!lua name=one\nredis.register_function('f', function() return 1 end)");
+        old.Call("ACL", "SETUSER", "default", "-function|list");
+        Assert.Contains("1 function libraries", Trial().RefuseAndFollow());
+        machines.Type(1, "cli -e flushall");
+
+        old.Call("FUNCTION", "FLUSH");
+        foreach (string series in (string[])["raw", "hourly"]) old.Call("TS.CREATE", series);
+        old.Call("TS.CREATERULE", "raw", "hourly", "AGGREGATION", "avg", "3600000");
+        Assert.Contains("compaction rule", Trial().RefuseAndFollow());
+
+        LossTrial Trial() => new(machines, 1, $"import {Url} --scan", LossCode.ImportObstacle, "--force")
+        {
+            IsUnchanged = () => Assert.Equal("0", machines.Type(1, "cli dbsize")),
+        };
+    });
+
+    [Fact]
     public void The_definitions_that_a_rehearsal_has_left_need_no_consent() => Play(static machines =>
     {
         OldServers old = Prepare(machines, "");
@@ -186,9 +206,9 @@ public sealed class MigrationLossTests
     private static void GoOn(LossTrial trial, bool answers) =>
         Assert.DoesNotContain("[ERR]", answers ? trial.RefuseAndAnswer() : trial.RefuseAndFollow());
 
-    private static OldServers Prepare(SimulatedMachines machines, string options)
+    private static OldServers Prepare(SimulatedMachines machines, string options, string setup = "create")
     {
-        OperationFaults.Form(machines, "create");
+        OperationFaults.Form(machines, setup);
         machines[1].Disk.Place("/password", Encoding.ASCII.GetBytes(OldServers.Password));
         var old = new OldServers(machines.World, ["10.2.0.1"], options);
         old.Call("SET", "a", "1");

@@ -40,7 +40,7 @@ internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) 
             string time = facts.CreatedAtSeconds > 0 ? $", as of {log.Commands.Time(facts.CreatedAtSeconds * 1000)}" : "";
             findings.Add("method", ImportSeverity.Note, $"{dump} has {keyCount} keys{time}. Hexad reads all of them.");
             if (facts.Transactions.Count > 0)
-                findings.Add("open-transactions", ImportSeverity.Warning, $"{dump} may have parts of transactions across shards.");
+                findings.Add("open-transactions", ImportSeverity.Obstacle, $"{dump} may have parts of transactions across shards.");
         }
 
         FindMissingShard();

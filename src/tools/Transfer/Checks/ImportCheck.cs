@@ -126,20 +126,20 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
     {
         foreach (SeriesRule rule in source.Primaries.SelectMany(server => server.RulesSplitBy(groups)))
         {
-            _findings.Add("rule-split", ImportSeverity.Warning,
+            _findings.Add("rule-split", ImportSeverity.Obstacle,
                 $"The compaction rule {rule} is not in force here, where these keys have two slots.");
         }
     }
 
     private void CheckDefinitions(ScanSource source)
     {
-        source.Libraries(text => _findings.Add("library-stays", ImportSeverity.Warning, text));
+        source.Libraries(text => _findings.Add("library-stays", ImportSeverity.Obstacle, text));
         ClusterNode first = source.Primaries[0].Node;
         if (first.TryRequest(out _, out _, "FT._DEFINITIONS")) return;
         if (!first.TryRequest(out Reply names, out string fault, "FT._LIST") && ForeignText.ErrorOf(fault) != KnownError.UnknownCommand)
             _findings.Add("definitions-unknown", ImportSeverity.Unknown, $"whether there are search indexes, so none is copied: {fault}");
         if (names.Elements.Count == 0 || source.Primaries[0].WhyNoStream() is null) return;
         _findings.Add("definitions-unknown", ImportSeverity.Unknown, $"parts of the search indexes. {DescribedIndexes.Limits}");
-        DescribedIndexes.Rebuild(first, log, text => _findings.Add("index-stays", ImportSeverity.Warning, text));
+        DescribedIndexes.Rebuild(first, log, text => _findings.Add("index-stays", ImportSeverity.Obstacle, text));
     }
 }

@@ -26,7 +26,7 @@ public enum ImportSeverity
     /// <summary>Applications may notice a difference.</summary>
     Warning,
 
-    /// <summary>The import is not expected to succeed, or deletes what the cluster has.</summary>
+    /// <summary>The import is not expected to succeed, leaves something behind, or deletes what the cluster has.</summary>
     Obstacle,
 }
 
