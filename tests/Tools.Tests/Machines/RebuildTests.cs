@@ -85,6 +85,16 @@ public sealed class RebuildTests
     });
 
     [Fact]
+    public void A_restore_into_a_cluster_that_was_set_up_anew_brings_the_users() => Play(static machines =>
+    {
+        Form(machines);
+        Lose(machines);
+        machines.Type(4, "create");
+        machines.Type(4, $"restore {Url} --key-file /keys/backup.key --with-settings");
+        Assert.Equal("OK", LogIn(NewNode, ["shop", "first"]));
+    });
+
+    [Fact]
     public void It_has_the_latest_size_unless_its_machine_is_too_small() => Play(static machines =>
     {
         Form(machines, "--single-shard --node-memory 64mb");

@@ -25,6 +25,9 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
     /// <summary>The last stamp whose changes it has.</summary>
     public long Stamp => through;
 
+    /// <summary>The identity of the cluster whose data it is; null if that is unknown.</summary>
+    public long? Identity => span.Origin?.Identity;
+
     /// <summary>Takes the changes of the next stamp, if the replay goes on up to a flush in that; null otherwise.</summary>
     public FlushStamp? NextFlush { get; init; }
 

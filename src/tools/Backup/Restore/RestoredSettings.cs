@@ -1,3 +1,5 @@
+using System.Linq;
+using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
 
@@ -41,9 +43,19 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
 
         // This shows early whether the cluster can take settings from this user.
         if (!map.Nodes[0].Ask(out Reply present, SavedSettings.Question)) return null;
-        // A cluster that shares no users yet is a new one, and has revoked none.
-        bool mayReturn = request.RevivesLogins || present.IsNull;
+        // A new cluster has revoked none.
+        bool mayReturn = request.RevivesLogins || present.IsNull || IsNew(map.Nodes[0]);
         if (new ReturningLogins(request, log).Review(map.Nodes[0], settings, mayReturn) is not { } allowed) return null;
         return [SavedSettings.Import(map, allowed, request, stepLog)];
     }
+
+    // Machines share their own users from the start. A cluster with others may have inherited them, and revoked some.
+    private bool IsNew(ClusterNode node) => IdentityOfBackup() is { } saved and not 0
+        && node.TryRequest(out Reply info, out _, "INFO", "facts")
+        && InfoText.Number(info.Text, "facts_identity") is { } own && own != saved
+        && node.TryRequest(out Reply users, out _, "ACL", "USERS") && users.Elements.All(user => request.MachineUsers.Contains(user.Text));
+
+    private long? IdentityOfBackup() => source.Replay is { } replay ? replay.Identity
+        : source.Dumps.FirstOrDefault(static dump => dump.Slots.Has(0)) is { } first
+            ? LogMark.Parse(DumpFacts.Of(first.Fetch()).ChangeMark)?.State?.Settings.Identity : null;
 }
