@@ -15,6 +15,7 @@ public sealed class BackupMessageTests
     public void A_mistyped_flag_or_address_is_refused_with_what_was_meant() => Play(static machines =>
     {
         // The package's directory would refuse a working directory that is temporary.
+        Assert.Contains("Did you mean s3://x?", machines.Type(1, "create --dir /own --backup s3:/x", exitCode: 1));
         machines.Type(1, "create --dir /own");
         foreach (int number in (int[])[2, 3]) machines.Type(number, $"join {machines.Type(1, "token --dir /own")}");
         foreach ((string typed, string meant) in new[] { ("list", "--list"), ("check", "--check"), ("now", "--now"), ("s3:/x", "s3://x") })
@@ -46,9 +47,9 @@ public sealed class BackupMessageTests
     {
         BackUp(machines);
         machines.World.Buckets.Create("foreign", "owner");
-        Assert.DoesNotContain("stored credentials", machines.Type(1, "backup s3://foreign/shop", exitCode: 1));
+        Assert.DoesNotContain("stored credentials", machines.Type(1, "backup s3://foreign/shop --replace", exitCode: 1));
         Ambient.SetVariable("AWS_ACCESS_KEY_ID", null);
-        Assert.Matches("stored credentials.*AWS_ACCESS_KEY_ID", machines.Type(1, "backup s3://foreign/shop", exitCode: 1));
+        Assert.Matches("stored credentials.*AWS_ACCESS_KEY_ID", machines.Type(1, "backup s3://foreign/shop --replace", exitCode: 1));
     });
 
     [Fact, Trait("stage", "soak")]

@@ -37,6 +37,7 @@ internal static class BackupTarget
     /// <summary>The form in which a target is stored.</summary>
     public static string Normalize(string typed) => typed switch
     {
+        _ when ResembledBucket(typed) is { } meant => throw new MachineException($"{Kinds} Did you mean {Invocation.Word(meant)}?"),
         _ when typed.Length == 0 || typed.Any(char.IsControl) || (typed.Contains("://") && !S3Store.IsAddress(typed)) =>
             throw new MachineException(Kinds),
         BackupAssignment.Off => typed,
@@ -45,6 +46,11 @@ internal static class BackupTarget
             throw new MachineException($"{typed} ends with the id of one backup. Use {prefix}"),
         _ => typed.TrimEnd('/'),
     };
+
+    /// <summary>The address that was probably meant by the name of a directory; null if it resembles none.</summary>
+    public static string? ResembledBucket(string typed) =>
+        typed is ['s' or 'S', '3', ':', ..] or ['s' or 'S', '3', '/', '/', ..] && !S3Store.IsAddress(typed)
+            ? $"s3://{typed["s3:".Length..].TrimStart('/')}" : null;
 
     /// <summary>Checks the target of <c>create</c>, and returns the secrets for it.</summary>
     public static Dictionary<string, string> ForInit(MachineDirectory machine, string typed, Action<string> print)

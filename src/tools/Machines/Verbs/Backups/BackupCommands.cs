@@ -162,14 +162,13 @@ internal static class BackupCommands
     private static string? ProbablyMeant(string? typed) => typed?.ToLowerInvariant() switch
     {
         null => null,
-        _ when typed == BackupAssignment.Off || S3Store.IsAddress(typed) => null,
+        _ when typed == BackupAssignment.Off => null,
         "list" or "ls" or "show" or "status" => List.Name,
         "check" or "verify" => Check.Name,
         "now" => Now.Name,
         "help" => "--help",
         "of" or "off" or "stop" => BackupAssignment.Off,
-        ['s', '3', ':', ..] or ['s', '3', '/', '/', ..] => Invocation.Word($"s3://{typed["s3:".Length..].TrimStart('/')}"),
-        _ => null,
+        _ => BackupTarget.ResembledBucket(typed) is { } address ? Invocation.Word(address) : null,
     };
 
     // Changes nothing. It adds what it finds at the target.

@@ -58,7 +58,7 @@ internal sealed class NewMachine(CommandLine line)
             if (!Platform.IsNative) throw new MachineException("A machine needs Linux. For development, use 'hexad up'.");
             setUp();
         }
-        catch (Exception e) when (MachineException.IsExpected(e))
+        catch (Exception e) when (MachineException.IsExpected(e) && e is not MachineException { Code: ErrorCode.NotConfirmed })
         {
             string advice = e is UnauthorizedAccessException ? " Use sudo, or a directory of your own with --dir." : "";
             throw new MachineException($"{e.Message}{advice}\nNothing was changed.");
