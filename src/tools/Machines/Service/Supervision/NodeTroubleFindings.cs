@@ -78,14 +78,14 @@ internal static class NodeTroubleFindings
     {
         Remedy GoOn(Mending mending) => Mend(folder, mending, commands) + ", then " + MendAdvice.RecoveryFrom(node, commands);
 
-        return "choose one way.\n    Only with a backup, whose missing writes are lost: stop the clients, and run "
+        return "choose one way.\n    Only with a backup, whose missing writes are lost: run "
             + GoOn(Mending.StartEmpty) + ", then " + RestoreOfBackup(commands)
             + "\n    Without a backup, load the files regardless, with values that may be wrong and writes that may be lost: run "
             + GoOn(Mending.LoadAnyway);
     }
 
     private static Remedy WaysForRecords(CommandText commands) =>
-        "stop the clients, and let the cluster go on without its keys, with "
+        "let the cluster go on without its keys, with "
         + commands.ForMachine(MachineVerbs.Recover).If(Precondition.Chosen)
         + ". The service then sets its files aside. To load its data regardless, name their directory in "
         + Restore(commands, Placeholder.Folder, "--only-slots", Placeholder.Slots)

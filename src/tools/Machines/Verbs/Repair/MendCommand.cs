@@ -117,8 +117,6 @@ internal static class MendCommand
                 + $"as when a backup has those writes: {MendAdvice.RecoveryFrom($"{good}", line.Commands)}");
         }
         else if (good is not null) line.Print($"That goes on with {good}, whose copy is in sync and not damaged.");
-        else if (mending == Mending.StartEmpty)
-            line.Print("Stop the clients before that, until you have run the 'hexad restore' that it prints.");
         return 0;
     }
 

@@ -17,7 +17,7 @@ internal static class Causes
         [.. OfMissingCopies, NoPrimary, NodesDown, UncoveredSlots, OpenTransaction, AwaitsFacts, ManagerAbsent];
 
     private static readonly FindingCode[] OfAbsentNodes =
-        [.. OfStoppedShards, ShardStopped, ShardLost, NoMajority, WritesRefused, WritesWait];
+        [.. OfStoppedShards, ShardStopped, ShardLost, NoMajority, WritesRefused, WritesWait, ClientsRefused];
 
     private static readonly FindingCode[] OfFailedNode = [MachinePartlyUp, MachineAbsent, NodeAbsent, Loading];
 
