@@ -42,7 +42,7 @@ public sealed class ReplyLoadTests : IDisposable
 
     [Theory, Trait("length", "long")]
     [InlineData("--rename-command GETDEL ''", @"client\d\d: wrong reply from \S+ to GETDEL")]
-    [InlineData("--appendfilename $$.aof", @"the run: after a restart, client\S+ is .* instead of")]
+    [InlineData("--appendfilename $$.aof --dbfilename $$.rdb", @"the run: after a restart, client\S+ is .* instead of")]
     public void A_planted_fault_fails_the_run(string options, string violation)
     {
         string faulty = Path.Combine(_folder, "hexad");

@@ -53,7 +53,8 @@ public sealed class MachineClientTests : IDisposable
         Assert.SkipUnless(File.Exists(Python) && Directory.Exists(Path.Combine(IoredisClient.Folder, "node_modules", "ioredis")),
             "redis-py or ioredis is not installed (run scripts/prepare test, with micromamba)");
         string report = SetUp(1, "create", "--sharded", "--replicas", "1", "--port", $"{FreePorts.Take(4)}");
-        string url = Regex.Match(report, @"rediss://\S+").Value;
+        string password = File.ReadAllText($"{_root}/1/secrets/password").Trim();
+        string url = Regex.Match(report, @"rediss://\S+").Value.Replace("PASSWORD", password);
         string token = Hexad(1, "token").Trim(), first = $"{_root}/first.crt", both = $"{_root}/both.crt";
         SetUp(2, "join", token);
         SetUp(3, "join", token);

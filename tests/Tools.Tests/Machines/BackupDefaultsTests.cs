@@ -1,6 +1,7 @@
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Life;
@@ -144,5 +145,7 @@ public sealed class BackupDefaultsTests
         machines.Type(4, $"create --standby-of {machines.Type(1, "token")}");
         foreach (int number in Enumerable.Range(5, 2)) machines.Type(number, $"join {machines.Type(4, "token")}");
         machines.Type(4, "status --wait 60");
+        // The standby copies the profile of its source every few seconds.
+        Ambient.Sleep(15_000);
     }
 }

@@ -123,7 +123,7 @@ public sealed class ClientPortTests
         Ambient.Sleep(30_000);
         Match advised = Assert.Single(
             Regex.Matches(machines.Type(4, "status", exitCode: 1), "'hexad promote'. Then: hexad (regions .*)"));
-        Assert.Contains("To take writes: hexad promote", machines.Type(4, advised.Groups[1].Value));
+        Assert.Contains("To take writes: hexad promote", machines.Type(4, $"{advised.Groups[1].Value} --yes"));
         machines.Type(4, "promote --yes");
     });
 

@@ -47,7 +47,7 @@ public sealed class ConflictTests
         Assert.All(Kinds, running => Assert.Equal(Conflict.None, Conflicts.Between(running, wanted)));
 
     [Fact, Trait("length", "long")]
-    public void Every_ordered_pair_of_kinds_goes_on_warns_waits_or_is_refused_as_the_table_says() => Play(static machines =>
+    public void Every_ordered_pair_of_kinds_goes_on_asks_waits_or_is_refused_as_the_table_says() => Play(static machines =>
     {
         var scene = new OperationScene(machines);
         foreach (OperationKind running in Kinds)
@@ -59,12 +59,17 @@ public sealed class ConflictTests
             Assert.Equal(Kinds.Select(wanted => (running, wanted, Conflicts.Between(running, wanted))),
                 Kinds.Zip(seconds, (wanted, tool) => (running, wanted, ConductOf(tool))));
 
-            VirtualTool[] waiting = Array.FindAll(seconds, static tool => tool.ExitCode is null);
+            var waiting = Kinds.Zip(seconds).Where(static it => it.Second.ExitCode is null).ToArray();
             scene.Store(first with { State = OperationState.Failed });
-            foreach (VirtualTool tool in waiting) Assert.Contains("does not go on by itself", AssertExit(0, tool));
+            foreach ((OperationKind wanted, VirtualTool tool) in waiting)
+            {
+                // A restore is the way to the data of a catch-up that has failed.
+                if (wanted == OperationKind.Restore && running is OperationKind.Recovery or OperationKind.Promotion) AssertExit(0, tool);
+                else Assert.Contains("does not go on by itself", AssertExit(1, tool));
+            }
         }
 
-        scene.Store(new Operation("first", OperationKind.Restore) { State = OperationState.Failed });
+        scene.Store(new Operation("first", OperationKind.Unknown) { Place = OperationPlace.Terminal, RenewedUnixMs = Ambient.UnixMs });
         Assert.Contains("Nothing was changed", AssertExit(1, Pass(scene, OperationKind.Switch, answer: "no\n")));
         AssertExit(0, Pass(scene, OperationKind.Switch, answer: "yes\n"));
     });
@@ -100,7 +105,8 @@ public sealed class ConflictTests
     private static Conflict ConductOf(VirtualTool tool) => tool.ExitCode switch
     {
         null => Conflict.Wait,
-        0 => tool.Output.Contains("is under way") ? Conflict.Warn : Conflict.None,
+        0 => Conflict.None,
+        _ when tool.Output.Contains("is under way") && tool.Output.Contains("--yes") => Conflict.Warn,
         _ => tool.Output.Contains("is busy") ? Conflict.Refuse : throw new InvalidOperationException(tool.Output),
     };
 }

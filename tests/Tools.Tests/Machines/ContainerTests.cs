@@ -240,7 +240,8 @@ public sealed class ContainerTests
         Ambient.Sleep(20_000);
         for (int ordinal = 0; ordinal < 3; ordinal++) pods.LoseVolume(ordinal);
         Ambient.Sleep(20_000);
-        string advice = Regex.Match(pods.Type(3, "recover --dry-run"), @"use\s+(--existing-backup[^.]*?)\s+instead").Groups[1].Value;
+        string advice = Regex.Match(pods.Type(3, "recover --dry-run", exitCode: 1), @"use\s+(--existing-backup[^.]*?)\s+instead")
+            .Groups[1].Value;
         pods.LoseVolume(3);
         options.AddRange(Regex.Split(advice.Replace("BACKUP", Bucket), @"\s+"));
         pods.StartAll();

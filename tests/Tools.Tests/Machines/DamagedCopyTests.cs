@@ -125,7 +125,7 @@ public sealed class DamagedCopyTests
         // The operator is slow, so the backup goes on with the empty shard.
         Ambient.Sleep(20_000);
         PrintedCommand restore = AwaitLossAlone(machines).Commands[0];
-        Assert.Matches(@"(?s)stop the clients first.*hexad restore --only-slots \S+ --merge --until end-of:\d", printed);
+        Assert.Matches(@"(?s)Applications get an error.*hexad restore --only-slots \S+ --merge --until end-of:\d", printed);
         Assert.Matches("(LAST|ONLY) COPY", machines.Type(1, "status", exitCode: 1));
         Assert.Contains(restore.Text, printed);
         string latest = Regex.Matches(machines.Type(1, "backup --list"), @" to (\d\S+)")[^1].Groups[1].Value;
@@ -269,7 +269,7 @@ public sealed class DamagedCopyTests
         Assert.True(new FlipTrial(tally) { FilePattern = pattern }.Play(count, seed: 1), tally.ToString());
     }
 
-    private static PrintedCommand WithoutCatchUp(PrintedCommand command) => command with
+    private static PrintedCommand WithoutCatchUp(PrintedCommand command) => command.Verb != "recover" ? command : command with
     {
         Arguments = [.. command.Arguments, "--no-catch-up"],
         Text = $"{command.Text} --no-catch-up",
@@ -307,7 +307,7 @@ public sealed class DamagedCopyTests
     private static NodeView Shrink(SimulatedMachines machines, TroubleScene scene)
     {
         string[] primaries = [.. scene.Views().Where(static view => view.Slots.Count > 0).Select(static view => view.Id)];
-        machines.Type(1, "scale --shards 2 --replicas 1 --force");
+        machines.Type(1, "scale --shards 2 --replicas 1 --force --yes");
         machines.Type(1, "status --wait");
         return scene.Views().Single(view => primaries.Contains(view.Id) && view is { IsSlave: false, Slots.Count: 0 });
     }

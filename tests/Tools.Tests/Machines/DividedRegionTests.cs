@@ -13,7 +13,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class DividedRegionTests
 {
-    private const string Divide = "scale --shards 2 --replicas 1 --force", East = "10.1.0.1:6379", West = "10.1.0.6:6379";
+    private const string Divide = "scale --shards 2 --replicas 1 --force --yes", East = "10.1.0.1:6379", West = "10.1.0.6:6379";
     private const string ToWest = $"cli --cluster switch {East} {West} --cluster-yes";
     private const string ToEast = $"cli --cluster switch {West} {East} --cluster-yes";
 

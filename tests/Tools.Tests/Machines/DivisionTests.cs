@@ -16,7 +16,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class DivisionTests
 {
-    private const string Init = "create --lost-after 10s", Divide = "scale --shards 2 --replicas 1 --force";
+    private const string Init = "create --lost-after 10s", Divide = "scale --shards 2 --replicas 1 --force --yes";
     private const string Undeclared = "cli -e eval return(redis.call('incr','ticket:'..redis.call('incr',KEYS[1]))) 1 ticket:next";
     private const string Folder = "/var/lib/hexad/history", Url = "s3://backups/shop";
 

@@ -1,5 +1,7 @@
+using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Life;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 
@@ -30,11 +32,72 @@ public sealed class ForeseenOutageTests
         machines.Type(1, "create");
         string first = machines.Type(1, "add-user web").Split('\n')[0];
         for (int i = 0; i < 2; i++) machines.Type(1, "add-user web --rotate");
-        const string Finish = "add-user web --rotate --finish";
-        Assert.EndsWith($"\nhexad {Finish} --yes", machines.Type(1, Finish, exitCode: 1));
-        Assert.Equal("OK", machines.Type(1, $"cli auth web {first}"));
-        machines.Type(1, $"{Finish} --yes");
+        new LossTrial(machines, 1, "add-user web --rotate --finish", LossCode.ClientsLockedOut)
+        {
+            HasDocument = false,
+            IsUnchanged = () => Assert.Equal("OK", machines.Type(1, $"cli auth web {first}")),
+        }.RefuseAndFollow();
         Assert.StartsWith("WRONGPASS", machines.Type(1, $"cli auth web {first}"));
+    });
+
+    [Fact]
+    public void A_rotation_whose_password_nobody_has_seen_does_not_finish() => Play(static machines =>
+    {
+        machines.Type(1, "create");
+        string first = machines.FileOn(1, "secrets/password")!.Trim();
+        machines.Type(1, "cli -e -p 6380 acl setuser hexad -acl|getuser");
+        machines.Type(1, "rotate password", exitCode: 1);
+        machines.Type(1, "cli -e -p 6380 acl setuser hexad +@all");
+        new LossTrial(machines, 1, "rotate password --finish", LossCode.ClientsLockedOut)
+        {
+            IsUnchanged = () => Assert.Equal("OK", machines.Type(1, $"cli auth {first}")),
+        }.RefuseAndFollow();
+        Assert.StartsWith("WRONGPASS", machines.Type(1, $"cli auth {first}"));
+    });
+
+    [Fact]
+    public void A_machine_without_room_for_a_raised_limit_does_not_join() => Play(static machines =>
+    {
+        machines.Type(1, "create --node-memory 256mb");
+        machines.Type(1, "cli -e config set maxmemory 2gb");
+        machines[2].MemoryBytes = 1L << 30;
+        string token = machines.Type(1, "token");
+        var trial = new LossTrial(machines, 2, $"join {token}", LossCode.MachineTooSmall)
+        {
+            HasDocument = false,
+            IsUnchanged = () => Assert.DoesNotContain("10.1.0.2", machines.Type(1, "cli -p 6380 cluster facts get manager:goal")),
+        };
+        trial.RefuseAndAnswer();
+        Assert.Contains("10.1.0.2", machines.Type(1, "cli -p 6380 cluster facts get manager:goal"));
+    });
+
+    [Fact]
+    public void A_single_shard_is_not_divided() => Play(static machines =>
+    {
+        CatchUpTests.FormRegion(machines, 1, "create");
+        for (int number = 4; number <= 5; number++) machines.Join(number);
+        machines.Type(1, "status --wait");
+        new LossTrial(machines, 1, "scale --shards 2 --replicas 1", LossCode.Division)
+        {
+            IsUnchanged = () => Assert.DoesNotContain("division", machines.Type(1, "cli -e cluster facts get manager:goal")),
+        }.RefuseAndFollow();
+        Assert.Contains("cluster_size:2", machines.Type(1, "cli -p 6380 cluster info"));
+    });
+
+    [Fact]
+    public void A_switch_is_neither_disturbed_nor_ended_by_force() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        PausedWorker paused = PausedWorker.Begin(machines, 4, "switch --yes", "PROMOTE");
+        string id = Regex.Match(machines.Type(4, "operations"), @"\b[0-9a-f]{8}\b").Value;
+        Trial("service stop", LossCode.OperationDisturbed).Refuse();
+        Assert.Contains("To go on", Trial($"operations {id} --cancel --force", LossCode.SwitchAborted).RefuseAndFollow());
+        paused.Worker.Kill();
+        machines.Type(4, "switch --yes");
+        machines.Type(4, "cli -e set key 1");
+
+        LossTrial Trial(string command, LossCode code) =>
+            new(machines, 4, command, code) { IsUnchanged = () => Assert.False(paused.Terminal.HasEnded, paused.Terminal.Output) };
     });
 
     [Fact]
@@ -66,6 +129,7 @@ public sealed class ForeseenOutageTests
     [InlineData("export rediss://app:se:cr@et@old", "export rediss://app:PASSWORD@old")]
     [InlineData("export redis://secret@old/0", "export redis://PASSWORD@old/0")]
     [InlineData("-a secret --cluster-from-pass secret --pass=secret", "-a PASSWORD --cluster-from-pass PASSWORD --pass=PASSWORD")]
+    [InlineData("join hexad:shop:1800000000:hash:signature:16379:10.0.0.1 --yes", "join TOKEN --yes")]
     [InlineData("restore s3://backups/shop --pattern a*", "restore s3://backups/shop --pattern 'a*'")]
     public void A_refusal_repeats_no_password(string typed, string shown) => Assert.Equal(shown, TypedCommand.Of(typed.Split(' ')));
 }

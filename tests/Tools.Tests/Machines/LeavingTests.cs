@@ -17,17 +17,17 @@ namespace Hexad.Tools.Tests;
 public sealed class LeavingTests
 {
     [Fact]
-    public void A_stop_that_takes_the_last_copy_asks_at_a_terminal_and_warns_elsewhere() => Play(static machines =>
+    public void A_stop_that_takes_the_last_copy_needs_consent() => Play(static machines =>
     {
         machines.Form();
         Assert.StartsWith("OK", machines.Type(2, "service check"));
         Assert.Empty(AssertExit(0, AtTerminal(machines, 3, "no")));
         machines[3].PowerFailure();
         Assert.Contains("last current copy of 1 shard", machines.Type(2, "service check", exitCode: 1));
-        Assert.Contains("Nothing was stopped", AssertExit(1, AtTerminal(machines, 2, "no")));
-        Assert.Contains("Nodes of 10.1.0.3 do not respond", machines.Type(2, "service stop"));
+        Assert.Contains("Nothing was changed", AssertExit(1, AtTerminal(machines, 2, "no")));
+        Assert.Contains("Nodes of 10.1.0.3 do not respond", machines.Type(2, "service stop --yes"));
         Assert.Empty(machines.World.ToolsOn(machines[2]));
-        Assert.Contains("Stop it anyway?", AssertExit(0, AtTerminal(machines, 1, "yes")));
+        Assert.Contains("Go on?", AssertExit(0, AtTerminal(machines, 1, "yes")));
         Assert.Empty(machines.World.ToolsOn(machines[1]));
     });
 
@@ -59,7 +59,7 @@ public sealed class LeavingTests
 
         disk.CapacityBytes = long.MaxValue;
         Append(disk, "machine.conf", "port 7000");
-        Assert.Contains("would not start again", machines.Type(1, "service stop"));
+        Assert.Contains("would not start again", machines.Type(1, "service stop --yes"));
         Assert.Contains("write: port 6379", machines.Type(1, "service start", exitCode: 1));
     });
 

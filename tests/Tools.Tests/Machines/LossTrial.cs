@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using System.Text.Json.Nodes;
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Xunit;
@@ -14,6 +15,9 @@ internal sealed class LossTrial(SimulatedMachines machines, int number, string c
 {
     /// <summary>Asserts that nothing is lost yet. It runs after each refusal.</summary>
     public required Action IsUnchanged { get; init; }
+
+    /// <summary>False for a verb without <c>--json</c>.</summary>
+    public bool HasDocument { get; init; } = true;
 
     /// <summary>Returns the output of the command that the refusal prints.</summary>
     public string RefuseAndFollow() => machines.Type(number, Refuse());
@@ -37,6 +41,7 @@ internal sealed class LossTrial(SimulatedMachines machines, int number, string c
 
     private string RefuseWith(string typed)
     {
+        if (!HasDocument) return RefuseInText(typed);
         using var output = new MemoryStream();
         // Only a terminal is asked, so this answer must not count.
         var input = new MemoryStream("yes\nyes\n"u8.ToArray());
@@ -50,6 +55,13 @@ internal sealed class LossTrial(SimulatedMachines machines, int number, string c
         Assert.Contains($"\n{next}", text);
         IsUnchanged();
         return next["hexad ".Length..].Replace(" --json", "");
+    }
+
+    private string RefuseInText(string typed)
+    {
+        Assert.EndsWith($"To accept that:\nhexad {TypedCommand.Of(typed.Split(' '))} {option}", machines.Type(number, typed, exitCode: 1));
+        IsUnchanged();
+        return $"{typed} {option}";
     }
 
     private string AtTerminal(string answer, int exitCode)

@@ -46,7 +46,11 @@ public sealed class RecoveryDefaultTests
         LoseTheNewerCopies(machines);
         string refusal = machines.Type(Survivor, "recover --yes", exitCode: 1);
         Assert.EndsWith("\nhexad recover --yes --partial-catch-up", refusal);
-        Assert.Contains("caught up with the backup", machines.Type(Survivor, "recover --yes --partial-catch-up"));
+        // The silent standby may also have been promoted.
+        string halted = machines.Type(Survivor, "recover --yes --partial-catch-up", exitCode: 1);
+        Assert.Matches("(?s)run: hexad cli -p 6380 cluster facts open.*To finish the catch-up: hexad recover\n", halted);
+        machines.Type(Survivor, "cli -p 6380 cluster facts open");
+        Assert.Contains("caught up with the backup", machines.Type(Survivor, "recover"));
         Assert.Equal("new", machines.Type(Survivor, "cli -e get added"));
     });
 

@@ -59,7 +59,7 @@ public sealed class ResizeTests
         Assert.Contains("1 shard with 3 copies", machines.Type(1, "scale --replicas 2 --shards 1 --dry-run"));
         Assert.Null(GoalOf(machines).Resize);
 
-        machines.Begin(2, "scale --replicas 2 --shards 1");
+        machines.Begin(2, "scale --replicas 2 --shards 1 --yes");
         Until(() => slotMoves == 2);
         for (int number = 1; number <= 3; number++) machines.Reboot(number);
         for (int number = 1; number <= 3; number++) machines.Type(number, "service start");
@@ -67,7 +67,7 @@ public sealed class ResizeTests
         Assert.Equal((1536 * Megabyte, 48 * Megabyte), MemoryOf(machines, 3));
 
         slotMoves = 0;
-        VirtualTool scale = machines.Begin(2, "scale --replicas 1 --shards 2 --node-memory 1700mb");
+        VirtualTool scale = machines.Begin(2, "scale --replicas 1 --shards 2 --node-memory 1700mb --yes");
         Until(() => slotMoves == 2);
         machines.Type(1, "cli --cluster manage 10.1.0.1:6380 pause 5s");
         Assert.Matches(@"changes to 2 shards with 2 copies.*yet to move \d+ slots", machines.Type(1, "status", exitCode: 1));
@@ -119,7 +119,7 @@ public sealed class ResizeTests
         machines.Type(4, Advised(machines.Type(1, "scale --node-memory 1gb", exitCode: 1)));
         machines.Type(1, "scale --node-memory 1gb");
         Assert.Contains("This standby would hold", machines.Type(4, "scale --node-memory 512mb", exitCode: 1));
-        machines.Type(4, "scale --node-memory 512mb --force");
+        machines.Type(4, "scale --node-memory 512mb --force --yes");
         foreach (int number in (int[])[1, 4]) Assert.Contains("\"standby-too-small\"", machines.Type(number, "status --wait --json"));
         Assert.Contains("\"kind\":\"present\",\"shards\":1,\"replicas\":2,\"node_memory\":1073741824", machines.Type(2, "scale --json"));
     });
@@ -150,7 +150,7 @@ public sealed class ResizeTests
         Assert.Contains("Go on?", AssertExit(1, LeavingTests.AtTerminal(machines, 5, "no", $"join {token}")));
         Assert.Null(machines.FileOn(5, "machine.conf"));
         Assert.Contains("runs 1 node of 256 MB", machines.Type(6, $"create --standby-of {token}"));
-        Assert.Contains("*** This machine is too small", machines.Type(5, $"join {token}"));
+        Assert.Contains("This machine is too small", machines.Type(5, $"join {token} --yes"));
     });
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed class ResizeTests
             };
         }
 
-        machines.Begin(2, "scale --shards 1");
+        machines.Begin(2, "scale --shards 1 --yes");
         Until(() => backup is not null);
         Assert.Contains("Asking the manager to move no slots", AssertExit(0, backup!));
     });
@@ -197,7 +197,7 @@ public sealed class ResizeTests
     public void A_waiting_command_goes_on_with_the_secrets_that_replace_stolen_ones() => Play(static machines =>
     {
         Form(machines, "--nodes 2");
-        VirtualTool scale = machines.Begin(2, "scale --shards 1");
+        VirtualTool scale = machines.Begin(2, "scale --shards 1 --yes");
         Until(() => scale.Output.Contains(">>>"));
         machines.Type(1, "cli --cluster manage 10.1.0.1:6380 pause 1h");
         AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", "rotate --stolen none"));
@@ -212,7 +212,7 @@ public sealed class ResizeTests
         machines.Type(1, "cli -e mset mail:a 1 mail:b 2 mail:c 3 mail:d 4");
         VirtualTool move = machines.Begin(1, "cli --cluster key-groups 10.1.0.1:6380 add mail=mail: --cluster-move-keys --cluster-yes");
         Until(() => move.Output.Contains(">>>"));
-        VirtualTool scale = machines.Begin(2, "scale --shards 1 --node-memory 256mb");
+        VirtualTool scale = machines.Begin(2, "scale --shards 1 --node-memory 256mb --yes");
         AssertExit(0, move);
         Until(() => scale.Output.Contains("Move slots"));
         machines.Type(1, "cli --cluster switch 10.1.0.1:6379 10.1.0.4:6379 --cluster-yes");

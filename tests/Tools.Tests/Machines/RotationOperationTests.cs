@@ -134,11 +134,11 @@ public sealed class RotationOperationTests
     });
 
     [Fact, Trait("stage", "soak")]
-    public void A_finish_that_has_waited_for_the_new_password_warns() => Play(static machines =>
+    public void A_finish_that_has_waited_for_the_new_password_needs_consent() => Play(static machines =>
     {
         OperationFaults.Form(machines, SingleShard);
         BeginUntil(machines, "rotate password", 1).Terminal.Kill();
-        Assert.Contains("has changed while this command waited", machines.Type(2, "rotate password --finish"));
+        Assert.Contains("has changed while this command waited", machines.Type(2, "rotate password --finish", exitCode: 1));
     });
 
     [Fact, Trait("stage", "soak")]

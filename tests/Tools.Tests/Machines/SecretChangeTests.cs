@@ -65,7 +65,7 @@ public sealed class SecretChangeTests
         Assert.Contains("To go on: hexad rotate password", status);
         Assert.DoesNotContain("--finish", status);
         Assert.Equal(old, machines.FileOn(1, "secrets/password"));
-        Assert.Contains("no new password", machines.Type(1, "rotate password --finish"));
+        Assert.Contains("no new password", machines.Type(1, "rotate password --finish --yes"));
         Assert.NotEqual(old, machines.FileOn(3, "secrets/password"));
         machines.Type(1, "status --wait 30");
     });

@@ -76,7 +76,7 @@ public sealed class SingleMachineTests
         machines[2].PowerFailure();
         Assert.Equal("OK", machines.Type(1, "cli -e set key 2"));
         Assert.Equal("OK", machines.Type(1, "cli -e config set timeout 100"));
-        machines.Type(1, "service restart");
+        machines.Type(1, "service restart --yes");
         Assert.Equal("2", machines.Type(1, "cli get key"));
         Assert.DoesNotContain("copies are replaced", machines.Type(1, "status --wait 10", exitCode: 1));
         machines.Type(1, "drain 10.1.0.2 --lost");
@@ -102,7 +102,7 @@ public sealed class SingleMachineTests
         FormTwo(machines);
         foreach (int number in (int[])[1, 2, 1])
         {
-            machines.Type(number, "service restart");
+            machines.Type(number, number == 1 ? "service restart --yes" : "service restart");
             machines.Type(number, "cli -e incr key");
             Assert.Contains("only 10.1.0.1 votes", machines.Type(number, "status --wait"));
         }

@@ -160,6 +160,8 @@ public sealed class SingleShardMachineTests
     {
         Form(machines);
         machines.Type(1, "cli -e set kept 1");
+        // The reply has not waited for the third copy.
+        Ambient.Sleep(100);
         for (int number = 1; number <= 3; number++) machines.Reboot(number);
         machines.Begin(3, "service start");
         Ambient.Sleep(20_000);

@@ -22,7 +22,7 @@ public sealed class StandbySentinelTests
         Form(machines, 1, $"create{shape}");
         Form(machines, 4, $"create --standby-of {machines.Type(1, "token")}");
         machines.Type(1, "cli -e acl setuser web on >a >b >c");
-        foreach (string change in (string[])["local", "local --rotate", "local --rotate --finish"])
+        foreach (string change in (string[])["local", "local --rotate", "local --rotate --finish --yes"])
             Assert.Contains("its source does not get this change", machines.Type(4, $"add-user {change}"));
         machines.Type(4, "cli -e acl deluser local");
         string first = NamedBy(machines, 2);
@@ -43,7 +43,7 @@ public sealed class StandbySentinelTests
 
         machines.Type(4, "switch --yes");
         // The standby has kept the order of the passwords, which is not that of their hashes.
-        machines.Type(4, "add-user web --rotate --finish");
+        machines.Type(4, "add-user web --rotate --finish --yes");
         LogIn(4, 6379, "web", "c").Dispose();
         Assert.Matches("^10.1.0.[456] 6379$", NamedBy(machines, 4));
         Await(machines, 1, NamedBy(machines, 4));

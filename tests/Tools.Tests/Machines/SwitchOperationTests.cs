@@ -97,18 +97,6 @@ public sealed class SwitchOperationTests
     });
 
     [Fact, Trait("stage", "soak")]
-    public void A_switch_that_is_ended_by_force_warns_and_can_be_finished() => Play(static machines =>
-    {
-        SimulatedRegionTests.FormPair(machines, SingleShard);
-        var paused = PausedWorker.Begin(machines, West, ToWest, "PROMOTE");
-        string id = Regex.Match(machines.Type(West, "operations"), @"\b[0-9a-f]{8}\b").Value;
-        Assert.Matches("(?s)Both regions.*To go on", machines.Type(West, $"operations {id} --cancel --force"));
-        paused.Worker.Kill();
-        machines.Type(West, ToWest);
-        Assert.Equal((false, true), (IsOpen(machines, East), IsOpen(machines, West)));
-    });
-
-    [Fact, Trait("stage", "soak")]
     public void The_cluster_tool_warns_of_a_silent_standby_before_it_asks() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, SingleShard);

@@ -51,6 +51,7 @@ public sealed class UpgradedDefaultsTests
         machines.Type(1, "create");
         machines.Join(2);
         machines.Join(3);
+        machines.Type(1, "status --wait");
         if (isOfCreate) machines.Type(1, "cli -e -p 6380 cluster facts amend set manager:created yes");
         Upgrade(machines, 1, options);
         AssertStay(machines, lists, limit);

@@ -49,7 +49,7 @@ public sealed class UserRoleTests
         machines.Type(3, "service restart");
         using Connection client = LogIn(3, 6379, "web", passwords[0]);
         Assert.All(passwords, password => Assert.Equal("OK", client.Call("AUTH", "web", password).Text));
-        Assert.Contains("has 4 passwords", machines.Type(3, "add-user web --rotate --finish"));
+        Assert.Contains("has 4 passwords", machines.Type(3, "add-user web --rotate --finish --yes"));
         Assert.Contains("only one password", machines.Type(2, "add-user web --rotate --finish"));
         Assert.Equal(passwords[^1], Assert.Single(passwords, password => !client.Call("AUTH", "web", password).IsError));
         Assert.Equal("OK", client.Call("SET", "a", "1").Text);

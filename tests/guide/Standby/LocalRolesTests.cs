@@ -15,7 +15,7 @@ public sealed class LocalRolesTests : PageScene
         $(hint 'Write a key') # prints OK
         until $(hint 'The standby') get hello | grep world; do sleep 0.1; done
         hexad down --dir hexad-cluster/standby
-        hexad cli --cluster promote 127.0.0.1:6379 --cluster-yes
+        hexad cli --cluster promote 127.0.0.1:6379 --cluster-no-fence --cluster-yes
         up
         grep -c 'Neither side follows' printed # prints 1
         $(hint 'Connect') append hello '!' # prints 6

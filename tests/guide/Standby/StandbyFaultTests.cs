@@ -37,7 +37,8 @@ public sealed class StandbyFaultTests : RegionScene
             source.Kill();
             bank.Dispose();
 
-            long stamp = Results(standby, "promote", standby.Balancer.Address)[0].GetProperty("stamp").GetInt64();
+            long stamp = Results(standby, "promote", standby.Balancer.Address, "--cluster-no-fence")[0]
+                .GetProperty("stamp").GetInt64();
             HashSet<int> kept = bank.Audit(standby.Balancer.Port);
             Assert.DoesNotContain(bank.Acknowledged, each => each.UnixMs < stamp - StampLeadMs && !kept.Contains(each.Number));
             standby.Start();

@@ -98,7 +98,7 @@ internal sealed class LongRestore(ManagedLife life, Contents before, long before
 
     protected override Server Terminal => ManagedRestores.ServerFor(Life);
 
-    protected override string Text => $"restore --until {beforeMs} --merge";
+    protected override string Text => $"restore --until {beforeMs} --merge --yes";
 
     public static void Around(ManagedLife life, Action<LongCommand> play) => ManagedRestores.Undoing(life, (before, beforeMs) =>
     {

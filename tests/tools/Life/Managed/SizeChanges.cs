@@ -124,7 +124,7 @@ internal static class SizeChanges
     private sealed record Size(long NodeBytes, int Replicas, int Shards)
     {
         // The other region keeps its size.
-        public string Command => $"scale --node-memory {NodeBytes} --replicas {Replicas} --shards {Shards} --force";
+        public string Command => $"scale --node-memory {NodeBytes} --replicas {Replicas} --shards {Shards} --force --yes";
 
         public static Size Of(ClusterSize size) => new(size.NodeMemoryBytes, size.Replicas, size.Shards);
 
