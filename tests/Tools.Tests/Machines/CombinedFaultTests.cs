@@ -49,7 +49,7 @@ public sealed class CombinedFaultTests
     });
 
     [Fact]
-    public void Of_two_stops_at_once_at_least_one_warns() => Play(static machines =>
+    public void Of_two_stops_at_once_at_least_one_is_refused() => Play(static machines =>
     {
         machines.Form();
         foreach (string verb in (string[])["restart", "stop"])
@@ -57,7 +57,8 @@ public sealed class CombinedFaultTests
             machines.Type(1, "status --wait 60");
             Assert.StartsWith("OK", machines.Type(1, "service check"));
             VirtualTool[] stops = [machines.Begin(2, $"service {verb}"), machines.Begin(3, $"service {verb}")];
-            Assert.Contains("is stopping", AssertExit(0, stops[0]) + AssertExit(0, stops[1]));
+            Assert.All(stops, static stop => Assert.True(stop.WaitForExit(120_000)));
+            Assert.Contains(stops, static stop => stop.ExitCode == 1 && stop.Output.Contains("is stopping"));
         }
     });
 }

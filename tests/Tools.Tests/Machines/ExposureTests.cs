@@ -61,7 +61,7 @@ public sealed class ExposureTests
         machines.Type(2, "status --wait");
         machines.Type(2, "scale --replicas 3");
         Assert.Contains("hexad scale --replicas 2", machines.Type(2, "drain 10.1.0.1", exitCode: 1));
-        machines.Type(2, "scale --replicas 2");
+        machines.Type(2, "scale --replicas 2 --yes");
         machines.Type(2, "drain 10.1.0.1");
         Assert.True(first.WaitForExit(60_000), first.Output);
 

@@ -21,8 +21,8 @@ public sealed class FloorVerbTests
     {
         TroubleScene scene = WithTwoCopies(machines);
         foreach (string command in (string[])["service stop", "service restart"])
-            Assert.Matches("(?s)two current copies that each write needs.*Nothing was stopped.*--yes", machines.Type(2, command, 1));
-        Assert.Contains("Nothing was stopped", AssertExit(1, LeavingTests.AtTerminal(machines, 2, "no")));
+            Assert.Matches("(?s)two current copies that each write needs.*Nothing was changed.*--yes", machines.Type(2, command, 1));
+        Assert.Contains("Nothing was changed", AssertExit(1, LeavingTests.AtTerminal(machines, 2, "no")));
         scene.Keys.Write(KnownKeys.PortOf(machines[2]), 10);
 
         PrintedFinding finding = StopSecondCopy(machines, scene);

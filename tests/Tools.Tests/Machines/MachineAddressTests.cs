@@ -18,7 +18,7 @@ public sealed class MachineAddressTests
         machines.RebootAt((1, "10.9.0.1"));
         Assert.Contains(" address IP'", machines.Type(1, "service start", exitCode: 1));
         Assert.Contains("address-absent", machines.Type(1, "status --json", exitCode: 1));
-        machines.Type(1, "service stop");
+        machines.Type(1, "service stop --yes");
 
         VirtualTool service = machines.Begin(1, "service run");
         Assert.False(service.WaitForExit(60_000));

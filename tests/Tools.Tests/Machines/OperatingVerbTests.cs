@@ -60,7 +60,7 @@ public sealed class OperatingVerbTests
         Ambient.Sleep(10_000);
         Assert.Matches("'hexad recover' on 10.1.0.6.*hexad promote east",
             machines.Type(2, "switch --yes --patience 1", exitCode: 1));
-        machines.Type(2, "promote --yes");
+        machines.Type(2, "promote --yes --no-catch-up");
     });
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class RestoreConflictTests
         Assert.Equal("old new 4", CallAll(scene, "-n 1 lrange a}b 0 -1|lrange queue 0 -1"));
         machines.Type(1, Regex.Match(printed, "hexad (conflicts --put-back tail)").Groups[1].Value);
         Assert.Equal("1 2 3 4", CallAll(scene, "rpop queue 9"));
-        machines.Type(1, $"{Merge} --put-back tail");
+        machines.Type(1, $"{Merge} --put-back tail --yes");
         Assert.Equal("old new 0", CallAll(scene, "-n 1 lrange a}b 0 -1|llen queue"));
 
         machines.Type(1, "conflicts --delete", exitCode: 1);

@@ -63,7 +63,7 @@ public sealed class ThreeCopiesTests
         machines.Join(6);
         machines.Join(7);
         machines.Type(1, "status --wait");
-        machines.Type(1, step);
+        machines.Type(1, $"{step} --yes");
 
         AssertThreeCopies(machines, 1, "Shards: 2, spares: 1");
     });
