@@ -68,7 +68,11 @@ internal sealed class DryRun(
     {
         Sandbox.State.RunInterrupt();
         if (ScriptSlots.Leaves(slot, row, call, _node.KeySlots))
+        {
+            if (row.Keys.Length == 0) rehearsal.ErrorEverywhere = OnAllKeys(row);
             return _state == State.Reading || row.Keys.Length == 0 ? Abandon() : LeaveSlot(row, call);
+        }
+
         // Copies wait for a key that moves into a group.
         if (GroupedCalls.RefusalOf(row, call, _node.KeySlots) is not null) return Abandon();
         if (_ownKeys is []) _ownKeys = HomeKey is { } home ? [home.Span.ToArray()] : ScriptSlots.KeysOf(row, call);

@@ -43,6 +43,9 @@ public sealed class Rehearsal : IDisposable
     /// <summary>The run that has failed halfway at another slot, or null.</summary>
     internal DryRun? Failure { get; private set; }
 
+    /// <summary>The error of a script that can run neither in place nor on copies, or null.</summary>
+    internal string? ErrorEverywhere { get; set; }
+
     /// <summary>Whether no real run follows. Its random numbers are then used up, or each further call would be refused too.</summary>
     internal bool IsRefused { get; set; }
 

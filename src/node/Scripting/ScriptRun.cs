@@ -466,7 +466,7 @@ public class ScriptRun(
     private static byte[][] FirstKeysOf(CommandRow row, in Arguments call) =>
         row.Keys.Length > 0 ? ScriptSlots.KeysOf(row, call) : [GroupedCalls.PatternOf(row, call).ToArray()];
 
-    private static string OnAllKeys(CommandRow row) =>
+    private protected static string OnAllKeys(CommandRow row) =>
         $"CROSSSLOT On primary-port, a script cannot use {row.FullName.ToUpperInvariant()}, which works on all keys. Call it by itself"
         + (row.Has(Traits.ListsKeys | Traits.ScansKeys) ? ", or with a pattern within the key group or hash tag of its keys" : "");
 

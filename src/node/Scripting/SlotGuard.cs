@@ -61,6 +61,7 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
 
     private string? WhyRefused(Rehearsal transaction, CommandRow row, in Arguments call)
     {
+        if (transaction.ErrorEverywhere is { } error) return error;
         if (transaction.Failure is { } failure)
         {
             // A client's node of the last release tries copies only for a script that it remembers.

@@ -87,6 +87,18 @@ public sealed class FirstCallTests
         Assert.EndsWith("*2 $1 1 :1", _cluster.Talk(_cluster.Port(node), calls), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, "")]
+    [InlineData(1, "")]
+    [InlineData(1, "INCR b; ")]
+    public void A_transaction_whose_script_needs_all_keys_writes_nothing(int node, string other)
+    {
+        _cluster.Talk("RPUSH c 1 2");
+        string calls = $"MULTI; LPOP c; {other}EVAL return(redis.call('DBSIZE')) 1 {{c}}x; EXEC";
+        Assert.Contains("cannot use DBSIZE", _cluster.Talk(_cluster.Port(node), calls), StringComparison.Ordinal);
+        Assert.Equal(":2 :0", _cluster.Talk("LLEN c; EXISTS b"));
+    }
+
     [Fact]
     public void A_write_that_could_not_be_undone_is_refused()
     {
