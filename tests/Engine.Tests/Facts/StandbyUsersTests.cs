@@ -89,6 +89,18 @@ public sealed class StandbyUsersTests
     }
 
     [Fact]
+    public void After_a_promotion_a_restart_keeps_the_users_of_the_source_except_those_deleted_since()
+    {
+        foreach (string user in (string[])["kept", "gone"]) Change(_both.Source, $"SETUSER {user} on >one");
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        Change(_both.Standby, "DELUSER gone");
+        foreach (NetHost host in _both.Standby.Hosts) host.Kill();
+        foreach (NetHost host in _both.Standby.Hosts) host.Boot();
+        _both.Net.Run(10_000);
+        AssertReplies(("AUTH kept one", Ok), ("AUTH gone one", Refused));
+    }
+
+    [Fact]
     public void The_nodes_of_a_standby_keep_their_own_login_until_they_have_another()
     {
         foreach (Region region in (Region[])[_both.Source, _both.Standby]) Change(region, "SETUSER node on >one ~* &* +@all");

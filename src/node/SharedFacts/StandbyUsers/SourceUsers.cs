@@ -20,7 +20,7 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
     private const string Ended = "ended", On = "on";
     private const char FirstMark = '0', PresentMark = '=', RevokedMark = '-';
 
-    /// <summary>Whether the standby was promoted. Only the revocations still count, for nodes that start with outdated files.</summary>
+    /// <summary>Whether the standby was promoted. Its users then count only for nodes that start with outdated files.</summary>
     public bool HasEnded => Pairing == Ended;
 
     public static SourceUsers? Parse(string? text)
@@ -40,9 +40,9 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
     public SourceUsers With(ListedUser[] users) =>
         this with { Present = users, Revoked = [.. Revoked.Concat(GrantsOf(Present)).Except(GrantsOf(users)).TakeLast(MaxRevoked)] };
 
-    /// <summary>What a promoted standby with these users keeps; null if nothing. It may have granted something anew.</summary>
-    public SourceUsers? AfterPromotion(ListedUser[] own) =>
-        Revoked.Except(GrantsOf(own)).ToArray() is [_, ..] revoked ? new SourceUsers(Ended, Present, Present, revoked) : null;
+    /// <summary>What a promoted standby keeps. Its own users take the place of those with the same names.</summary>
+    public SourceUsers AfterPromotion(ListedUser[] own) =>
+        With([.. own.IntersectBy(Present.Select(static user => user.Name), static user => user.Name)]) with { Pairing = Ended };
 
     /// <summary>The users of a standby that change, if it has followed up to <paramref name="before"/>. Null is no user.</summary>
     public IEnumerable<(string Name, ListedUser? Own, ListedUser? Next)> ChangesFor(ListedUser[] before, ListedUser[] standby)

@@ -57,7 +57,7 @@ internal sealed class UserFollowing(
     {
         if (SourceUsers.Parse(copy.Document[SourceUsers.Entry]) is not { } source) return;
         if (source.HasEnded && _applied is { HasEnded: true }) return;
-        ListedUser[] before = _applied?.Pairing == source.Pairing ? _applied.Present : source.First;
+        ListedUser[] before = _applied is { } last && (source.HasEnded || last.Pairing == source.Pairing) ? last.Present : source.First;
         _applied = source;
         if (SettingEntries.AreShared(copy.Document)) return;
         foreach ((string name, UserRights? rights) in Changes(source, before, users.All.Select(static user => $"{user}")))
@@ -72,7 +72,7 @@ internal sealed class UserFollowing(
     {
         if (SourceUsers.Parse(document[SourceUsers.Entry]) is not { } known) return null;
         ListedUser[] own = SourceUsers.UsersIn(users.All.Select(static user => $"{user}"));
-        string? text = SettingEntries.AreShared(document) ? null : known.AfterPromotion(own)?.Encode();
+        string? text = SettingEntries.AreShared(document) ? null : known.AfterPromotion(own).Encode();
         if (text != document[SourceUsers.Entry]) values[SourceUsers.Entry] = text;
         return null;
     }
