@@ -66,6 +66,8 @@ public sealed record ImportOptions
         // A part of the password would be taken for the host, and be printed.
         if (request.From.AsSpan().Count('@') > 1) return "In a user or a password, write @ as %40";
         if (RedisUri.Parse(request.From, out RedisUri uri) is { } error) return error;
+        if (uri.Port is { } port && !$"{request.From.Split('@')[^1]}/".Contains($":{port}/", StringComparison.Ordinal))
+            return "Its port is no number";
         if (uri.Database > 0) return "It cannot choose a database";
         if (hasFiles && !uri.UsesTls) return "With certificates, it begins with rediss://";
         request = request with

@@ -40,6 +40,7 @@ public sealed class ImportLoginTests
         foreach (string verb in (string[])["import", "export"])
         {
             Assert.Contains("%40", machines.Type(1, $"{verb} redis://:p@10.2.0.1/w@{other.Machines[0]}", exitCode: 1));
+            Assert.Contains("port is no number", machines.Type(1, $"{verb} redis://:p@10.2.0.1:63x9", exitCode: 1));
             string command = $"{verb} redis://{other.Machines[0]} --dry-run --password-file";
             foreach (Encoding encoding in (Encoding[])[Encoding.UTF8, Encoding.Unicode])
             {

@@ -24,6 +24,7 @@ public sealed class SourceWatchTests
         OldServers old = CutOver(machines, setup);
         if (keepsHistory) machines.Type(1, "cli del a b c");
         else old.Call("DEBUG", "CHANGE-REPL-ID");
+        Assert.Contains("is kept closed", machines.Type(1, "export /copy.rdb"));
         Restart(old, "SAVE");
         Until(() => old.Refusal() is not null);
         machines[1].PowerFailure();
@@ -47,13 +48,11 @@ public sealed class SourceWatchTests
     [InlineData("a day later")]
     [InlineData("exported to")]
     [InlineData("in use for long", Traits = ["stage", "soak"])]
-    [InlineData("given an exported file")]
     public void It_stays_open_if_it_is(string state) => Play(machines =>
     {
         OldServers old = CutOver(machines, "create");
         VirtualMachine[] cluster = [.. Enumerable.Range(1, 3).Select(number => new VirtualMachine(machines[number]))];
         if (state == "exported to") machines.Type(2, $"export /dump.rdb --for {old.Url}");
-        if (state == "given an exported file") machines.Type(2, "export /dump.rdb");
         if (state == "a day later")
         {
             string[] lines = machines.Type(2, $"cli cluster facts get {Entry}").Split('\n')[1..];

@@ -15,7 +15,11 @@ using Hexad.ClusterTool;
 namespace Hexad.Transfer;
 
 /// <summary>Keeps the source of a finished import closed through its restarts.</summary>
-public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, ClusterLog log)
+/// <param name="cluster">A node of the cluster.</param>
+/// <param name="request">That of the import.</param>
+/// <param name="log">That of the service.</param>
+/// <param name="seenLoading">The run ids of servers that earlier looks have found loading, and whose uptime includes that.</param>
+public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, ClusterLog log, HashSet<string> seenLoading)
 {
     private const int TimeoutMs = 2_000, SampleKeys = 100, UnwatchedSeconds = 600;
 
@@ -33,14 +37,21 @@ public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, Cluste
         return goesOn;
     }
 
-    /// <summary>An export makes its target the side that takes writes, with its replicas. Any server may load a file.</summary>
+    /// <summary>An export makes its target the side that takes writes, with its replicas. A file may be only a copy.</summary>
     internal static void EndFor(TargetServer? target, Endpoint cluster, ClusterRequest request, ClusterLog log)
     {
         using ClusterNode node = ClusterNode.LoadAny(cluster, log, request.Credentials)
             ?? throw new ImportException("The cluster cannot be read.");
         // Only a durable cluster has such entries.
         if (!node.TryRequest(out Reply copy, out _, "CLUSTER", "FACTS", "COPY", ClosedServers.Entry) || copy.Elements.Count == 0) return;
-        SourceInfo[] primaries = [.. target?.Primaries.Select(static it => new SourceInfo(it.Address, it.Info)) ?? []];
+        if (target is null)
+        {
+            log.Note("*** The source of the import is kept closed, also if it loads this file. To reopen it then, run "
+                + $"CONFIG SET {MemberFence.Count} there, with its former value.");
+            return;
+        }
+
+        SourceInfo[] primaries = [.. target.Primaries.Select(static it => new SourceInfo(it.Address, it.Info))];
         try
         {
             new ClusterFacts(node.Connection).Update(ClosedServers.Entry, text => text is null ? null : WithoutTarget(new(text)));
@@ -50,7 +61,7 @@ public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, Cluste
             throw new ImportException($"The cluster cannot end its watch over the source of its import: {e.Message}.");
         }
 
-        string? WithoutTarget(ClosedServers watched) => watched.Without(watched.All.Where(it => target is null || IsOfTarget(it)));
+        string? WithoutTarget(ClosedServers watched) => watched.Without(watched.All.Where(IsOfTarget));
 
         bool IsOfTarget(ClosedServer server) => Array.Exists(primaries, it => it.Address == server.Address || it.RunId == server.RunId
             || it.Continues(server.ReplicationId) || it.Replicas.Contains(server.Address));
@@ -65,18 +76,29 @@ public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, Cluste
         SourceInfo now = member.Describe();
         if (now.RunId == server.RunId || WasConfigured(member))
             return member.IsClosed() || End(server, "accepts writes, and has had a CONFIG SET");
+        bool isLoading = InfoText.Number(now.Text, "loading") == 1;
+        if (isLoading) seenLoading.Add(now.RunId);
         // A replica may get its data later.
-        if (InfoText.Number(now.Text, "loading") == 1 || now is { IsPrimary: false, KeyCount: 0 }) return true;
+        if (isLoading || now is { IsPrimary: false, KeyCount: 0 }) return true;
         if (now.KeyCount == 0 || !(now.Continues(server.ReplicationId) || HasKeysOfCluster(member, now)))
             return End(server, "has restarted without the imported data");
-        if (InfoText.Number(member.Call("INFO", "server").Text, "uptime_in_seconds") > UnwatchedSeconds)
+        if (!seenLoading.Contains(now.RunId) && InfoText.Number(member.Call("INFO", "server").Text, "uptime_in_seconds") > UnwatchedSeconds)
             return End(server, "has accepted writes for over ten minutes, and may be in use");
-        if (WasConfigured(member)) return true;
+        if (!IsWatched(server) || WasConfigured(member)) return true;
         member.Close();
-        log.Line($"{server.Address} has restarted with the imported data, and is made to refuse writes again.");
+        log.Line($"{server.Address} has restarted with the imported data, and is made to refuse writes again. "
+            + "The cluster lacks any that it has taken meanwhile.");
         member.Call("CLIENT", "KILL", "TYPE", "normal");
         member.Call("CLIENT", "KILL", "TYPE", "pubsub");
         return true;
+    }
+
+    // This machine's copy of the entry may be from before a rollback. Without a quorum, there has been none.
+    private bool IsWatched(ClosedServer server)
+    {
+        using ClusterNode? node = ClusterNode.LoadAny(cluster, ClusterLog.Quiet(), request.Credentials);
+        return node is null || !node.TryRequest(out Reply entries, out _, "CLUSTER", "FACTS", "GET", ClosedServers.Entry)
+            || new ClosedServers(entries.Find(ClosedServers.Entry)?.Text ?? "").All.Contains(server);
     }
 
     private bool End(ClosedServer server, string reason)
