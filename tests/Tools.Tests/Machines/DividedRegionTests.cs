@@ -18,19 +18,16 @@ public sealed class DividedRegionTests
     private const string ToEast = $"cli --cluster switch {West} {East} --cluster-yes";
 
     [Fact, Trait("stage", "soak")]
-    public void A_standby_that_was_incomplete_during_the_division_is_set_up_anew() => Play(static machines =>
+    public void A_standby_of_two_machines_needs_its_third_first() => Play(static machines =>
     {
         Form(machines);
-        machines.Type(1, "cli -e mset a 1 b 2");
-        machines.Type(9, StandbyInit(machines));
-        machines.Type(10, $"join {machines.Type(9, "token")}");
+        machines.Type(6, StandbyInit(machines));
+        machines.Type(7, $"join {machines.Type(6, "token")}");
+        Ambient.Sleep(15_000);
+        Assert.Contains("it needs three machines", machines.Type(1, Divide, exitCode: 1));
+        machines.Type(8, $"join {machines.Type(6, "token")}");
+        machines.Type(6, "status --wait");
         machines.Type(1, Divide);
-        Assert.Contains("has been resharded since", machines.Type(11, $"join {machines.Type(9, "token")}", exitCode: 1));
-        foreach (int number in Enumerable.Range(9, 3)) machines.Type(number, "service stop --yes");
-        Assert.DoesNotContain("10.1.0.9", machines.Type(1, "regions"));
-
-        FormThree(machines, 6, StandbyInit(machines));
-        Assert.Equal("1\n2", machines.Type(7, "cli -e mget a b"));
     });
 
     [Fact, Trait("stage", "soak")]
