@@ -97,6 +97,7 @@ public sealed class SharedSettings : ISharedSettings
         foreach ((string name, _) in document.Under(SettingEntries.User)) values[SettingEntries.User + name] = null;
         foreach ((string name, string? value) in entries) values[name] = value;
         values[SettingEntries.Revision] = document[SettingEntries.Revision] ?? "";
+        if (replacesShared) values[SharedDocument.ToolPrefix + SharedDocument.ImportedSettings] = "yes";
         return null;
     });
 

@@ -47,6 +47,9 @@ public sealed record SharedDocument(DocumentVersion Version, ImmutableSortedDict
 
     public const string ToolPrefix = "tool:";
 
+    /// <summary>An entry of the tools that exists once the cluster has taken users from a backup or another cluster.</summary>
+    public const string ImportedSettings = "imported-settings";
+
     public static SharedDocument Empty { get; } = new(default, ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
 
     public string? this[string name] => Entries.GetValueOrDefault(name);

@@ -2,6 +2,7 @@ using System.Linq;
 using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Durability;
 
 namespace Hexad.Backup;
 
@@ -49,10 +50,11 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
         return [SavedSettings.Import(map, allowed, request, stepLog)];
     }
 
-    // Machines share their own users from the start. A cluster with others may have inherited them, and revoked some.
+    // Machines share their own users from the start. A cluster that has inherited users may have revoked some.
     private bool IsNew(ClusterNode node) => IdentityOfBackup() is { } saved and not 0
         && node.TryRequest(out Reply info, out _, "INFO", "facts")
         && InfoText.Number(info.Text, "facts_identity") is { } own && own != saved
+        && node.TryRequest(out Reply imported, out _, "CLUSTER", "FACTS", "GET", SharedDocument.ImportedSettings) && imported.Elements is []
         && node.TryRequest(out Reply users, out _, "ACL", "USERS") && users.Elements.All(user => request.MachineUsers.Contains(user.Text));
 
     private long? IdentityOfBackup() => source.Replay is { } replay ? replay.Identity
