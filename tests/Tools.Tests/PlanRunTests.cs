@@ -66,7 +66,7 @@ public sealed class PlanRunTests : IDisposable
         (int code, JsonElement document, _) =
             Run("reshard", "--json", _a.Address, "--from", _a.Id, "--to", _b.Id, "--slots", "3");
         Assert.Equal(1, code);
-        Assert.Contains("add --yes.", document.GetProperty("errors")[0].GetString(), StringComparison.Ordinal);
+        Assert.Contains("add --yes", document.GetProperty("errors")[0].GetString(), StringComparison.Ordinal);
         Assert.Empty(_a.Changes);
     }
 

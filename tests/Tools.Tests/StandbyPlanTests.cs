@@ -59,7 +59,7 @@ public sealed class StandbyPlanTests
         using ScriptedServer standby = Side("following", "", static _ => ":5\r\n");
         (int code, string output) = Run("lag", $"127.0.0.1:{standby.Port}");
         Assert.Equal(1, code);
-        Assert.Matches("(?s)Lag: unknown.*cannot read from its source.*would lose what the source has written after", output);
+        Assert.Matches("(?s)Lag: unknown.*cannot read from its source.*lacks what the source has written after", output);
         Assert.Contains($"standby 127.0.0.1:{standby.Port} SOURCE-ADDRESS", output, StringComparison.Ordinal);
         Assert.Matches($"lost for good: .*promote 127.0.0.1:{standby.Port}", output);
         Assert.Equal(1, Run("promote", $"127.0.0.1:{standby.Port}").Code);
@@ -172,7 +172,7 @@ public sealed class StandbyPlanTests
         ClusterRequest? arguments = TribArguments.Parse(["switch", $"127.0.0.1:{down.Port}", to], static _ => null, out _);
         (int code, string output) = Run(arguments! with { PatienceSeconds = 0 });
         Assert.Equal(1, code);
-        Assert.Matches($"(?s)Start its nodes.*Nothing was changed.*refuses writes.*would lose.*promote {to}", output);
+        Assert.Matches($"(?s)Start its nodes.*Nothing was changed.*refuses writes.*lacks what.*promote {to}", output);
     }
 
     private static string[] Orders(ScriptedServer server) =>

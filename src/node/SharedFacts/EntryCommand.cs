@@ -110,10 +110,10 @@ public static class EntryCommand
         }
     }
 
-    // A region that has restarted takes writes without an answer from its standby.
+    // A region that has restarted takes writes without an answer from its standby. It has the rights of PAUSE.
     private static void Open(ref CommandContext call, Session session, NodeState node, FactsModule facts)
     {
-        if (WhyNot(session, node, [SharedDocument.ToolPrefix + "region"], isRead: false) is { } refusal) call.Reply.Error(refusal);
+        if (FactsCommands.WhyNoRightToUsers(session, node, false) is { } refusal) call.Reply.Error(refusal);
         else
         {
             facts.OpenRegion();

@@ -17,7 +17,13 @@ public static class Question
     private static bool AskForYes(ClusterLog log, string question)
     {
         string? answer = Ask(log, question);
-        if (answer is null) log.Refuse($"\n[ERR] Nobody has answered. To accept without a question, add {log.Option("yes")}.");
+        if (answer is null)
+        {
+            log.Report.NextCommand = log.Commands.Typed is { } typed ? $"{typed} {log.Option("yes")}" : null;
+            log.Refuse($"\n[ERR] Nobody has answered. To accept without a question, add {log.Option("yes")}"
+                + (log.Report.NextCommand is { } next ? $":\n{next}" : "."));
+        }
+
         log.Report.WasDeclined = answer != "yes";
         return answer == "yes";
     }

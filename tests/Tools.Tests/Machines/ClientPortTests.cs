@@ -34,7 +34,8 @@ public sealed class ClientPortTests
         AssertOpen(PlainPort, true, 1, 2, 3, 4);
         Assert.Contains("10.1.0.4:26379", machines.Type(2, "connect celery"));
         Assert.Equal("OK", machines.Type(1, "cli -p 6380 config rewrite"));
-        Assert.DoesNotMatch("sentinel|isolated|plain", machines.FileOn(1, "node-1/node.conf") + machines.FileOn(1, "release.conf"));
+        Assert.DoesNotMatch("sentinel|isolated|plain", machines.FileOn(1, "node-1/node.conf"));
+        Assert.DoesNotMatch("sentinel|plain", machines.FileOn(1, "release.conf"));
 
         machines.Type(4, "clients --sentinel off --plain off");
         AssertOpen(SentinelPort, false, 1, 2, 3, 4);

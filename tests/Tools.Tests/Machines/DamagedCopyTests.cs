@@ -107,7 +107,7 @@ public sealed class DamagedCopyTests
         var scene = new TroubleScene(machines);
         machines.Type(1, "backup /backup");
         foreach (PrintedCommand command in DamageBoth(machines, scene, Data, 0).TakeWhile(static it => it.Verb != "restore"))
-            scene.Follow(command);
+            Assert.DoesNotContain("hexad restore", scene.Follow(command));
         scene.AssertWhole();
     });
 
@@ -119,6 +119,7 @@ public sealed class DamagedCopyTests
     {
         var scene = new TroubleScene(machines);
         machines.Type(1, $"backup {(isBucket ? MeantRestoreTests.NewBucket(machines) : "/backup")}");
+        if (isBucket) BackupDefaultsTests.SaveKey(machines, 1);
         PrintedCommand[] advice = DamageBoth(machines, scene, file, slot);
         string printed = string.Concat(advice.TakeWhile(static command => command.Verb != "restore")
             .Select(it => scene.Follow(WithoutCatchUp(it))));

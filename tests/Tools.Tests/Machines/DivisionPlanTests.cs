@@ -30,7 +30,7 @@ public sealed class DivisionPlanTests
 
         string refusal = machines.Type(3, $"{Divide} --yes", exitCode: 1);
         Assert.All(
-            [$"would refuse the script {sha}, which calls KEYS", "Larger machines", "adds ticket=ticket:,seat:", "once, instead of 2",
+            [$"would refuse the script {sha}, which calls KEYS", "Larger machines", "adds ticket=ticket:,seat:", "only one copy is left",
                 "knows nothing of other calls", "WAITAOF for 2 or more", "Nothing was changed"],
             part => Assert.Contains(part, refusal));
         Assert.Contains($"*** Several shards would refuse the script {sha}", machines.Type(3, $"{Divide} --dry-run --force"));

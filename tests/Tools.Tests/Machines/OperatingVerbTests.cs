@@ -22,7 +22,7 @@ public sealed class OperatingVerbTests
         Assert.Matches("(?s)east .this region. takes the writes already.*hexad switch west", machines.Type(1, "switch --yes"));
         VerbDocument.Of(machines, 1, "switch south", "usage");
         Assert.Matches("from east .* to west .this region", VerbDocument.Of(machines, 5, "switch --dry-run").Text);
-        Assert.Contains("add --yes", machines.Type(1, "switch west", exitCode: 1));
+        Assert.Contains("add --yes:\nhexad switch west --yes", machines.Type(1, "switch west", exitCode: 1));
         int count = 0;
         Assert.Equal($"{++count}", machines.Type(2, "cli incr count"));
 

@@ -86,7 +86,7 @@ public sealed class OperationRunnerTests
         Assert.Contains("A stop can interrupt it", machines.Type(3, "service check"));
         Assert.Contains("under way already", repetition.Output);
         repetition.Kill();
-        Assert.Contains("does not go on by itself", AssertExit(0, rival));
+        Assert.Contains("does not go on by itself", AssertExit(1, rival));
         Assert.Contains("restore far: abandoned", machines.Type(3, "status", exitCode: 1));
         Assert.Contains("restore far: cancelled", machines.Type(3, "operations far --dismiss"));
 
@@ -139,7 +139,7 @@ public sealed class OperationRunnerTests
         Assert.Contains("failed, half", machines.Type(3, force));
         AssertExit(1, stuck);
         AssertExit(0, cancellation);
-        Assert.Contains("does not go on by itself", AssertExit(0, rival));
+        Assert.Contains("does not go on by itself", AssertExit(1, rival));
         Assert.Contains("hexad restore /dump", machines.Type(2, "status", exitCode: 1));
         AssertExit(0, scene.Submit(1, OperationKind.Restore, "/dump", static context => context.Operation.Stage == "half" ? 0 : 1));
 

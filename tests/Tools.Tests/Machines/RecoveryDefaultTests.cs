@@ -47,10 +47,8 @@ public sealed class RecoveryDefaultTests
         string refusal = machines.Type(Survivor, "recover --yes", exitCode: 1);
         Assert.EndsWith("\nhexad recover --yes --partial-catch-up", refusal);
         // The silent standby may also have been promoted.
-        string halted = machines.Type(Survivor, "recover --yes --partial-catch-up", exitCode: 1);
-        Assert.Matches("(?s)run: hexad cli -p 6380 cluster facts open.*To finish the catch-up: hexad recover\n", halted);
-        machines.Type(Survivor, "cli -p 6380 cluster facts open");
-        Assert.Contains("caught up with the backup", machines.Type(Survivor, "recover"));
+        machines.Type(Survivor, Regex.Match(refusal, "first run: hexad (.*)").Groups[1].Value);
+        Assert.Contains("caught up with the backup", machines.Type(Survivor, "recover --yes --partial-catch-up"));
         Assert.Equal("new", machines.Type(Survivor, "cli -e get added"));
     });
 

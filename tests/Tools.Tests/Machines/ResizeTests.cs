@@ -32,6 +32,7 @@ public sealed class ResizeTests
             if (step.Contains("\nIMPORT\r")) slotMoves++;
         });
         Form(machines, shape);
+        copiesMade = 0;
         var load = new Load(machines);
         Assert.Contains("--successor-of", machines.Type(1, $"scale --node-memory {largeMegabytes}mb", exitCode: 1));
 

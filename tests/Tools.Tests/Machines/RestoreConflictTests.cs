@@ -126,7 +126,7 @@ public sealed class RestoreConflictTests
         CallAll(scene, "lpush queue 1 2|flushall|lpush queue 3");
         Assert.DoesNotContain("restored this data already", machines.Type(1, Merge));
         scene.Call("rpop queue");
-        string printed = machines.Type(1, $"{Merge} --put-back tail");
+        string printed = machines.Type(1, $"{Merge} --put-back tail --yes");
         Assert.Equal("1 2", CallAll(scene, "rpop queue 9"));
         machines.Type(1, "conflicts --put-back tail");
         Assert.Equal("0", scene.Call("llen queue"));
@@ -175,12 +175,12 @@ public sealed class RestoreConflictTests
         CallAll(scene, "rpush pool 1 2|flushall|rpush pool x");
         machines.Type(1, $"{Merge} --put-back tail");
         CallAll(scene, "del pool|rpush pool x");
-        string repeated = machines.Type(1, Merge);
+        string repeated = machines.Type(1, $"{Merge} --yes");
         machines.Type(1, "conflicts --delete --pattern pool");
-        machines.Type(1, $"{Merge} --put-back tail");
+        machines.Type(1, $"{Merge} --put-back tail --yes");
         Assert.Equal("x 1 2", CallAll(scene, "lpop pool|lrange pool 0 -1"));
 
-        string later = $"{RestoreOfNow()} --merge --put-back tail";
+        string later = $"{RestoreOfNow()} --merge --put-back tail --yes";
         scene.Call("del pool");
         machines.Type(1, later);
         Assert.Equal("1 2", CallAll(scene, "lpop pool|lrange pool 0 -1"));

@@ -95,7 +95,7 @@ public sealed class RestoreOperationTests
         Assert.True(Polling.Until(() => machines.Type(2, "cli flushall") == "OK", 30_000));
         VirtualTool verb = scene.BeginAndHold(scene.Restore);
         if (losesPower) machines[3].PowerFailure();
-        else machines.Type(3, "service stop");
+        else machines.Type(3, "service stop --yes");
         scene.Release();
         // The reply to a batch is awaited for twice as long.
         Assert.True(verb.WaitForExit(60_000), verb.Output);
@@ -212,7 +212,7 @@ public sealed class RestoreOperationTests
         scene.Call("flushall");
         scene.BeginAndHold("restore --before-flush").Terminate();
         scene.AwaitFailure(2);
-        machines.Type(1, "restore --before-flush --pattern key:1 --yes");
+        machines.Type(1, "restore --before-flush --pattern key:1 --yes", exitCode: 1);
         Assert.Single(scene.FindingsOn(2));
         machines.Type(1, $"{scene.Restore} --replace");
         Assert.Empty(scene.FindingsOn(2));
@@ -257,7 +257,7 @@ public sealed class RestoreOperationTests
         scene.SetAll("wrong");
         scene.BeginAndHold($"{scene.Restore} --replace").Terminate();
         scene.AwaitFailure(2);
-        machines.Type(1, $"{scene.Restore} --only-missing");
+        machines.Type(1, $"{scene.Restore} --only-missing", exitCode: 1);
         Assert.NotEqual(0, scene.CountOf("wrong"));
 
         machines.Type(1, scene.AwaitFailure(2));

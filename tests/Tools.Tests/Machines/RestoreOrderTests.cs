@@ -129,14 +129,14 @@ public sealed class RestoreOrderTests
     [InlineData(" --replace", "")]
     [InlineData(" --replace --with-settings", " --replace")]
     [InlineData(" --pattern key:* --yes --delete-keys", " --pattern key:* --yes")]
-    public void A_restore_that_does_less_leaves_the_finding(string first, string second) => Play(machines =>
+    public void A_restore_that_does_less_is_refused_beside_the_unfinished_one(string first, string second) => Play(machines =>
     {
         var scene = new RestoreScene(machines);
         scene.SetAll("wrong");
         scene.Call("set key:new 1");
         scene.BeginAndHold(scene.Restore + first, first.Contains("--delete-keys") ? RestoreStage.Deletions : RestoreStage.Keys).Terminate();
         string command = scene.AwaitFailure(2);
-        machines.Type(1, scene.Restore + second);
+        Assert.Contains("is unfinished", machines.Type(1, scene.Restore + second, exitCode: 1));
         Assert.Single(scene.FindingsOn(2));
 
         machines.Type(1, $"{command} --yes");

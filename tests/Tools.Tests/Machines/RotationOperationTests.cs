@@ -58,7 +58,7 @@ public sealed class RotationOperationTests
             Lose(machines, BeginUntil(machines, $"rotate {name}", int.Min(round, rounds)), losesMachine);
             string next = Assert.Single(Accepted(machines, 2, name), value => value != old);
             Assert.Equal(name == Password ? [next, old] : [old, next], Accepted(machines, 2, name));
-            Lose(machines, BeginUntil(machines, $"rotate {name} --finish", int.Min(round, 3 - rounds)), losesMachine);
+            Lose(machines, BeginUntil(machines, $"rotate {name} --finish --yes", int.Min(round, 3 - rounds)), losesMachine);
             Assert.Equal([next], Accepted(machines, 2, name));
         }
     });
@@ -154,7 +154,7 @@ public sealed class RotationOperationTests
         Assert.DoesNotContain(Warning, machines.Type(2, Finish));
 
         Lose(machines, BeginUntil(machines, "rotate password", 1), losesMachine: false);
-        Assert.Contains(Warning, machines.Type(2, Finish));
+        Assert.Contains(Warning, machines.Type(2, $"{Finish} --yes"));
         Assert.Single(Accepted(machines, 2, Password));
         Assert.DoesNotContain(Warning, machines.Type(2, Finish));
     });

@@ -176,7 +176,7 @@ public sealed class SimulatedRegionTests
         Assert.Matches("east has its source's writes until .* north has its source's writes until", question);
         Assert.DoesNotContain("--replace", question);
         Assert.EndsWith("add --beside north.", question);
-        const string Promote = "promote --yes --beside north", Fence = "Let 10.1.0.4:6380 refuse writes";
+        const string Promote = "promote --yes --beside north --no-catch-up", Fence = "Let 10.1.0.4:6380 refuse writes";
         Assert.Contains(Fence, machines.Type(East, Promote));
         string via = machines.Type(East, Promote, exitCode: 1).Split(", add ")[^1].TrimEnd('.');
         Assert.Contains(Fence, machines.Type(East, $"{Promote} {via}"));

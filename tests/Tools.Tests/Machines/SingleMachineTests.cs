@@ -1,3 +1,6 @@
+using System;
+using System.Linq;
+using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Life;
 using Hexad.Machines;
@@ -65,6 +68,26 @@ public sealed class SingleMachineTests
         machines[1].PowerFailure();
         Ambient.Sleep(10_000);
         Assert.DoesNotMatch("(?i)slot|position", machines.Type(2, "recover --catch-up --yes"));
+    });
+
+    [Fact]
+    public void The_printed_restore_opens_the_slots_of_a_machine_whose_files_were_damaged() => Play(static machines =>
+    {
+        machines.Type(1, "create --backup /var/backups/hexad/shop");
+        machines.Type(1, "cli -e set key balance");
+        Ambient.Sleep(20_000);
+        machines.Reboot(1);
+        string folder = $"{Root}/node-1/appendonlydir";
+        string file = $"{folder}/{machines[1].Disk.List(folder).Order().Last(static name => name.EndsWith(".incr.aof"))}";
+        byte[] bytes = [.. machines[1].Disk.Peek(file)!];
+        bytes[bytes.AsSpan().IndexOf("balance"u8)] ^= 1;
+        machines[1].Disk.Place(file, bytes);
+        machines.Begin(1, "service start");
+        Ambient.Sleep(15_000);
+        machines.Type(1, "mend node-1 --start-empty");
+        string printed = machines.Type(1, "recover --yes --no-catch-up");
+        machines.Type(1, Regex.Match(printed, "hexad (restore --only-slots .*)").Groups[1].Value);
+        Assert.Equal("balance", machines.Type(1, "cli -e get key"));
     });
 
     [Fact]

@@ -142,7 +142,7 @@ public sealed class TheftRestartTests
         string command = Thefts.AcceptingCommand(machines.Type(1, Listing, exitCode: 1));
         machines.Type(2, "cli -e -p 6380 client pause 3600000 all");
         Assert.Contains("may still give access", machines.Type(1, command, exitCode: 1));
-        machines.Type(2, "service restart");
+        machines.Type(2, "service restart --yes");
         machines.Type(1, command);
         Assert.Equal("2", machines.Type(1, "cli incr a"));
     });

@@ -66,7 +66,7 @@ public sealed class TheftTests
         foreach (int number in (int[])[1, 2, 4, 5, 6])
         {
             // The first only has the cluster's id.
-            Assert.Equal(["backup-has-secrets", "bucket-login"],
+            Assert.Equal(["backup-has-secrets", "bucket-login", .. number < 4 ? [] : (string[])["source-bucket-login"]],
                 SecretsOn(machines, number).Where(it => known.Contains(it.Value)).Select(static it => it.Key));
         }
 

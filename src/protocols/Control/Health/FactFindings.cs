@@ -7,7 +7,7 @@ namespace Hexad.Control;
 public static class FactFindings
 {
     /// <summary>The field of INFO of a primary whose region has restarted, and gets no answer from its standby.</summary>
-    public const string AwaitsStandbyField = "facts_awaits_standby";
+    public const string AwaitsStandbyField = "facts_awaits_standby", MayBeSupersededField = "facts_may_be_superseded";
 
     private const long SilenceMs = 120_000;
 

@@ -32,7 +32,7 @@ public static class StandbyText
         status is { Stamp: 0, State: StandbyState.Following or StandbyState.Stopped }
             ? "Its shards have the data of different times, so a promotion could leave parts of transactions."
         : status.Stamp == 0 ? "It cannot be promoted before its first copy has caught up, unless you accept that it lacks keys."
-        : $"A promotion would lose what the source has written after {commands.Time(status.Stamp)}.";
+        : $"This standby lacks what the source has written after {commands.Time(status.Stamp)}.";
 
     /// <summary>The command that promotes a standby whose source is lost.</summary>
     public static AdvisedCommand Takeover(this CommandText commands, string address, StandbyStatus status) =>

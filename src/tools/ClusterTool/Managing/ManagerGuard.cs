@@ -38,7 +38,7 @@ public static class ManagerGuard
         {
             if (!Endpoint.TryParse(address, out Endpoint endpoint)) return null;
             using ClusterNode? node = NodeLoader.LoadAny(endpoint, credentials, out _);
-            if (node is not { Others.Count: > 0 }) continue;
+            if (node is null or { Others.Count: 0, Slots.Count: 0 }) continue;
             return node.TryRequest(out Reply info, out _, "INFO", "facts") && ManagerStatus.In(new InfoFields(info.Text)) is not null
                 ? node.Endpoint : null;
         }

@@ -36,10 +36,15 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     /// <summary>Whether slots that lose their keys stay closed to applications, until a restore or the operator opens them.</summary>
     public bool ClosesLostSlots { get; init; }
 
+    /// <summary>Whether a catch-up will bring the lost keys back. A restore after that would also return those deleted since.</summary>
+    public Func<bool>? CatchesUp { get; init; }
+
     /// <summary>Whether all shards have served at its end. It can fail nevertheless, as for a damaged replica.</summary>
     public bool DoAllServe { get; private set; }
 
     private int PatienceMs => (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue);
+
+    private bool AdvisesRestore => CatchesUp?.Invoke() != true;
 
     private bool MayChange => _plan.IsUnsettled || _plan.MayStop;
 
@@ -188,7 +193,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         foreach (Order order in taken.Orders.Where(static order => order.Kind == OrderKind.Remove))
             _first = _poll.EndpointOf(order.Address);
         if (_plan.Incidents.Any(static incident => incident is { Kind: IncidentKind.Replacement, Orders.Count: > 0 })) _spare = null;
-        _afterwards.AddRange(_plan.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Afterwards));
+        _afterwards.AddRange(_plan.Incidents.Where(it => it.Orders.Count > 0 && (it.Losses is [] || AdvisesRestore))
+            .SelectMany(static it => it.Afterwards));
         log.Step(">>> Waiting for the nodes...");
         Polling.Until(() => !Observe() || _plan.ShowsEffectOf(taken, _sent), PatienceMs);
         RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));
@@ -201,6 +207,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (!ClosesLostSlots || _unrecorded.Count == 0) return;
         string slots = UnrecordedSlots();
         TellNodes("LOST", KeyLoss.With(null, _unrecorded)!);
+        if (!AdvisesRestore) return;
         _afterwards.Add($"Applications get an error for slots {slots}, until their keys are back. To go on without those: "
             + log.Commands.ForMachine("mend", "slots", "--accept-loss", slots).Text);
     }

@@ -79,7 +79,7 @@ internal static class NodeTroubleFindings
         Remedy GoOn(Mending mending) => Mend(folder, mending, commands) + ", then " + MendAdvice.RecoveryFrom(node, commands);
 
         return "choose one way.\n    Only with a backup, whose missing writes are lost: run "
-            + GoOn(Mending.StartEmpty) + ", then " + RestoreOfBackup(commands)
+            + GoOn(Mending.StartEmpty) + ", then, unless that has caught up, " + RestoreOfBackup(commands)
             + "\n    Without a backup, load the files regardless, with values that may be wrong and writes that may be lost: run "
             + GoOn(Mending.LoadAnyway);
     }

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -68,10 +69,14 @@ internal sealed class DataComparison(IReadOnlyList<CopyPosition> copies, IReadOn
             else if (_era != 0 && reach.Ends.Where(end => end.Era > _era).Max(static end => (long?)end.Stamp) is { } stamp)
             {
                 yield return $"The history in {title} has diverged from that of the surviving copy, as by a recovery, a switch or a "
-                    + $"restore. It reaches until {commands.Time(stamp)}, and no catch-up takes the diverged part.";
+                    + $"restore. It reaches until {commands.Time(stamp)}, and no catch-up takes the diverged part."
+                    + (reach.Source.Kind == SourceKind.Backup ? $" To add its keys afterwards: {RestoreOf(reach.Source, stamp)}" : "");
             }
         }
     }
+
+    private string RestoreOf(DataSource backup, long stamp) =>
+        commands.MachineFrame.Around($"restore {Invocation.Word(backup.Name)} --until {KeyLoss.EndOf}{stamp + 1}-0 --merge");
 
     private static string OfSlots(CopyPosition copy) => copy.Slots.Count == Layout.SlotCount ? "" : $" of slots {copy.Slots.Describe(',')}";
 

@@ -87,7 +87,15 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpCommand catchUp)
             _doubt = $"Whether a backup or a standby has newer data is unknown: {e.Message}";
         }
 
-        return observer.Await();
+        List<SourceReach> sources = observer.Await();
+        if (sources.Exists(static it => it is { Source.Kind: SourceKind.Region, IsOutOfReach: true })
+            && nodes.FirstOrDefault(static it => it.Info[FactFindings.MayBeSupersededField] == "1") is { } closed)
+        {
+            line.Print("This region has restarted, and takes no writes, also of a catch-up, while a standby is silent. If you know that "
+                + $"none was promoted, first run: {line.Commands.ForNode(closed.Host, closed.Port, "CLUSTER", "FACTS", "OPEN").Text}");
+        }
+
+        return sources;
     }
 
     // A node that has restarted alone shows no entries, since it cannot check the login against the present users.

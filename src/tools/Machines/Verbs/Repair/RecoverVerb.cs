@@ -28,6 +28,7 @@ internal static class RecoverVerb
         {
             Review = rounds.Review,
             BeforeOrders = rounds.BeforeOrders,
+            CatchesUp = () => !catchUp.IsSkipped && PendingCatchUp.On(line.Machine) is not null,
             ClosesLostSlots = !line.Machine.Settings.IsCache,
         };
         int exitCode = recovery.Run();
