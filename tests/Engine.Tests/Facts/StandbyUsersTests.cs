@@ -91,13 +91,13 @@ public sealed class StandbyUsersTests
     [Fact]
     public void After_a_promotion_a_restart_keeps_the_users_of_the_source_except_those_deleted_since()
     {
-        foreach (string user in (string[])["kept", "gone"]) Change(_both.Source, $"SETUSER {user} on >one");
+        foreach (string user in (string[])["kept", "gone", "back"]) Change(_both.Source, $"SETUSER {user} on >one");
         Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
-        Change(_both.Standby, "DELUSER gone");
+        foreach (string change in (string[])["DELUSER gone back", "SETUSER back on >one"]) Change(_both.Standby, change);
         foreach (NetHost host in _both.Standby.Hosts) host.Kill();
         foreach (NetHost host in _both.Standby.Hosts) host.Boot();
         _both.Net.Run(10_000);
-        AssertReplies(("AUTH kept one", Ok), ("AUTH gone one", Refused));
+        AssertReplies(("AUTH kept one", Ok), ("AUTH gone one", Refused), ("AUTH back one", Ok));
     }
 
     [Fact]

@@ -101,7 +101,8 @@ public sealed class MachineAccessTests : IDisposable
     {
         ObservedCluster cluster = new ClusterState(["1 facts_manager_phase:idle", loss]).Observe(1, 2, 3, 4, 5, 6);
         string Advice(Credentials login) => string.Join('\n', RecoveryPlan.Of(cluster.Nodes, ClusterLog.CommandsFor(login: login))
-            .Incidents.SelectMany(static incident => incident.Ways.Select(static way => $"{way}").Concat(incident.Afterwards)));
+            .Incidents.SelectMany(static incident => incident.Ways.Select(static way => $"{way}").Append(incident.RestoreAdvice)
+                .Concat(incident.Afterwards)));
         string onMachine = Advice(Cli("--cluster recover").Credentials);
         Assert.Matches("(?s)hexad join.*hexad drain IP --lost", onMachine);
         Assert.DoesNotMatch("MACHINE lost|NEW-NODE", onMachine);

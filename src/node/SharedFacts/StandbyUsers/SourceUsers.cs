@@ -41,8 +41,12 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
         this with { Present = users, Revoked = [.. Revoked.Concat(GrantsOf(Present)).Except(GrantsOf(users)).TakeLast(MaxRevoked)] };
 
     /// <summary>What a promoted standby keeps. Its own users take the place of those with the same names.</summary>
-    public SourceUsers AfterPromotion(ListedUser[] own) =>
-        With([.. own.IntersectBy(Present.Select(static user => user.Name), static user => user.Name)]) with { Pairing = Ended };
+    public SourceUsers AfterPromotion(ListedUser[] own)
+    {
+        IEnumerable<string> names = First.Concat(Present).Select(static user => user.Name)
+            .Concat(Revoked.Select(static grant => grant.Split(' ')[0]));
+        return With([.. own.IntersectBy(names, static user => user.Name)]) with { Pairing = Ended };
+    }
 
     /// <summary>The users of a standby that change, if it has followed up to <paramref name="before"/>. Null is no user.</summary>
     public IEnumerable<(string Name, ListedUser? Own, ListedUser? Next)> ChangesFor(ListedUser[] before, ListedUser[] standby)

@@ -225,21 +225,18 @@ internal sealed class DurableIncident
             MustBeStopped = [.. _absent.Select(_cluster.Name)],
             Warnings = [.. Warnings(heir, ranking)],
             Losses = heir.Place == DataPlace.Empty ? new SlotIncidents(_cluster, _commands).LossesOf(_newest.ShardSlots) : [],
-            Afterwards = [.. StepsAfterTakeover(heir)],
+            RestoreAdvice = RestoreAfterTakeover(heir),
+            Afterwards = _absent.Length == 0 ? [] :
+                [$"If {_cluster.Names(_absent)} can be started later, do so, and run this command again: it names the files with "
+                    + "the writes that were lost."],
         };
     }
 
-    private IEnumerable<string> StepsAfterTakeover(ObservedNode heir)
+    private string? RestoreAfterTakeover(ObservedNode heir)
     {
-        if (_absent.Length > 0)
-        {
-            yield return $"If {_cluster.Names(_absent)} can be started later, do so, and run this command again: it names the files with "
-                + "the writes that were lost.";
-        }
-
-        if (heir.Place != DataPlace.Empty || _newest.ShardSlots.Count == 0) yield break;
+        if (heir.Place != DataPlace.Empty || _newest.ShardSlots.Count == 0) return null;
         string slots = Layout.Text(_newest.ShardSlots, brackets: false);
-        yield return $"To get the keys back from a backup:\n{new SlotIncidents(_cluster, _commands).Restores(slots)}";
+        return $"To get the keys back from a backup:\n{new SlotIncidents(_cluster, _commands).Restores(slots)}";
     }
 
     private string? WhyUseless(ObservedNode heir) => heir.Storage.Fault is not { } fault ? null

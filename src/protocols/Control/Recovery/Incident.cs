@@ -76,7 +76,10 @@ public sealed record Incident(IncidentKind Kind, string Story, IReadOnlyList<Way
     /// <summary>The slots that serve without their keys after the orders, if the cluster keeps track of such.</summary>
     public IReadOnlyList<KeyLoss> Losses { get; init; } = [];
 
-    /// <summary>What is left to do afterwards.</summary>
+    /// <summary>How a backup undoes its <see cref="Losses"/>; null if there is nothing to restore.</summary>
+    public string? RestoreAdvice { get; init; }
+
+    /// <summary>What else is left to do afterwards.</summary>
     public IReadOnlyList<string> Afterwards { get; init; } = [];
 
     /// <summary>Whether it needs the operator. An absent node, a kept file and a transaction are only worth a note.</summary>

@@ -159,7 +159,8 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
                 static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump."),
                 .. commands.UsesVerbs ? [] : (string[])[StopClientsFirst]],
             Losses = LossesOf(lost),
-            Afterwards = [$"To get the keys back from a backup, or from one RDB file:\n{restore}", .. RestoreOfSetAside(slots)],
+            RestoreAdvice = $"To get the keys back from a backup, or from one RDB file:\n{restore}",
+            Afterwards = RestoreOfSetAside(slots),
         };
     }
 

@@ -193,8 +193,12 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         foreach (Order order in taken.Orders.Where(static order => order.Kind == OrderKind.Remove))
             _first = _poll.EndpointOf(order.Address);
         if (_plan.Incidents.Any(static incident => incident is { Kind: IncidentKind.Replacement, Orders.Count: > 0 })) _spare = null;
-        _afterwards.AddRange(_plan.Incidents.Where(it => it.Orders.Count > 0 && (it.Losses is [] || AdvisesRestore))
-            .SelectMany(static it => it.Afterwards));
+        foreach (Incident incident in _plan.Incidents.Where(static incident => incident.Orders.Count > 0))
+        {
+            if (incident.RestoreAdvice is { } restore && AdvisesRestore) _afterwards.Add(restore);
+            _afterwards.AddRange(incident.Afterwards);
+        }
+
         log.Step(">>> Waiting for the nodes...");
         Polling.Until(() => !Observe() || _plan.ShowsEffectOf(taken, _sent), PatienceMs);
         RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));

@@ -18,8 +18,8 @@ namespace Hexad.Transfer;
 /// <param name="cluster">A node of the cluster.</param>
 /// <param name="request">That of the import.</param>
 /// <param name="log">That of the service.</param>
-/// <param name="seenLoading">The run ids of servers that earlier looks have found loading, and whose uptime includes that.</param>
-public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, ClusterLog log, HashSet<string> seenLoading)
+/// <param name="loadingSeconds">By run id, the last uptime at which a look has found a server loading.</param>
+public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, ClusterLog log, Dictionary<string, long> loadingSeconds)
 {
     private const int TimeoutMs = 2_000, SampleKeys = 100, UnwatchedSeconds = 600;
 
@@ -77,12 +77,13 @@ public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, Cluste
         if (now.RunId == server.RunId || WasConfigured(member))
             return member.IsClosed() || End(server, "accepts writes, and has had a CONFIG SET");
         bool isLoading = InfoText.Number(now.Text, "loading") == 1;
-        if (isLoading) seenLoading.Add(now.RunId);
+        long uptimeSeconds = InfoText.Number(member.Call("INFO", "server").Text, "uptime_in_seconds");
+        if (isLoading) loadingSeconds[now.RunId] = uptimeSeconds;
         // A replica may get its data later.
         if (isLoading || now is { IsPrimary: false, KeyCount: 0 }) return true;
         if (now.KeyCount == 0 || !(now.Continues(server.ReplicationId) || HasKeysOfCluster(member, now)))
             return End(server, "has restarted without the imported data");
-        if (!seenLoading.Contains(now.RunId) && InfoText.Number(member.Call("INFO", "server").Text, "uptime_in_seconds") > UnwatchedSeconds)
+        if (uptimeSeconds - loadingSeconds.GetValueOrDefault(now.RunId) > UnwatchedSeconds)
             return End(server, "has accepted writes for over ten minutes, and may be in use");
         if (!IsWatched(server) || WasConfigured(member)) return true;
         member.Close();

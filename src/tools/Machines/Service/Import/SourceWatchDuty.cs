@@ -15,7 +15,7 @@ internal sealed class SourceWatchDuty(MachineDirectory machine) : IDisposable
     private const int PauseMs = 1000, RunsOfOthers = 5;
 
     private readonly NodeSession _node = new(machine, machine.Nodes);
-    private readonly HashSet<string> _seenLoading = [];
+    private readonly Dictionary<string, long> _loadingSeconds = [];
     private long _runCount;
 
     public Duty Duty => new("import-source", PauseMs, Run) { Resources = this };
@@ -39,7 +39,7 @@ internal sealed class SourceWatchDuty(MachineDirectory machine) : IDisposable
         if (!goal.CanBeReadOn(address) || (goal.Machine != address && ++_runCount % RunsOfOthers != 0)) return [];
         if (SourceSecrets.RequestFor(machine, goal) is not { } request) return [];
         var log = new ClusterLog(context.Console, CommandText.Verbs);
-        var watch = new SourceWatch(_node.Node, HostNameGuard.AddTo(request, log), log, _seenLoading);
+        var watch = new SourceWatch(_node.Node, HostNameGuard.AddTo(request, log), log, _loadingSeconds);
         ClosedServer[] ended = [.. watched.All.Where(server => !watch.Look(server))];
         context.Console.Flush();
         return ended;
