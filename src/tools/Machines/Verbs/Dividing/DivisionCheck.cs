@@ -70,7 +70,7 @@ internal sealed class DivisionCheck(MachineDirectory machine, NodeSession node, 
         ManagedState state = ClusterObserver.StateAt(link.Session, machine, Commands);
         bool follows = StandbyStatus.Of(state.Cluster) is { State: StandbyState.Following, NeedsOperator: false };
         // Its primary could not hand over for the last restart.
-        string? reason = state.Goal.Machines.Count() < ClusterGoal.FewestMachines ? "it needs three machines"
+        string? reason = state.Goal.Machines.Count < ClusterGoal.FewestMachines ? "it needs three machines"
             : follows ? WhyNotReady(state) : "it does not follow this cluster";
         if (reason is null) return null;
         return Finding.Risk(FindingCode.StandbyNotReady, region.Name, $"The region {region.Name} cannot take part: {reason}.", WhyStandby,
