@@ -185,7 +185,7 @@ public sealed class HistoryTests : IDisposable
         var outcome = ScriptedCluster.Run(["backup-prune", _folder.Root, "--until", "now", "--yes"]);
         Assert.Equal(1, outcome.Item1);
         Assert.Matches("would remain cannot be restored: .*nodes.json", outcome.Item2);
-        Assert.Equal(3, Stamps().Count());
+        Assert.Equal(3, Stamps().Length);
     }
 
     [Fact]
