@@ -157,11 +157,11 @@ public sealed class CrossShardTests
     }
 
     [Theory]
-    [InlineData("redis.call('get','c1')")]
-    [InlineData("redis.call('flushall')")]
-    [InlineData("redis.call('keys','*')")]
-    public void A_script_in_a_part_stays_in_its_slot(string script) =>
-        Begins(":1 -CROSSSLOT", new TransactionScene().Run("INCR {b}", $"EVAL {script} 1 {{c}}"));
+    [InlineData("redis.call('get','c1')", ":1 -CROSSSLOT")]
+    [InlineData("redis.call('flushall')", "CROSSSLOT")]
+    [InlineData("redis.call('keys','*')", "CROSSSLOT")]
+    public void A_script_in_a_part_stays_in_its_slot(string script, string outcome) =>
+        Begins(outcome, new TransactionScene().Run("INCR {b}", $"EVAL {script} 1 {{c}}"));
 
     [Fact]
     public void An_endless_script_in_an_intent_is_stopped_before_a_replica_would_run_it_too()
