@@ -11,7 +11,7 @@ public sealed class StandbyUsersTests
 {
     private const string Question = "CLUSTER READERS USERS", Nothing = "*0\r\n", Refused = "-WRONGPASS";
 
-    private readonly TwoRegions _both = new TwoRegions(sourceShards: 2, shards: 1, change: Scenes.Configure).Follow();
+    private TwoRegions _both = new TwoRegions(sourceShards: 2, shards: 1, change: Scenes.Configure).Follow();
 
     // Users that differ at the first contact stay as they are.
     public StandbyUsersTests() => _both.Net.Run(2000);
@@ -98,6 +98,25 @@ public sealed class StandbyUsersTests
         foreach (NetHost host in _both.Standby.Hosts) host.Boot();
         _both.Net.Run(10_000);
         AssertReplies(("AUTH kept one", Ok), ("AUTH gone one", Refused), ("AUTH back one", Ok));
+    }
+
+    [Fact]
+    public void After_a_promotion_a_node_that_has_missed_a_revocation_does_not_spread_that_user()
+    {
+        _both = new TwoRegions(sourceShards: 1, shards: 1, replicas: 1, change: Scenes.Configure).Follow();
+        _both.Net.Run(2000);
+        Change(_both.Source, "SETUSER gone on >one");
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        Assert.Equal(":1\r\n", _both.Standby.Ask(_both.Standby[0], "ACL DELUSER gone"));
+        _both.Net.Run(4000);
+        Assert.Equal(Ok, _both.Standby.Ask(_both.Standby[1], "CLUSTER FAILOVER"));
+        _both.Net.Run(10_000);
+        Assert.Same(_both.Standby[1], Assert.Single(_both.Standby.Primaries));
+        foreach (NetHost host in _both.Standby.Hosts) host.Kill();
+        foreach (NetHost host in _both.Standby.Hosts) host.Boot();
+        _both.Net.Run(10_000);
+        AssertReplies(("AUTH gone one", Refused));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ internal sealed class UserFollowing(
     private SourceLink? _link;
     private SourceUsers? _applied;
     private MonotonicMs _roundAt;
-    private bool _isStoring;
+    private bool _isStoring, _leads;
     private string? _refusal;
 
     /// <summary>Answers <see cref="SourceLink.UsersTopic"/> in a source.</summary>
@@ -46,8 +46,10 @@ internal sealed class UserFollowing(
         _link?.Tick();
         if (node.Now.Monotonic < _roundAt) return;
         _roundAt = node.Now.Monotonic + RoundMs;
-        ApplyHere();
         bool leads = calls.OwnerOf(0) is { IsMyself: true } && node.Phase == NodePhase.Ready;
+        // After a promotion, the leading node stores its own users. A new one may have missed a revocation, which it would erase.
+        if (_applied is not { HasEnded: true } || (leads && !_leads)) ApplyHere();
+        _leads = leads;
         Ask(leads && standby.Role.Role.IsStandby() ? standby.Role.Source : null);
         if (leads && !standby.Role.Role.IsStandby()) StoreIfDue(EndFollowing);
     }
@@ -56,7 +58,6 @@ internal sealed class UserFollowing(
     public void ApplyHere()
     {
         if (SourceUsers.Parse(copy.Document[SourceUsers.Entry]) is not { } source) return;
-        if (source.HasEnded && _applied is { HasEnded: true }) return;
         ListedUser[] before = _applied is { } last && (source.HasEnded || last.Pairing == source.Pairing) ? last.Present : source.First;
         _applied = source;
         if (SettingEntries.AreShared(copy.Document)) return;
