@@ -45,6 +45,23 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal(30 << 20, InfoText.Number(Ask(0, "INFO", "memory"), "maxmemory"));
     }
 
+    [Fact]
+    public void A_deleted_user_does_not_return_to_a_cluster_that_has_stopped_sharing_its_users()
+    {
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        Assert.Equal(0, Tool("durability", Address, "on").Code);
+        Assert.Equal(0, Tool("shared-settings", Address, "on").Code);
+        Assert.Equal("OK", Ask(0, "ACL", "SETUSER", "shop", "on", ">secret"));
+        string backup = Path.Combine(_folder, "backup");
+        Assert.Equal(0, Tool("backup", Address, backup, "--cluster-with-settings").Code);
+        Ask(0, "ACL", "DELUSER", "shop");
+        Assert.Equal(0, Tool("shared-settings", Address, "off").Code);
+
+        Outcome restore = Tool("restore", Address, backup, "--cluster-only-definitions", "--cluster-with-settings");
+        Assert.Contains("revoked: the logins of shop (#", restore.Output);
+        Assert.StartsWith("WRONGPASS", Ask(0, "AUTH", "shop", "secret"));
+    }
+
     // The first node has the slots of the keys with the tag b, the third those with the tag a.
     [Fact]
     public void The_missing_keys_of_a_lost_shard_come_back_and_no_newer_write_is_undone_unless_keys_are_replaced()

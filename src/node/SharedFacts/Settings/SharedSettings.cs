@@ -97,13 +97,14 @@ public sealed class SharedSettings : ISharedSettings
         foreach ((string name, _) in document.Under(SettingEntries.User)) values[SettingEntries.User + name] = null;
         foreach ((string name, string? value) in entries) values[name] = value;
         values[SettingEntries.Revision] = document[SettingEntries.Revision] ?? "";
-        if (replacesShared) values[SharedDocument.ToolPrefix + SharedDocument.ImportedSettings] = "yes";
+        if (replacesShared) values[SharedDocument.ToolPrefix + SharedDocument.HadUsers] = "yes";
         return null;
     });
 
     internal void SwitchOff(Session session) => Run(session, static (document, values) =>
     {
         foreach (string name in document.Entries.Keys.Where(SettingEntries.IsSetting)) values[name] = null;
+        if (SettingEntries.AreShared(document)) values[SharedDocument.ToolPrefix + SharedDocument.HadUsers] = "yes";
         values[SettingEntries.Revision] = values[Holders.Entry] = null;
         return null;
     });

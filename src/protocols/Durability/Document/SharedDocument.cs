@@ -47,8 +47,8 @@ public sealed record SharedDocument(DocumentVersion Version, ImmutableSortedDict
 
     public const string ToolPrefix = "tool:";
 
-    /// <summary>An entry of the tools that exists once the cluster has taken users from a backup or another cluster.</summary>
-    public const string ImportedSettings = "imported-settings";
+    /// <summary>An entry of the tools. It exists once the cluster has imported users, or has stopped sharing its own.</summary>
+    public const string HadUsers = "had-users";
 
     public static SharedDocument Empty { get; } = new(default, ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
 

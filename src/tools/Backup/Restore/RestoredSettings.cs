@@ -44,18 +44,20 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
 
         // This shows early whether the cluster can take settings from this user.
         if (!map.Nodes[0].Ask(out Reply present, SavedSettings.Question)) return null;
-        // A new cluster has revoked none.
-        bool mayReturn = request.RevivesLogins || present.IsNull || IsNew(map.Nodes[0]);
+        // A new cluster has revoked none. One that shares its users, as machines do from the start, may be that of the backup.
+        bool mayReturn = request.RevivesLogins || (HasHadNoUsers(map.Nodes[0]) && (present.IsNull || IsOtherCluster(map.Nodes[0])));
         if (new ReturningLogins(request, log).Review(map.Nodes[0], settings, mayReturn) is not { } allowed) return null;
         return [SavedSettings.Import(map, allowed, request, stepLog)];
     }
 
-    // Machines share their own users from the start. A cluster that has inherited users may have revoked some.
-    private bool IsNew(ClusterNode node) => IdentityOfBackup() is { } saved and not 0
+    private bool HasHadNoUsers(ClusterNode node) =>
+        node.TryRequest(out Reply mark, out _, "CLUSTER", "FACTS", "GET", SharedDocument.HadUsers) && mark.Elements is []
+        && node.TryRequest(out Reply users, out _, "ACL", "USERS")
+        && users.Elements.All(user => user.Text == "default" || request.MachineUsers.Contains(user.Text));
+
+    private bool IsOtherCluster(ClusterNode node) => IdentityOfBackup() is { } saved and not 0
         && node.TryRequest(out Reply info, out _, "INFO", "facts")
-        && InfoText.Number(info.Text, "facts_identity") is { } own && own != saved
-        && node.TryRequest(out Reply imported, out _, "CLUSTER", "FACTS", "GET", SharedDocument.ImportedSettings) && imported.Elements is []
-        && node.TryRequest(out Reply users, out _, "ACL", "USERS") && users.Elements.All(user => request.MachineUsers.Contains(user.Text));
+        && InfoText.Number(info.Text, "facts_identity") is { } own && own != saved;
 
     private long? IdentityOfBackup() => source.Replay is { } replay ? replay.Identity
         : source.Dumps.FirstOrDefault(static dump => dump.Slots.Has(0)) is { } first
