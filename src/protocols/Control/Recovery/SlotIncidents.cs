@@ -167,7 +167,8 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     private string[] RestoreOfSetAside(string slots) => !commands.IsOnMachine ? [] :
     [
         "If only the records of its nodes are damaged, the service now sets their data aside, and 'hexad status' names the directories. "
-        + $"Before you discard them, run on such a machine:\n{Restore(commands, cluster.Any, "DIRECTORY", slots)}",
+        + "Before you discard them, run this on such a machine. It also brings back keys that clients have deleted since:"
+        + $"\n{Restore(commands, cluster.Any, "DIRECTORY", slots)}",
     ];
 
     private string[] Removals(string[] absent) => absent.Length == 0 ? [] : cluster.Manager is not null || commands.UsesVerbs ?
