@@ -97,7 +97,7 @@ test-kubernetes:
 	@scripts/test-kubernetes
 
 test-arm64:
-	@scripts/prepare build arm64
+	@scripts/prepare build image arm64
 	@scripts/build-arm64
 	@dotnet run --project tests/guide -c Release -- -noColor -class '*.Arm64Tests'
 

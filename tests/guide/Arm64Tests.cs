@@ -12,7 +12,6 @@ namespace Hexad.Guide;
 public sealed class Arm64Tests : IDisposable
 {
     private static readonly string Program = SourceTree.PathTo("out/arm64/hexad");
-    private static readonly string[] Emulator = ["qemu-aarch64", "-cpu", "cortex-a72", "-L", "/usr/aarch64-linux-gnu"];
     private readonly string _folder;
 
     public Arm64Tests()
@@ -20,7 +19,14 @@ public sealed class Arm64Tests : IDisposable
         Assert.SkipUnless(File.Exists(Program) && Shell.Run("/bin/sh", ["-c", "command -v qemu-aarch64"]).Code == 0,
             "The program for arm64 has not been built, or qemu-user is missing: run \"make test-arm64\"");
         _folder = Directory.CreateTempSubdirectory("hexad-arm64-").FullName;
+        // The libraries of the cross compiler lack OpenSSL.
+        Outcome files = Shell.Run(SourceTree.PathTo("scripts/image-files"), [Program, Root, "arm64"], limitMs: 300_000);
+        Assert.True(files.Code == 0, files.ToString());
     }
+
+    private string Root => Path.Combine(_folder, "root");
+
+    private string[] Emulator => ["qemu-aarch64", "-cpu", "cortex-a72", "-L", Root];
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 

@@ -35,8 +35,7 @@ public sealed class BuiltPackageTests : IDisposable
 
     [Fact]
     public void The_Debian_package_for_arm64_runs() => Assert.Contains(
-        "instruction_set:arm64",
-        FailoverTrial.Run(Emulator("aarch64"), "-cpu", "cortex-a72", "-L", "/usr/aarch64-linux-gnu", Debian("arm64")));
+        "instruction_set:arm64", FailoverTrial.Run([.. Arm64Emulator(), Debian("arm64")]));
 
     [Fact]
     public void The_archive_runs_the_fastest_program() =>
@@ -44,8 +43,7 @@ public sealed class BuiltPackageTests : IDisposable
 
     [Fact]
     public void The_archive_for_arm64_runs() => Assert.Contains(
-        "instruction_set:arm64",
-        FailoverTrial.Run(Emulator("aarch64"), "-cpu", "cortex-a72", "-L", "/usr/aarch64-linux-gnu", Archive("arm64")));
+        "instruction_set:arm64", FailoverTrial.Run([.. Arm64Emulator(), Archive("arm64")]));
 
     [Fact]
     public void The_checksums_of_the_release_are_right() => Run($"cd '{Release}' && sha256sum --check --strict SHA256SUMS");
@@ -68,12 +66,8 @@ public sealed class BuiltPackageTests : IDisposable
     }
 
     [Fact]
-    public void The_image_for_arm64_runs()
-    {
-        string root = Image("hexad-image-arm64.tar");
-        Assert.Contains(
-            "instruction_set:arm64", FailoverTrial.Run(Emulator("aarch64"), "-cpu", "cortex-a72", "-L", root, root + "/usr/bin/hexad"));
-    }
+    public void The_image_for_arm64_runs() => Assert.Contains(
+        "instruction_set:arm64", FailoverTrial.Run([.. Arm64Emulator(), Path.Combine(_folder, "bundle/rootfs/usr/bin/hexad")]));
 
     [Fact]
     public void The_tool_runs_the_fastest_program()
@@ -115,6 +109,9 @@ public sealed class BuiltPackageTests : IDisposable
         Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v " + program]).Code == 0, "qemu-user is not installed");
         return program;
     }
+
+    // The image has the libraries. Those of the cross compiler lack OpenSSL.
+    private string[] Arm64Emulator() => [Emulator("aarch64"), "-cpu", "cortex-a72", "-L", Image("hexad-image-arm64.tar")];
 
     private string Debian(string architecture)
     {

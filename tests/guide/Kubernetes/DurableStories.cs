@@ -134,7 +134,7 @@ public sealed class DurableStories
             Assert.Contains("at each start", release.Type(0, "hexad address 10.44.200.1", exitCode: 1));
             release.Type(1, "hexad service restart --yes");
             release.Type(2, $"redis-cli -h {hub} -p 7001 config set min-replicas-to-write 0");
-            release.Type(2, $"hexad export redis://{hub}:7001 --exact --yes");
+            release.Type(2, $"hexad export redis://{hub}:7001 --exact --snapshot --yes");
         });
         release.Step("a changed password is reported, and rotated", () =>
         {

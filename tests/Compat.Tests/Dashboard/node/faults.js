@@ -56,7 +56,7 @@ async function stoppedStandby(browser, source) {
   run('cli', '--cluster', 'standby', address, '127.1.0.1:7000', '--cluster-yes');
   const page = await open(browser, address);
   await page.locator('#standby summary', { hasText: /the lag is \d.*follows 127\.1\.0\.1:7000/ }).waitFor({ timeout: patienceMs });
-  for (const mode of ['off', 'on']) run('cli', '--cluster', 'changes', source, mode, '--cluster-yes');
+  for (const mode of ['off', 'on']) run('cli', '--cluster', 'changes', source, mode, '--cluster-yes', '--cluster-accept-gap');
   await namesAsTool(page, 'The standby has stopped: ', 'doctor', address);
   await page.close();
   run('down', '--dir', 'standby');
