@@ -30,6 +30,19 @@ public sealed class FormerPrimaryTests
         Assert.True(client.IsClosed);
     }
 
+    [Fact]
+    public void Only_a_sentinel_with_a_majority_shows_others_as_down()
+    {
+        var scene = new ShardScene(true);
+        scene[2].Kill();
+        scene.Until(() => Sentinel(scene[1]).Run("SENTINEL SENTINELS mymaster").Contains("s_down", StringComparison.Ordinal));
+        scene[0].Kill();
+        scene.Until(() => Sentinel(scene[1]).Run("SENTINEL MASTER mymaster").StartsWith("-MASTERDOWN", StringComparison.Ordinal));
+        string others = Sentinel(scene[1]).Run("SENTINEL SENTINELS mymaster");
+        Assert.StartsWith("*2", others, StringComparison.Ordinal);
+        Assert.DoesNotMatch("s_down|disconnected", others);
+    }
+
     [Theory]
     [InlineData("SET a 1")]
     [InlineData("EVAL return(redis.call('set','a',1)) 0")]

@@ -142,7 +142,7 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
                 reply.Error("MASTERDOWN This node knows no primary that serves. Ask another one; SENTINEL MASTERS shows the last"u8);
                 break;
             case "master" or "primary": Write(reply, view.DescribePrimary(primary, client.Link)); break;
-            case "sentinels": Write(reply, view.Sentinels.Select(member => view.DescribeSentinel(member, client.Link)).ToList()); break;
+            case "sentinels": Write(reply, view.DescribeSentinels(client.Link)); break;
             case "replicas" or "slaves":
                 Write(reply, view.Replicas.Where(static member => member.Services?.IsAnnounced != false)
                     .Select(member => view.DescribeReplica(member, client.Link)).ToList());

@@ -15,6 +15,8 @@ internal class ShardView(NodeState node, ClusterModule cluster)
 {
     public const int DefaultPriority = 100, FailoverTimeoutMs = 180_000;
 
+    private const string Sentinel = "sentinel";
+
     /// <summary>How often to look for events while the primary stays the same.</summary>
     public virtual int LookEveryMs => 1;
 
@@ -118,7 +120,9 @@ internal class ShardView(NodeState node, ClusterModule cluster)
 
     public List<(string Field, object Value)> DescribePrimary(ClusterNode primary, Link link) =>
     [
-        .. Describe(Name, primary, SourcePrimary ?? AddressOf(primary, link), "master"), .. Role(primary, "master"),
+        .. Describe(Name, primary, SourcePrimary ?? AddressOf(primary, link),
+            SourcePrimary is null ? FlagsOf(primary, "master") : "master"),
+        .. Role(primary, "master"),
         ("config-epoch", primary.ConfigEpoch), ("num-slaves", Replicas.Count()), ("num-other-sentinels", Sentinels.Count()),
         ("quorum", Quorum), ("failover-timeout", FailoverTimeoutMs), ("parallel-syncs", 1),
     ];
@@ -128,18 +132,23 @@ internal class ShardView(NodeState node, ClusterModule cluster)
         Endpoint at = AddressOf(replica, link), primary = AddressOf(Primary!, link);
         return
         [
-            .. Describe(at.ToString(), replica, at, "slave"), .. Role(replica, "slave"), ("master-link-down-time", 0),
+            .. Describe(at.ToString(), replica, at, FlagsOf(replica, "slave")), .. Role(replica, "slave"), ("master-link-down-time", 0),
             ("master-link-status", IsLinked(replica) ? "ok" : "err"), ("master-host", primary.Address), ("master-port", primary.Port),
             ("slave-priority", replica.MayBeElected ? replica.Services?.Priority ?? DefaultPriority : 0),
             ("slave-repl-offset", OffsetOf(replica)), ("replica-announced", 1),
         ];
     }
 
-    public List<(string Field, object Value)> DescribeSentinel(ClusterNode member, Link link) =>
-    [
-        .. Describe(IdOf(member).ToString(), member, AddressOf(member, link) with { Port = SentinelPortOf(member) }, "sentinel"),
-        ("last-hello-message", SilentMs(member)), ("voted-leader", "?"), ("voted-leader-epoch", 0),
-    ];
+    /// <summary>
+    /// A node that reaches no majority of the sentinels shows none as down. Clients such as node-redis 5 forget those that are, and would
+    /// keep asking only the nodes that are cut off.
+    /// </summary>
+    public List<List<(string Field, object Value)>> DescribeSentinels(Link link)
+    {
+        ClusterNode[] others = [.. Sentinels];
+        bool hasMajority = 2 * (others.Count(member => FlagsOf(member, Sentinel) == Sentinel) + 1) > others.Length + 1;
+        return [.. others.Select(member => DescribeSentinel(member, link, hasMajority ? FlagsOf(member, Sentinel) : Sentinel))];
+    }
 
     protected virtual int PortOf(ClusterNode member, ClientView client) => client.PortOf(member);
 
@@ -152,10 +161,20 @@ internal class ShardView(NodeState node, ClusterModule cluster)
     private List<(string Field, object Value)> Role(ClusterNode member, string role) =>
         [("info-refresh", SilentMs(member)), ("role-reported", role), ("role-reported-time", SilentMs(member))];
 
-    private List<(string Field, object Value)> Describe(string name, ClusterNode member, Endpoint at, string role)
+    private List<(string Field, object Value)> DescribeSentinel(ClusterNode member, Link link, string flags) =>
+    [
+        .. Describe(IdOf(member).ToString(), member, AddressOf(member, link) with { Port = SentinelPortOf(member) }, flags),
+        ("last-hello-message", SilentMs(member)), ("voted-leader", "?"), ("voted-leader-epoch", 0),
+    ];
+
+    private string FlagsOf(ClusterNode member, string role)
     {
         string down = !IsShownDown(member) ? "" : role == "master" && member.IsFailed ? "s_down,o_down," : "s_down,";
-        string flags = at == SourcePrimary ? role : down + role + (member.IsMyself || member.Link is { Up: true } ? "" : ",disconnected");
+        return down + role + (member.IsMyself || member.Link is { Up: true } ? "" : ",disconnected");
+    }
+
+    private List<(string Field, object Value)> Describe(string name, ClusterNode member, Endpoint at, string flags)
+    {
         long waitingMs = member.PingSent.Value == 0 ? 0 : node.Now.Monotonic - member.PingSent;
         return
         [
