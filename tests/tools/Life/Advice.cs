@@ -55,6 +55,9 @@ internal sealed partial class Advice(HandRunLife life)
     /// <summary>Does what a finding advises in words, apart from starting nodes and waiting.</summary>
     public void FollowProse(string text)
     {
+        // The ledger has the writes that a standby gives up for its new copy, so nobody needs that file.
+        foreach (Match kept in KeptRegion().Matches(text))
+            life.Machines.FirstOrDefault(machine => machine.Folder == kept.Groups[1].Value)?.Delete(kept.Groups[2].Value);
         if (!PrintedFinding.AllIn(text).Any(static found => found is { Code: FindingCode.SidesDiffer, Subject: "libraries" })) return;
         foreach (Reply library in life.Source.Machines.SelectMany(it => life.Call(it.Endpoint, "FUNCTION", "LIST", "WITHCODE").Elements))
             life.Call(life.Source.Balancer, "FUNCTION", "LOAD", "REPLACE", library.Find("library_code")!.Text);
@@ -122,6 +125,9 @@ internal sealed partial class Advice(HandRunLife life)
 
     [GeneratedRegex(@"(?:[Aa]dd|again with) (--cluster-[a-z-]+)[.,]")]
     private static partial Regex Flag();
+
+    [GeneratedRegex(@"new copy in (\S+)/(kept-region-\S+\.rdb)")]
+    private static partial Regex KeptRegion();
 
     [GeneratedRegex(@"--cluster-until (\d+-\d+)")]
     private static partial Regex Position();

@@ -85,7 +85,7 @@ internal static class Disasters
     public static void RenewStandby(ManagedLife life)
     {
         life.Episode.Note(Events.HistoryEnded);
-        if (life.Standby is { } standby) life.Operator.Achieve(() => standby.Any, () => $"standby {standby.Any} --replace --yes");
+        if (life.Standby is { } standby) life.Operator.Achieve(() => standby.Any, () => $"standby {standby.Any} --replace --no-keep --yes");
     }
 
     private static void Prepare(ManagedLife life)

@@ -46,7 +46,7 @@ internal static class RegionChanges
         }
 
         life.Insist(source.Balancer, "CLUSTER", "STANDBY", "UNSEAL");
-        life.Operator.Achieve(() => standby.Any, () => $"standby {standby.Any} --replace --yes");
+        life.Operator.Achieve(() => standby.Any, () => $"standby {standby.Any} --replace --no-keep --yes");
         life.ComeToRest();
     }
 
