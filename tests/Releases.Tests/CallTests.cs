@@ -25,7 +25,7 @@ public sealed class CallTests
     {
         Terminal.SkipUnlessAvailable();
         var release = new Release(commit);
-        string[] recording = [.. Withdrawn.RemoveFrom(File.ReadLines(CallScript.RecordingOf(release, name)))];
+        string[] recording = [.. Withdrawn.Upgrade(File.ReadLines(CallScript.RecordingOf(release, name)))];
         Assert.NotEmpty(recording);
         Assert.SkipWhen(recording.Contains("$ start_bucket") && !File.Exists(Terminal.SeaweedFs),
             "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");

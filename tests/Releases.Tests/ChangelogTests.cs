@@ -48,6 +48,7 @@ public sealed class ChangelogTests
             .Select(static line => line.TrimStart())];
         Assert.All(Withdrawn.All, static withdrawn => AssertHasStep(withdrawn.Step));
         Assert.Empty(Withdrawn.All.SelectMany(static withdrawn => withdrawn.Answers).Except(recorded));
+        Assert.Empty(Withdrawn.All.Select(static withdrawn => withdrawn.Call?.Line).OfType<string>().Except(recorded));
     }
 
     [Theory]

@@ -7,7 +7,8 @@ namespace Hexad.Releases.Tests;
 /// <param name="Step">Words of the upgrade step in the changelog.</param>
 /// <param name="Offers">As <see cref="OfferTests"/> prints them.</param>
 /// <param name="Answers">Lines that queries in the recorded calls have printed.</param>
-internal sealed record Withdrawn(string Step, string[] Offers, string[] Answers)
+/// <param name="Call">A recorded call that now needs a further flag.</param>
+internal sealed record Withdrawn(string Step, string[] Offers, string[] Answers, (string Line, string Flag)? Call = null)
 {
     public static readonly Withdrawn[] All =
     [
@@ -18,8 +19,11 @@ internal sealed record Withdrawn(string Step, string[] Offers, string[] Answers)
         new("`redelivery-lists all`", [], ["redelivery-lists all"]),
         new("`maxmemory-clients 0`", [], ["maxmemory-clients 0"]),
         new("`hexad clients --close-isolated off`", [], ["primary-port-close-when-isolated no"]),
+        new("repeat a `restore --merge`", [], [], ("$ hexad restore --before-flush --merge --put-back tail", "--yes")),
     ];
 
-    public static IEnumerable<string> RemoveFrom(IEnumerable<string> recording) =>
-        recording.Where(static line => !All.Any(withdrawn => withdrawn.Answers.Contains(line.TrimStart())));
+    /// <summary>A recording after the upgrade steps.</summary>
+    public static IEnumerable<string> Upgrade(IEnumerable<string> recording) => recording
+        .Where(static line => !All.Any(withdrawn => withdrawn.Answers.Contains(line.TrimStart())))
+        .Select(static line => All.FirstOrDefault(it => it.Call?.Line == line)?.Call is { } call ? $"{line} {call.Flag}" : line);
 }
