@@ -16,6 +16,9 @@ public sealed class MachineException(string message, ErrorCode code = ErrorCode.
 {
     public ErrorCode Code => code;
 
+    /// <summary>The error that a node has replied, if that is the cause.</summary>
+    public string? Refusal { get; init; }
+
     /// <summary>Whether a service of the previous release does not know a request. It sends only a text, and no code.</summary>
     public bool IsUnknownRequest => Message.EndsWith(ServiceProtocol.UnknownRequest, StringComparison.Ordinal);
 

@@ -102,7 +102,7 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         // The next call chooses its node anew.
         Dispose();
         throw result.Error.Cause is null
-            ? new MachineException($"{Node} replies: {result.Error.Message}")
+            ? new MachineException($"{Node} replies: {result.Error.Message}") { Refusal = result.Error.Message }
             : new MachineException($"{Node} does not answer: {result.Error.Message}", ErrorCode.Unreachable);
     }
 

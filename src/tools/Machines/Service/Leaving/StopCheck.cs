@@ -41,6 +41,10 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
         };
     }
 
+    /// <summary>The same as <see cref="Outdated"/>, without asking this machine's nodes.</summary>
+    public static Finding? FindOutdated(MachineDirectory machine, IEnumerable<Endpoint> ownNodes) =>
+        OutdatedFinding.Among(Observe(machine, NodeSession.AllNodesOf(machine).Except(ownNodes)));
+
     private static List<OperationStatus> FindDisturbed(MachineDirectory machine) => OperationStatus.Of(
         from operation in OperationObservation.Within(AnswerMs, machine)?.Unfinished ?? []
         where !operation.NeedsOperator(Ambient.UnixMs) && Conflicts.Between(operation.Kind, OperationKind.Stop) != Conflict.None
@@ -55,8 +59,7 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
             if (IsOnlyMachine(machine)) return new StopCheck(null, []);
             string address = (machine.AcceptedSettings ?? machine.Settings).Address;
             IReadOnlyList<Endpoint> places = machine.Settings.NodesAt(address);
-            if (!ServiceLock.IsRunning(machine))
-                return new(null, []) { Outdated = OutdatedFinding.Among(Observe(machine, NodeSession.AllNodesOf(machine).Except(places))) };
+            if (!ServiceLock.IsRunning(machine)) return new(null, []) { Outdated = FindOutdated(machine, places) };
             Task<string[]> intents = Ambient.Start(() => StopIntent.FindAmong(machine, MachineAccess.MembersOf(machine).Except([address])));
             List<ObservedNode> own = Observe(machine, places);
             if (own.Count == 0) return Unknown("Its nodes do not answer.");

@@ -112,6 +112,9 @@ internal static class StatusCommand
         }
         catch (MachineException e)
         {
+            // A node admits no client before it has heard of the others, and it hears nothing from an older release.
+            if (e.Refusal?.StartsWith("LOADING", StringComparison.Ordinal) == true
+                && StopCheck.FindOutdated(machine, machine.Settings.NodesAt(address)) is { } outdated) return new([], [outdated]);
             // The primary of a single shard closes its connections when it hands over.
             return new([], [Unexamined(FindingCode.ClusterNotExamined, e.Message)], runs && machine.IsSingleShard);
         }
