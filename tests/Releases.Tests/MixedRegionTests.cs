@@ -24,7 +24,7 @@ public sealed class MixedRegionTests
         AssertFollows(newer, older, "switched");
 
         // The old source stays open.
-        newer.Succeed("promote", newLink);
+        newer.Succeed("promote", newLink, "--cluster-no-fence");
         PortOf(older).Require("SET", "late", "1");
         Assert.Contains("set \"late\"", newer.Succeed("lost", newLink, oldLink));
         Assert.Contains("is open too", newer.Tool("doctor", newer.Address).Output);
@@ -33,7 +33,7 @@ public sealed class MixedRegionTests
         newer.Succeed("standby", newer.Address, oldLink, "--cluster-replace");
         AssertFollows(newer, older, "copied again");
 
-        newer.Succeed("promote", newLink);
+        newer.Succeed("promote", newLink, "--cluster-no-fence");
         Assert.Contains("is open too", newer.Tool("doctor", newer.Address).Output);
         newer.Succeed("standby", older.Address, newLink, "--cluster-replace");
         AssertFollows(older, newer, "failed back");
@@ -41,7 +41,7 @@ public sealed class MixedRegionTests
 
         newer.Succeed("switch", newLink, oldLink);
         AssertFollows(newer, older, "switched again");
-        newer.Succeed("promote", newLink, "--cluster-fence");
+        newer.Succeed("promote", newLink);
         Patience.Until(() => PortOf(older).Call("SET", "a", "1").StartsWith("READONLY"u8), "the older release is fenced");
     }
 
