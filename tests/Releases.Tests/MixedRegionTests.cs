@@ -35,7 +35,9 @@ public sealed class MixedRegionTests
 
         newer.Succeed("promote", newLink, "--cluster-no-fence");
         Assert.Contains("is open too", newer.Tool("doctor", newer.Address).Output);
-        newer.Succeed("standby", older.Address, newLink, "--cluster-replace");
+        // The older release cannot save its keys first.
+        Assert.Contains("add --cluster-no-keep", newer.Tool("standby", older.Address, newLink, "--cluster-replace").ToString());
+        newer.Succeed("standby", older.Address, newLink, "--cluster-replace", "--cluster-no-keep");
         AssertFollows(older, newer, "failed back");
         Assert.Equal(2, PortOf(older).Require("EXISTS", "copied", "late").Integer);
 
