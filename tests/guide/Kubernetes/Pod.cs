@@ -20,6 +20,7 @@ namespace Hexad.Guide.Kubernetes;
 internal sealed class Pod
 {
     private const int LookEveryMs = 100, RetryMs = 1000, RefreshEveryMs = 10_000;
+    private const string CatchesTerminate = "grep -q '^SigCgt:.*[4-7c-f]...$' /proc/${1:?}/status";
 
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(1) };
 
@@ -163,12 +164,19 @@ internal sealed class Pod
         if (container == Main) (_unshare, _main) = (process.Id, launch);
         if (container == Main) Report("Running", isReady: container.ReadinessProbe is null);
         Watch(container, process, launch);
-        // The process may have ended meanwhile, so the signal may fail.
-        if (!process.HasExited) Shell.Run("sh", ["-c", $"kill -TERM $(cat /proc/{process.Id}/task/{process.Id}/children)"]);
-        if (!process.WaitForExit(TimeSpan.FromSeconds(Definition.Spec.TerminationGracePeriodSeconds!.Value))) process.Kill();
+        // The first process of a container ignores the signal until it has a handler, which takes seconds on a busy machine.
+        if (container == Main && Definition.Spec.RestartPolicy == "Always")
+            Patience.Until(() => process.HasExited || ForFirstProcess(process, CatchesTerminate).Code == 0, "the server handles SIGTERM");
+        // The process may have ended meanwhile, so a signal may fail.
+        if (!process.HasExited) ForFirstProcess(process, "kill -TERM $1");
+        if (!process.WaitForExit(TimeSpan.FromSeconds(Definition.Spec.TerminationGracePeriodSeconds!.Value)))
+            ForFirstProcess(process, "kill -KILL $1");
         process.WaitForExit();
         return process.ExitCode;
     }
+
+    private static Outcome ForFirstProcess(Process unshare, string line) =>
+        Shell.Run("sh", ["-c", $"set -- $(cat /proc/{unshare.Id}/task/{unshare.Id}/children); {line}"]);
 
     /// <summary>Returns when the container has ended, or is to be stopped.</summary>
     private void Watch(V1Container container, Process process, Launch launch)

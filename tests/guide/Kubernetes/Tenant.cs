@@ -19,6 +19,8 @@ internal sealed class Tenant
 
     private const int MachineCount = 6, VolumeCount = 12, PatienceMs = 900_000;
 
+    private readonly Dictionary<int, string> _detached = [];
+
     public Tenant(Site site, string name)
     {
         (Site, Name) = (site, name);
@@ -65,19 +67,23 @@ internal sealed class Tenant
     /// </summary>
     public void MakePending(int ordinal, bool kills = false)
     {
-        Kubectl($"label nodes --selector tenant={Name} {VolumeOf(ordinal)}=detached");
+        _detached[ordinal] = VolumeOf(ordinal);
+        Kubectl($"label nodes --selector tenant={Name} {_detached[ordinal]}=detached");
         if (kills) Pods[ordinal].Kill();
         Kubectl($"delete pod hexad-{ordinal}");
         Await(() => Site.Core.ListNamespacedPod(Name, labelSelector: "app=hexad").Items.Any(static pod =>
             pod.Status.Conditions?.Any(static state => state.Reason == "Unschedulable") == true), "the scheduler finds no machine");
     }
 
-    /// <summary>The scheduler takes the first machine that fits, so those without a pod come first.</summary>
+    /// <summary>The scheduler takes the first machine that fits, so the zones and machines without a pod come first.</summary>
     public void EndPending(int ordinal)
     {
         HashSet<string> used = [.. Pods.Values.Select(static pod => pod.Definition.Spec.NodeName)];
-        IEnumerable<string> machines = Site.Core.ListNode(labelSelector: $"tenant={Name}").Items.Select(static node => node.Name());
-        Kubectl($"label nodes {string.Join(' ', machines.OrderBy(used.Contains))} {VolumeOf(ordinal)}-");
+        IList<V1Node> machines = Site.Core.ListNode(labelSelector: $"tenant={Name}").Items;
+        HashSet<string> zones = [.. machines.Where(node => used.Contains(node.Name())).Select(static node => node.GetLabel(ZoneLabel))];
+        IEnumerable<string> names = machines.OrderBy(node => (zones.Contains(node.GetLabel(ZoneLabel)), used.Contains(node.Name())))
+            .Select(static node => node.Name());
+        Kubectl($"label nodes {string.Join(' ', names)} {_detached[ordinal]}-");
     }
 
     /// <summary>Waits until all pods are of the latest revision and ready, and all jobs but the hooks have succeeded.</summary>
