@@ -57,7 +57,7 @@ class Machines:
         self.run(1, "status", "--wait", 90)
 
     def set_up(self, number: int, *verb: object) -> None:
-        self.stack.callback(subprocess.run, [self.program, "service", "stop", "--dir", self.directory(number)],
+        self.stack.callback(subprocess.run, [self.program, "service", "stop", "--yes", "--dir", self.directory(number)],
                             stdin=subprocess.DEVNULL, capture_output=True, timeout=90)
         self.run(number, *verb, "--address", f"{self.network}.{number}")
 

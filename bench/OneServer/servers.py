@@ -110,7 +110,8 @@ def machines(stack: contextlib.ExitStack, program: str, port: int) -> pathlib.Pa
     for number in "123":
         verb = (["create", "--sharded", "--replicas", "1", "--port", port] if number == "1"
                 else ["join", output_of(program, "token", "--dir", root / "1").strip()])
-        stack.callback(subprocess.run, [program, "service", "stop", "--dir", root / number], stdout=subprocess.DEVNULL, timeout=90)
+        stack.callback(subprocess.run, [program, "service", "stop", "--yes", "--dir", root / number],
+                       stdout=subprocess.DEVNULL, timeout=90)
         output_of(program, *verb, "--dir", root / number, "--address", f"127.0.0.{number}")
     return root / "1"
 

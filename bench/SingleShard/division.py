@@ -100,7 +100,7 @@ def divide_under_load(trial: Trial, machines: Machines) -> None:
         machines.run(1, "status", "--wait", 90)
     until(lambda: all(len(client.acknowledged) >= OBSERVED_WRITES for client in clients), "all clients write")
     with timed("division"):
-        type_command(machines, 1, "scale", "--shards", 2, "--yes")
+        type_command(machines, 1, "scale", "--shards", 2, "--replicas", 1, "--yes")
     type_command(machines, 1, "status", "--strict", "--wait", PATIENCE_SECONDS)
     for client in clients:
         client.await_writes(10)

@@ -45,9 +45,7 @@ def main(hexad: str, count: str = "1000") -> None:
     with contextlib.ExitStack() as stack:
         machines = Machines(stack, hexad, PORT, "--single-shard", "--node-memory", "256mb")
         for number in (4, 5):
-            stack.callback(subprocess.run, [hexad, "service", "stop", "--dir", machines.directory(number)],
-                           stdin=subprocess.DEVNULL, capture_output=True, timeout=90)
-            machines.run(number, "join", machines.run(1, "token").strip(), "--address", f"127.0.0.{number}")
+            machines.join(number)
         machines.run(1, "status", "--wait", 90)
         url = machines.address(5).url
         with redis.Redis.from_url(url).pipeline(transaction=False) as accounts:
@@ -55,7 +53,7 @@ def main(hexad: str, count: str = "1000") -> None:
                 accounts.set(f"account:{number}", "x" * 1000)
             accounts.execute()
         before = {library: jobs_per_second(library, url, int(count)) for library in DRIVERS}
-        subprocess.run([hexad, "scale", "--shards", "2", "--yes", "--dir", machines.directory(1)], check=True)
+        subprocess.run([hexad, "scale", "--shards", "2", "--replicas", "1", "--yes", "--dir", machines.directory(1)], check=True)
         for library, rate in before.items():
             after = jobs_per_second(library, url, int(count))
             print(f"{library:8}{rate:6.0f} jobs/s before, {after:6.0f} after: {after / rate:.2f}", flush=True)
