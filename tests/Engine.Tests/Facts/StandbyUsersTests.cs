@@ -85,7 +85,39 @@ public sealed class StandbyUsersTests
         foreach (NetHost host in _both.Standby.Hosts) host.Change = static o => o.Users.Add(["report", "on", ">one", ">two"]);
         foreach (NetHost host in _both.Standby.Hosts) host.Boot();
         _both.Net.Run(10_000);
-        AssertReplies(("AUTH report one", Refused), ("AUTH report two", Ok));
+        AssertReplies(("AUTH report one", Refused), ("AUTH report two", Ok), ("AUTH report three", Ok));
+    }
+
+    [Fact]
+    public void After_a_promotion_a_node_that_was_down_follows_the_changes_that_it_has_missed()
+    {
+        _both = new TwoRegions(sourceShards: 1, shards: 1, replicas: 2, change: Scenes.Configure).Follow();
+        _both.Net.Run(2000);
+        foreach (string user in (string[])["gone", "rotated"]) Change(_both.Source, $"SETUSER {user} on >one");
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        _both.Standby[2].Kill();
+        foreach (string change in (string[])["DELUSER gone", "SETUSER rotated <one >two"])
+            Assert.All([_both.Standby[0], _both.Standby[1]], host => Assert.DoesNotMatch("^-", _both.Standby.Ask(host, $"ACL {change}")));
+        _both.Net.Run(4000);
+        _both.Standby[2].Boot();
+        _both.Net.Run(10_000);
+        AssertReplies(("AUTH gone one", Refused), ("AUTH rotated one", Refused), ("AUTH rotated two", Ok));
+    }
+
+    [Fact]
+    public void After_a_promotion_what_a_node_has_stored_does_not_undo_its_later_changes()
+    {
+        Change(_both.Source, "SETUSER report on >one");
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        for (int waitMs = 100; waitMs <= 2000; waitMs += 100)
+        {
+            Assert.Equal(Ok, _both.Standby.Ask(_both.Standby[0], "ACL SETUSER report off"));
+            _both.Net.Run(waitMs);
+            Change(_both.Standby, "SETUSER report on");
+            AssertReplies(("AUTH report one", Ok));
+        }
     }
 
     [Fact]

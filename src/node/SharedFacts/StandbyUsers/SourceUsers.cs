@@ -58,9 +58,12 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
             ListedUser? own = owned.GetValueOrDefault(name);
             ListedUser? next = ListedUser.Merge(former.GetValueOrDefault(name), present.GetValueOrDefault(name), own);
             // After a start, a node has the users of its files, which may be from any time.
-            next = next?.WithLogins(next.EachLogin.Where(login => !revoked.Contains($"{name} {login}")));
+            string[] outdated = [.. (next?.EachLogin ?? []).Where(login => revoked.Contains($"{name} {login}"))];
+            next = next?.WithLogins(next.EachLogin.Except(outdated));
             if (next is not null && present.TryGetValue(name, out ListedUser? ofSource))
             {
+                // Such files also lack the passwords that have replaced these. nopass would admit the revoked ones again.
+                if (outdated is not []) next = next.WithLogins(next.EachLogin.Union(ofSource.EachLogin.Where(static it => it[0] == '#')));
                 if (revoked.Contains($"{name} {On}")) next = next with { IsOn = false };
                 if (revoked.Contains($"{name} {DigestOf(next.Permissions)}")) next = next with { Permissions = ofSource.Permissions };
             }

@@ -1,7 +1,8 @@
 // The users of a manually configured standby follow its source. On machines, the service does that.
 //
 // The standby's primary of slot 0 asks that of the source, and stores SourceUsers in the document. With shared settings, the same
-// amendment changes the users. Otherwise each node changes its own, also after a start.
+// amendment changes the users. Otherwise each node changes its own, also after a start. After a promotion, that primary stores its own
+// users of the same names, and the other nodes follow those.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -30,8 +31,8 @@ internal sealed class UserFollowing(
     private SourceLink? _link;
     private SourceUsers? _applied;
     private MonotonicMs _roundAt;
-    private bool _isStoring, _leads;
-    private string? _refusal;
+    private bool _isStoring;
+    private string? _refusal, _appliedText, _storedText;
 
     /// <summary>Answers <see cref="SourceLink.UsersTopic"/> in a source.</summary>
     public void List(IncomingRpc rpc)
@@ -47,9 +48,7 @@ internal sealed class UserFollowing(
         if (node.Now.Monotonic < _roundAt) return;
         _roundAt = node.Now.Monotonic + RoundMs;
         bool leads = calls.OwnerOf(0) is { IsMyself: true } && node.Phase == NodePhase.Ready;
-        // After a promotion, the leading node stores its own users. A new one may have missed a revocation, which it would erase.
-        if (_applied is not { HasEnded: true } || (leads && !_leads)) ApplyHere();
-        _leads = leads;
+        if (_applied is not { HasEnded: true } || copy.Document[SourceUsers.Entry] != _appliedText) ApplyHere();
         Ask(leads && standby.Role.Role.IsStandby() ? standby.Role.Source : null);
         if (leads && !standby.Role.Role.IsStandby()) StoreIfDue(EndFollowing);
     }
@@ -59,8 +58,11 @@ internal sealed class UserFollowing(
     {
         if (SourceUsers.Parse(copy.Document[SourceUsers.Entry]) is not { } source) return;
         ListedUser[] before = _applied is { } last && (source.HasEnded || last.Pairing == source.Pairing) ? last.Present : source.First;
-        _applied = source;
-        if (SettingEntries.AreShared(copy.Document)) return;
+        (_applied, _appliedText) = (source, copy.Document[SourceUsers.Entry]);
+        // What this node has stored from its own users may be older than those.
+        bool isOwn = _appliedText == _storedText;
+        _storedText = null;
+        if (isOwn || SettingEntries.AreShared(copy.Document)) return;
         foreach ((string name, UserRights? rights) in Changes(source, before, users.All.Select(static user => $"{user}")))
         {
             if (rights is null) users.Delete(name);
@@ -71,10 +73,11 @@ internal sealed class UserFollowing(
 
     private string? EndFollowing(SharedDocument document, Dictionary<string, string?> values)
     {
-        if (SourceUsers.Parse(document[SourceUsers.Entry]) is not { } known) return null;
+        // A node that has missed a revocation would erase it, so it follows first.
+        if (document[SourceUsers.Entry] != _appliedText || SourceUsers.Parse(_appliedText) is not { } known) return null;
         ListedUser[] own = SourceUsers.UsersIn(users.All.Select(static user => $"{user}"));
         string? text = SettingEntries.AreShared(document) ? null : known.AfterPromotion(own).Encode();
-        if (text != document[SourceUsers.Entry]) values[SourceUsers.Entry] = text;
+        if (text != document[SourceUsers.Entry]) values[SourceUsers.Entry] = _storedText = text;
         return null;
     }
 
@@ -115,9 +118,10 @@ internal sealed class UserFollowing(
 
     private void StoreIfDue(SettingsPlan plan)
     {
+        if (_isStoring) return;
         Dictionary<string, string?> changes = [];
         plan(copy.Document, changes);
-        if (changes.Count == 0 || _isStoring) return;
+        if (changes.Count == 0) return;
         _isStoring = true;
         settings.ChangeAsSource(plan, error =>
         {
