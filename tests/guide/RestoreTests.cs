@@ -45,17 +45,23 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal(30 << 20, InfoText.Number(Ask(0, "INFO", "memory"), "maxmemory"));
     }
 
-    [Fact]
-    public void A_deleted_user_does_not_return_to_a_cluster_that_has_stopped_sharing_its_users()
+    // A promoted standby has the identity of its source, but not its mark. Nor has a cluster that stopped under 0.8.0.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_deleted_user_does_not_return_to_a_cluster_that_has_stopped_sharing_its_users(bool hasMark)
     {
+        for (int node = 0; node < _nodes.Length; node++) Assert.Equal("OK", Ask(node, "CONFIG", "SET", "appendonly", "yes"));
         Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
         Assert.Equal(0, Tool("durability", Address, "on").Code);
         Assert.Equal(0, Tool("shared-settings", Address, "on").Code);
+        if (!hasMark) Assert.DoesNotContain("[ERR]", Tool("changes", Address, "on").Output);
         Assert.Equal("OK", Ask(0, "ACL", "SETUSER", "shop", "on", ">secret"));
         string backup = Path.Combine(_folder, "backup");
         Assert.Equal(0, Tool("backup", Address, backup, "--cluster-with-settings").Code);
         Ask(0, "ACL", "DELUSER", "shop");
         Assert.Equal(0, Tool("shared-settings", Address, "off").Code);
+        if (!hasMark) Ask(0, "CLUSTER", "FACTS", "AMEND", "DEL", "had-users");
 
         Outcome restore = Tool("restore", Address, backup, "--cluster-only-definitions", "--cluster-with-settings");
         Assert.Contains("revoked: the logins of shop (#", restore.Output);

@@ -45,7 +45,7 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
         // This shows early whether the cluster can take settings from this user.
         if (!map.Nodes[0].Ask(out Reply present, SavedSettings.Question)) return null;
         // A new cluster has revoked none. One that shares its users, as machines do from the start, may be that of the backup.
-        bool mayReturn = request.RevivesLogins || (HasHadNoUsers(map.Nodes[0]) && (present.IsNull || IsOtherCluster(map.Nodes[0])));
+        bool mayReturn = request.RevivesLogins || (HasHadNoUsers(map.Nodes[0]) && (IsOtherCluster(map.Nodes[0]) ?? present.IsNull));
         if (new ReturningLogins(request, log).Review(map.Nodes[0], settings, mayReturn) is not { } allowed) return null;
         return [SavedSettings.Import(map, allowed, request, stepLog)];
     }
@@ -55,9 +55,10 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
         && node.TryRequest(out Reply users, out _, "ACL", "USERS")
         && users.Elements.All(user => user.Text == "default" || request.MachineUsers.Contains(user.Text));
 
-    private bool IsOtherCluster(ClusterNode node) => IdentityOfBackup() is { } saved and not 0
+    // Null if that is unknown.
+    private bool? IsOtherCluster(ClusterNode node) => IdentityOfBackup() is { } saved and not 0
         && node.TryRequest(out Reply info, out _, "INFO", "facts")
-        && InfoText.Number(info.Text, "facts_identity") is { } own && own != saved;
+        && InfoText.Number(info.Text, "facts_identity") is { } own ? own != saved : null;
 
     private long? IdentityOfBackup() => source.Replay is { } replay ? replay.Identity
         : source.Dumps.FirstOrDefault(static dump => dump.Slots.Has(0)) is { } first
