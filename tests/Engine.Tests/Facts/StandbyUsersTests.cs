@@ -105,6 +105,28 @@ public sealed class StandbyUsersTests
         AssertReplies(("AUTH gone one", Refused), ("AUTH rotated one", Refused), ("AUTH rotated two", Ok));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(">old")]
+    public void After_a_promotion_the_outdated_files_of_the_first_primary_change_no_other_node(string? savedLogin)
+    {
+        _both = new TwoRegions(sourceShards: 1, shards: 2, change: Scenes.Configure);
+        foreach (Region region in (Region[])[_both.Source, _both.Standby]) Change(region, "SETUSER app on >new");
+        _both.Follow().Net.Run(2000);
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        _both.Standby[0].Kill();
+        if (savedLogin is not null) _both.Standby[0].Change = o => o.Users.Add(["app", "on", savedLogin]);
+        _both.Standby[0].Boot();
+        _both.Net.Run(10_000);
+        Assert.StartsWith(Refused, _both.Standby.Ask(_both.Standby[1], "AUTH app old"), StringComparison.Ordinal);
+        Assert.Equal(Ok, _both.Standby.Ask(_both.Standby[1], "AUTH app new"));
+    }
+
+    [Fact]
+    public void A_standby_counts_as_a_cluster_that_has_had_users() =>
+        Assert.Contains("yes", _both.Standby.Ask(_both.Standby[0], "CLUSTER FACTS GET had-users"), StringComparison.Ordinal);
+
     [Fact]
     public void After_a_promotion_what_a_node_has_stored_does_not_undo_its_later_changes()
     {
@@ -158,6 +180,9 @@ public sealed class StandbyUsersTests
         SetOnStandby("masteruser node masterauth one");
         Change(_both.Source, "SETUSER node <one >two -psync");
         AssertReplies(("AUTH node one", Ok), ("AUTH node two", Ok), ("ACL DRYRUN node psync ? -1", Ok));
+        Change(_both.Source, "SETUSER node >three");
+        Change(_both.Standby, "SETUSER node <three");
+        AssertReplies(("AUTH node three", Refused));
         SetOnStandby("masterauth two");
         AssertReplies(("AUTH node one", Refused), ("AUTH node two", Ok));
     }

@@ -41,17 +41,24 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
         this with { Present = users, Revoked = [.. Revoked.Concat(GrantsOf(Present)).Except(GrantsOf(users)).TakeLast(MaxRevoked)] };
 
     /// <summary>What a promoted standby keeps. Its own users take the place of those with the same names.</summary>
-    public SourceUsers AfterPromotion(ListedUser[] own)
+    /// <param name="own">The users of a node.</param>
+    /// <param name="settled">What those were when it last followed. One that is unchanged since may be from outdated files.</param>
+    public SourceUsers AfterPromotion(ListedUser[] own, ListedUser[] settled)
     {
+        HashSet<string> changed = [.. own.Except(settled).Concat(settled.Except(own)).Select(static user => user.Name)];
+        if (HasEnded) own = [.. own.Where(user => changed.Contains(user.Name)).Concat(Present.ExceptBy(changed, static user => user.Name))];
         IEnumerable<string> names = First.Concat(Present).Select(static user => user.Name)
             .Concat(Revoked.Select(static grant => grant.Split(' ')[0]));
-        return With([.. own.IntersectBy(names, static user => user.Name)]) with { Pairing = Ended };
+        IEnumerable<ListedUser> kept = own.IntersectBy(names, static user => user.Name);
+        return With([.. kept.OrderBy(static user => user.Name, StringComparer.Ordinal)]) with { Pairing = Ended };
     }
 
-    /// <summary>The users of a standby that change, if it has followed up to <paramref name="before"/>. Null is no user.</summary>
-    public IEnumerable<(string Name, ListedUser? Own, ListedUser? Next)> ChangesFor(ListedUser[] before, ListedUser[] standby)
+    /// <summary>The users of a standby that change. Null is no user.</summary>
+    /// <param name="before">Up to which users it has followed; null after a start.</param>
+    /// <param name="standby">Its own users.</param>
+    public IEnumerable<(string Name, ListedUser? Own, ListedUser? Next)> ChangesFor(ListedUser[]? before, ListedUser[] standby)
     {
-        (Dictionary<string, ListedUser> former, Dictionary<string, ListedUser> present) = (ByName(before), ByName(Present));
+        (Dictionary<string, ListedUser> former, Dictionary<string, ListedUser> present) = (ByName(before ?? First), ByName(Present));
         (Dictionary<string, ListedUser> owned, HashSet<string> revoked) = (ByName(standby), [.. Revoked]);
         foreach (string name in owned.Keys.Union(present.Keys))
         {
@@ -63,7 +70,8 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
             if (next is not null && present.TryGetValue(name, out ListedUser? ofSource))
             {
                 // Such files also lack the passwords that have replaced these. nopass would admit the revoked ones again.
-                if (outdated is not []) next = next.WithLogins(next.EachLogin.Union(ofSource.EachLogin.Where(static it => it[0] == '#')));
+                if (before is null && outdated is not [])
+                    next = next.WithLogins(next.EachLogin.Union(ofSource.EachLogin.Where(static it => it[0] == '#')));
                 if (revoked.Contains($"{name} {On}")) next = next with { IsOn = false };
                 if (revoked.Contains($"{name} {DigestOf(next.Permissions)}")) next = next with { Permissions = ofSource.Permissions };
             }

@@ -1,8 +1,8 @@
 // The users of a manually configured standby follow its source. On machines, the service does that.
 //
 // The standby's primary of slot 0 asks that of the source, and stores SourceUsers in the document. With shared settings, the same
-// amendment changes the users. Otherwise each node changes its own, also after a start. After a promotion, that primary stores its own
-// users of the same names, and the other nodes follow those.
+// amendment changes the users. Otherwise each node changes its own, also after a start. After a promotion, that primary stores how its
+// own users of the same names change while it runs, and the other nodes follow those.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -32,7 +32,13 @@ internal sealed class UserFollowing(
     private SourceUsers? _applied;
     private MonotonicMs _roundAt;
     private bool _isStoring;
-    private string? _refusal, _appliedText, _storedText;
+    private string? _refusal, _appliedText;
+
+    // The users of this node when it last followed or stored.
+    private ListedUser[] _settled = [];
+    private (string? Text, ListedUser[] Own)? _stored;
+
+    private ListedUser[] Own => SourceUsers.UsersIn(users.All.Select(static user => $"{user}"));
 
     /// <summary>Answers <see cref="SourceLink.UsersTopic"/> in a source.</summary>
     public void List(IncomingRpc rpc)
@@ -57,12 +63,18 @@ internal sealed class UserFollowing(
     public void ApplyHere()
     {
         if (SourceUsers.Parse(copy.Document[SourceUsers.Entry]) is not { } source) return;
-        ListedUser[] before = _applied is { } last && (source.HasEnded || last.Pairing == source.Pairing) ? last.Present : source.First;
+        ListedUser[]? before = _applied is not { } last ? null
+            : source.HasEnded || last.Pairing == source.Pairing ? last.Present : source.First;
         (_applied, _appliedText) = (source, copy.Document[SourceUsers.Entry]);
         // What this node has stored from its own users may be older than those.
-        bool isOwn = _appliedText == _storedText;
-        _storedText = null;
-        if (isOwn || SettingEntries.AreShared(copy.Document)) return;
+        ListedUser[]? stored = _stored?.Text == _appliedText ? _stored?.Own : null;
+        _stored = null;
+        if (stored is null && !SettingEntries.AreShared(copy.Document)) Follow(source, before);
+        _settled = stored ?? Own;
+    }
+
+    private void Follow(SourceUsers source, ListedUser[]? before)
+    {
         foreach ((string name, UserRights? rights) in Changes(source, before, users.All.Select(static user => $"{user}")))
         {
             if (rights is null) users.Delete(name);
@@ -75,9 +87,10 @@ internal sealed class UserFollowing(
     {
         // A node that has missed a revocation would erase it, so it follows first.
         if (document[SourceUsers.Entry] != _appliedText || SourceUsers.Parse(_appliedText) is not { } known) return null;
-        ListedUser[] own = SourceUsers.UsersIn(users.All.Select(static user => $"{user}"));
-        string? text = SettingEntries.AreShared(document) ? null : known.AfterPromotion(own).Encode();
-        if (text != document[SourceUsers.Entry]) values[SourceUsers.Entry] = _storedText = text;
+        ListedUser[] own = Own;
+        string? text = SettingEntries.AreShared(document) ? null : known.AfterPromotion(own, _settled).Encode();
+        if (text == _appliedText) _settled = own;
+        else (values[SourceUsers.Entry], _stored) = (text, (text, own));
         return null;
     }
 
@@ -108,6 +121,8 @@ internal sealed class UserFollowing(
                 : new SourceUsers(pairing, present, present, []);
             SourceUsers next = known.With(present);
             if (next.Encode() is var text && text != document[SourceUsers.Entry]) values[SourceUsers.Entry] = text;
+            // A restore after its promotion must not take it for a new cluster.
+            if (values.Count > 0) values[SharedDocument.ToolPrefix + SharedDocument.HadUsers] = "yes";
             if (!SettingEntries.AreShared(document)) return null;
             IEnumerable<string> lines = document.Under(SettingEntries.User).Select(static user => $"user {user.Name} {user.Value}");
             foreach ((string name, UserRights? rights) in Changes(next, known.Present, lines))
@@ -130,7 +145,7 @@ internal sealed class UserFollowing(
         });
     }
 
-    private List<(string Name, UserRights? Rights)> Changes(SourceUsers source, ListedUser[] before, IEnumerable<string> ownLines)
+    private List<(string Name, UserRights? Rights)> Changes(SourceUsers source, ListedUser[]? before, IEnumerable<string> ownLines)
     {
         List<(string, UserRights?)> changes = [];
         foreach ((string name, ListedUser? own, ListedUser? merged) in source.ChangesFor(before, SourceUsers.UsersIn(ownLines)))
