@@ -45,7 +45,7 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal(30 << 20, InfoText.Number(Ask(0, "INFO", "memory"), "maxmemory"));
     }
 
-    // A promoted standby has the identity of its source, but not its mark. Nor has a cluster that stopped under 0.8.0.
+    // A cluster that stopped sharing under 0.8.0 has no mark, but the identity of the backup.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -55,7 +55,7 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
         Assert.Equal(0, Tool("durability", Address, "on").Code);
         Assert.Equal(0, Tool("shared-settings", Address, "on").Code);
-        if (!hasMark) Assert.DoesNotContain("[ERR]", Tool("changes", Address, "on").Output);
+        if (!hasMark) Assert.Equal(0, Tool("changes", Address, "on").Code);
         Assert.Equal("OK", Ask(0, "ACL", "SETUSER", "shop", "on", ">secret"));
         string backup = Path.Combine(_folder, "backup");
         Assert.Equal(0, Tool("backup", Address, backup, "--cluster-with-settings").Code);

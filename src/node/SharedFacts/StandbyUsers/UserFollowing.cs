@@ -75,7 +75,7 @@ internal sealed class UserFollowing(
 
     private void Follow(SourceUsers source, ListedUser[]? before)
     {
-        foreach ((string name, UserRights? rights) in Changes(source, before, users.All.Select(static user => $"{user}")))
+        foreach ((string name, UserRights? rights) in Changes(source, before, Own))
         {
             if (rights is null) users.Delete(name);
             else users.Set(name, rights);
@@ -86,7 +86,7 @@ internal sealed class UserFollowing(
     private string? EndFollowing(SharedDocument document, Dictionary<string, string?> values)
     {
         // A node that has missed a revocation would erase it, so it follows first.
-        if (document[SourceUsers.Entry] != _appliedText || SourceUsers.Parse(_appliedText) is not { } known) return null;
+        if (document[SourceUsers.Entry] != _appliedText || _applied is not { } known) return null;
         ListedUser[] own = Own;
         string? text = SettingEntries.AreShared(document) ? null : known.AfterPromotion(own, _settled).Encode();
         if (text == _appliedText) _settled = own;
@@ -125,7 +125,7 @@ internal sealed class UserFollowing(
             if (values.Count > 0) values[SharedDocument.ToolPrefix + SharedDocument.HadUsers] = "yes";
             if (!SettingEntries.AreShared(document)) return null;
             IEnumerable<string> lines = document.Under(SettingEntries.User).Select(static user => $"user {user.Name} {user.Value}");
-            foreach ((string name, UserRights? rights) in Changes(next, known.Present, lines))
+            foreach ((string name, UserRights? rights) in Changes(next, known.Present, SourceUsers.UsersIn(lines)))
                 values[SettingEntries.User + name] = rights?.ToString();
             return null;
         }
@@ -145,10 +145,10 @@ internal sealed class UserFollowing(
         });
     }
 
-    private List<(string Name, UserRights? Rights)> Changes(SourceUsers source, ListedUser[]? before, IEnumerable<string> ownLines)
+    private List<(string Name, UserRights? Rights)> Changes(SourceUsers source, ListedUser[]? before, ListedUser[] owned)
     {
         List<(string, UserRights?)> changes = [];
-        foreach ((string name, ListedUser? own, ListedUser? merged) in source.ChangesFor(before, SourceUsers.UsersIn(ownLines)))
+        foreach ((string name, ListedUser? own, ListedUser? merged) in source.ChangesFor(before, owned))
         {
             ListedUser? next = name == users.NodeLogin.Name && own is not null ? KeepingLogin(own, merged) : merged;
             if (next == own || !UserTable.IsName(name) || (next is null && name == UserTable.DefaultName)) continue;
