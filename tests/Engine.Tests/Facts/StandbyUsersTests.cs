@@ -61,7 +61,7 @@ public sealed class StandbyUsersTests
     {
         foreach (string change in (string[])[">one", "<one >two", "<two >three"]) Change(_both.Source, $"SETUSER report on {change}");
         Change(_both.Standby, "SETUSER report on resetpass >two");
-        AssertReplies(("AUTH report two", Refused));
+        AssertReplies(("AUTH report two", Refused), ("AUTH report three", Ok));
     }
 
     [Theory]
@@ -121,6 +121,47 @@ public sealed class StandbyUsersTests
         _both.Net.Run(10_000);
         Assert.StartsWith(Refused, _both.Standby.Ask(_both.Standby[1], "AUTH app old"), StringComparison.Ordinal);
         Assert.Equal(Ok, _both.Standby.Ask(_both.Standby[1], "AUTH app new"));
+    }
+
+    [Fact]
+    public void After_a_promotion_the_revocation_of_a_password_from_the_files_spreads_too()
+    {
+        _both = new TwoRegions(sourceShards: 1, shards: 2, change: Scenes.Configure).Follow();
+        _both.Net.Run(2000);
+        Change(_both.Source, "SETUSER app on >one");
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        foreach (NetHost host in _both.Standby.Hosts) host.Kill();
+        foreach (NetHost host in _both.Standby.Hosts) host.Change = static o => o.Users.Add(["app", "on", ">one", ">two"]);
+        foreach (NetHost host in _both.Standby.Hosts) host.Boot();
+        _both.Net.Run(10_000);
+        Assert.Equal(Ok, _both.Standby.Ask(_both.Standby[0], "ACL SETUSER app <two"));
+        _both.Net.Run(4000);
+        AssertReplies(("AUTH app one", Ok), ("AUTH app two", Refused));
+    }
+
+    [Theory]
+    [InlineData(1500)]
+    [InlineData(15_000)]
+    public void After_a_promotion_revocations_that_wait_for_the_replicas_are_all_stored(int waitMs)
+    {
+        _both = new TwoRegions(sourceShards: 1, shards: 1, replicas: 2, change: Scenes.Configure).Follow();
+        _both.Net.Run(2000);
+        string[] names = ["first", "second"];
+        foreach (string name in names) Change(_both.Source, $"SETUSER {name} on >one");
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        NetHost[] replicas = [_both.Standby[1], _both.Standby[2]];
+        foreach (NetHost host in replicas) host.Kill();
+        foreach (string name in names)
+        {
+            Assert.Equal(":1\r\n", _both.Standby.Ask(_both.Standby[0], $"ACL DELUSER {name}"));
+            _both.Net.Run(waitMs);
+        }
+
+        foreach (NetHost host in replicas) host.Boot();
+        _both.Net.Run(30_000);
+        AssertReplies(("AUTH first one", Refused), ("AUTH second one", Refused));
     }
 
     [Fact]

@@ -45,20 +45,31 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
     /// <param name="settled">What those were when it last followed. One that is unchanged since may be from outdated files.</param>
     public SourceUsers AfterPromotion(ListedUser[] own, ListedUser[] settled)
     {
-        HashSet<string> changed = [.. own.Except(settled).Concat(settled.Except(own)).Select(static user => user.Name)];
-        if (HasEnded) own = [.. own.Where(user => changed.Contains(user.Name)).Concat(Present.ExceptBy(changed, static user => user.Name))];
-        IEnumerable<string> names = First.Concat(Present).Select(static user => user.Name)
-            .Concat(Revoked.Select(static grant => grant.Split(' ')[0]));
-        IEnumerable<ListedUser> kept = own.IntersectBy(names, static user => user.Name);
-        return With([.. kept.OrderBy(static user => user.Name, StringComparer.Ordinal)]) with { Pairing = Ended };
+        HashSet<string> names =
+            [.. First.Concat(Present).Select(static user => user.Name), .. Revoked.Select(static it => it.Split(' ')[0])];
+        if (HasEnded) names.IntersectWith(Differing(own, settled));
+        // The files may have had grants that were never stored.
+        IEnumerable<string> had = GrantsOf([.. settled.Where(user => names.Contains(user.Name))]);
+        return (this with { Pairing = Ended, Revoked = [.. Revoked.Union(had)] }).With(Replace(Present, names, own));
     }
 
+    /// <summary>The names of the users that differ, or that only one side has.</summary>
+    public static HashSet<string> Differing(ListedUser[] left, ListedUser[] right) =>
+        [.. left.Except(right).Concat(right.Except(left)).Select(static user => user.Name)];
+
+    /// <summary>Takes the users with these names from <paramref name="others"/>, which may lack them.</summary>
+    public static ListedUser[] Replace(ListedUser[] users, HashSet<string> names, ListedUser[] others) =>
+        [.. users.Where(user => !names.Contains(user.Name)).Concat(others.Where(user => names.Contains(user.Name)))
+            .OrderBy(static user => user.Name, StringComparer.Ordinal)];
+
     /// <summary>The users of a standby that change. Null is no user.</summary>
-    /// <param name="before">Up to which users it has followed; null after a start.</param>
+    /// <param name="before">Up to which users it has followed.</param>
     /// <param name="standby">Its own users.</param>
-    public IEnumerable<(string Name, ListedUser? Own, ListedUser? Next)> ChangesFor(ListedUser[]? before, ListedUser[] standby)
+    /// <param name="keptLogin">The one that its nodes use, and keep after its revocation.</param>
+    public IEnumerable<(string Name, ListedUser? Own, ListedUser? Next)> ChangesFor(
+        ListedUser[] before, ListedUser[] standby, string? keptLogin)
     {
-        (Dictionary<string, ListedUser> former, Dictionary<string, ListedUser> present) = (ByName(before ?? First), ByName(Present));
+        (Dictionary<string, ListedUser> former, Dictionary<string, ListedUser> present) = (ByName(before), ByName(Present));
         (Dictionary<string, ListedUser> owned, HashSet<string> revoked) = (ByName(standby), [.. Revoked]);
         foreach (string name in owned.Keys.Union(present.Keys))
         {
@@ -70,7 +81,7 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
             if (next is not null && present.TryGetValue(name, out ListedUser? ofSource))
             {
                 // Such files also lack the passwords that have replaced these. nopass would admit the revoked ones again.
-                if (before is null && outdated is not [])
+                if (outdated.Any(login => login != keptLogin))
                     next = next.WithLogins(next.EachLogin.Union(ofSource.EachLogin.Where(static it => it[0] == '#')));
                 if (revoked.Contains($"{name} {On}")) next = next with { IsOn = false };
                 if (revoked.Contains($"{name} {DigestOf(next.Permissions)}")) next = next with { Permissions = ofSource.Permissions };

@@ -40,6 +40,8 @@ internal sealed class UserFollowing(
 
     private ListedUser[] Own => SourceUsers.UsersIn(users.All.Select(static user => $"{user}"));
 
+    private string? UsedLogin => users.NodeLogin.Digest is { } digest ? "#" + Convert.ToHexStringLower(digest) : null;
+
     /// <summary>Answers <see cref="SourceLink.UsersTopic"/> in a source.</summary>
     public void List(IncomingRpc rpc)
     {
@@ -63,17 +65,17 @@ internal sealed class UserFollowing(
     public void ApplyHere()
     {
         if (SourceUsers.Parse(copy.Document[SourceUsers.Entry]) is not { } source) return;
-        ListedUser[]? before = _applied is not { } last ? null
-            : source.HasEnded || last.Pairing == source.Pairing ? last.Present : source.First;
+        ListedUser[] before = _applied is { } last && (source.HasEnded || last.Pairing == source.Pairing) ? last.Present : source.First;
+        HashSet<string> unstored = _applied is null ? [] : SourceUsers.Differing(Own, _settled);
         (_applied, _appliedText) = (source, copy.Document[SourceUsers.Entry]);
         // What this node has stored from its own users may be older than those.
         ListedUser[]? stored = _stored?.Text == _appliedText ? _stored?.Own : null;
         _stored = null;
         if (stored is null && !SettingEntries.AreShared(copy.Document)) Follow(source, before);
-        _settled = stored ?? Own;
+        _settled = stored ?? SourceUsers.Replace(Own, unstored, _settled);
     }
 
-    private void Follow(SourceUsers source, ListedUser[]? before)
+    private void Follow(SourceUsers source, ListedUser[] before)
     {
         foreach ((string name, UserRights? rights) in Changes(source, before, Own))
         {
@@ -145,10 +147,10 @@ internal sealed class UserFollowing(
         });
     }
 
-    private List<(string Name, UserRights? Rights)> Changes(SourceUsers source, ListedUser[]? before, ListedUser[] owned)
+    private List<(string Name, UserRights? Rights)> Changes(SourceUsers source, ListedUser[] before, ListedUser[] owned)
     {
         List<(string, UserRights?)> changes = [];
-        foreach ((string name, ListedUser? own, ListedUser? merged) in source.ChangesFor(before, owned))
+        foreach ((string name, ListedUser? own, ListedUser? merged) in source.ChangesFor(before, owned, UsedLogin))
         {
             ListedUser? next = name == users.NodeLogin.Name && own is not null ? KeepingLogin(own, merged) : merged;
             if (next == own || !UserTable.IsName(name) || (next is null && name == UserTable.DefaultName)) continue;
@@ -164,8 +166,7 @@ internal sealed class UserFollowing(
     private ListedUser? KeepingLogin(ListedUser own, ListedUser? merged)
     {
         if (own.EachLogin is ["nopass"]) return own;
-        string? used = users.NodeLogin.Digest is { } digest ? "#" + Convert.ToHexStringLower(digest) : null;
-        return used is null || !own.EachLogin.Contains(used) ? merged
+        return UsedLogin is not { } used || !own.EachLogin.Contains(used) ? merged
             : own.WithLogins((merged?.EachLogin ?? []).Where(static login => login[0] == '#').Union([used]));
     }
 }
