@@ -42,7 +42,7 @@ internal static class DeclaredKeys
         && SufficeFor(row, call)) == true;
 
     private static bool SufficeFor(CommandRow row, HostCall call) => row.Keys.Length == 0
-        ? !row.MayWrite && (row.Flags & DataFlags.Shows) == 0 && !ScriptSlots.UsesKeys(row)
+        ? !row.MayWrite && (row.Flags & DataFlags.Shows) == 0 && !ScriptSlots.UsesKeys(row) && !WaitsInExec.MustWait(row)
         : row.Keys.All(spec => spec.Begin == KeyBegin.Index && Cover(spec, call));
 
     private static bool Cover(KeySpec spec, HostCall call) => spec.Find switch

@@ -46,13 +46,6 @@ internal sealed class DryRun(
         return base.Call(call, raisesErrors);
     }
 
-    // A durable shard refuses it in place, but copies may allow it.
-    public override string? RestrictPropagation(PropagationTarget target)
-    {
-        if (_node.IsDurableMember && target != PropagationTarget.Both) Abandon();
-        return null;
-    }
-
     /// <summary>For the interrupts of the Lua state. Returns why the script ends, or null.</summary>
     public string? Interrupted()
     {
@@ -71,6 +64,12 @@ internal sealed class DryRun(
         {
             if (row.Keys.Length == 0) rehearsal.ErrorEverywhere = OnAllKeys(row);
             return _state == State.Reading || row.Keys.Length == 0 ? Abandon() : LeaveSlot(row, call);
+        }
+
+        if (ErrorEverywhere(slot, row, call, _node.KeySlots) is { } error)
+        {
+            rehearsal.ErrorEverywhere = error;
+            return Abandon();
         }
 
         // Copies wait for a key that moves into a group.

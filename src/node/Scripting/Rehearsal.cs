@@ -18,16 +18,19 @@ public sealed class Rehearsal : IDisposable
     // The node serves nothing else meanwhile, not even the cluster bus. It gives up when both are exceeded: one large read can take long.
     private const int MaxSteps = 100, MaxCpuNs = 100_000_000;
 
+    // Each call of a transaction refills that time a little, since the copies of thousands of calls cost far more than their dry runs.
+    private const int CpuNsPerCall = 500_000;
+
     private const int MaxCapturedValues = 4096;
 
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly Permissions _permissions;
     private readonly Scripts _scripts;
-    private readonly long _cpuBeganNs;
     private readonly Stack<(CapturedState Variables, ScriptRandom Random, ulong Position)> _undo = [];
     private Certainty _certainty;
     private int _stepCount;
+    private long _cpuDeadlineNs = long.MaxValue - CpuNsPerCall;
 
     // A script has left its slot, or could not be followed.
     private bool _hasEnded;
@@ -35,7 +38,6 @@ public sealed class Rehearsal : IDisposable
     internal Rehearsal(NodeState node, ServingModule serving, Permissions permissions, Scripts scripts, IDataOverlay data)
     {
         (_node, _serving, _permissions, _scripts, Data) = (node, serving, permissions, scripts, data);
-        _cpuBeganNs = node.Host.CpuTicks();
     }
 
     internal IDataOverlay Data { get; }
@@ -56,6 +58,7 @@ public sealed class Rehearsal : IDisposable
     public void Add(Session caller, CommandRow row, in Arguments call, int database, int? slot = null)
     {
         if (_hasEnded) return;
+        _cpuDeadlineNs = Math.Min(_cpuDeadlineNs + CpuNsPerCall, _node.Host.CpuTicks() + MaxCpuNs);
         if (!TryStep()) _hasEnded = true;
         else if ((row.Flags & Flags.RunsScript) != 0) _hasEnded = !ScriptStays(caller, row, call, database, slot);
         else if (row.Keys.Length == 0) _hasEnded = row.MayWrite || row.Has(Traits.SelectsDatabase);
@@ -78,7 +81,7 @@ public sealed class Rehearsal : IDisposable
     internal void Weaken(Certainty certainty) => _certainty = certainty > _certainty ? certainty : _certainty;
 
     /// <summary>Counts a command or some thousand instructions; false if the time is up.</summary>
-    internal bool TryStep() => ++_stepCount <= MaxSteps || _node.Host.CpuTicks() - _cpuBeganNs <= MaxCpuNs;
+    internal bool TryStep() => ++_stepCount <= MaxSteps || _node.Host.CpuTicks() <= _cpuDeadlineNs;
 
     private bool ScriptStays(Session caller, CommandRow row, in Arguments call, int database, int? slot)
     {

@@ -25,11 +25,7 @@ internal sealed class RunOnCopies(
         EndIfRefused();
     }
 
-    public override string? RestrictPropagation(PropagationTarget target)
-    {
-        Target = target;
-        return null;
-    }
+    public override void RestrictPropagation(PropagationTarget target) => Target = target;
 
     // As on one server: a script with flags is judged by these, and another by its first write.
     protected override string? Admit(CommandRow row, in Arguments call)

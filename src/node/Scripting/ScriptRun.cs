@@ -35,15 +35,11 @@ public class ScriptRun(
     private const int MaxHeldBytes = 1 << 20;
     private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys of one slot after a write or a message, or "
         + "in MULTI. Pass all its keys in KEYS, or give them one hash tag";
-    private const string MustPropagate = "redis.set_repl() is not allowed in a durable shard: every write must reach all members.";
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
     private int _slot = -1;
     private bool _hasUsedSlot;
-
-    // In a durable shard, while redis.set_repl asks to keep writes from the replicas or the log.
-    private bool _refusesWrites;
 
     private ShardingForecast? _forecast;
 
@@ -161,15 +157,8 @@ public class ScriptRun(
     /// <summary><c>redis.log</c>.</summary>
     public virtual void Log(LogLevel level, string text) => node.Host.Log(level, text);
 
-    /// <summary><c>redis.set_repl</c>. Returns the error, or null.</summary>
-    public virtual string? RestrictPropagation(PropagationTarget target)
-    {
-        if (!node.IsDurableMember) Target = target;
-        // A script that is placed by its first key may only read, or start again on copies.
-        else if (MayFindSlot || Placement.Slot is not null) _refusesWrites = target != PropagationTarget.Both;
-        else if (target != PropagationTarget.Both) return MustPropagate;
-        return null;
-    }
+    /// <summary><c>redis.set_repl</c>. A durable shard ignores it, since an error would leave half a script.</summary>
+    public virtual void RestrictPropagation(PropagationTarget target) => Target = node.IsDurableMember ? PropagationTarget.Both : target;
 
     /// <summary>Whether <c>redis.breakpoint</c> has an effect: a debugger stops at the next line.</summary>
     public virtual bool Break() => false;
@@ -340,7 +329,6 @@ public class ScriptRun(
         if (!_isObeyed && (ByNode(row, call) ?? ByHolds(row) ?? ByLocks(row, call)) is { } refusal) return refusal;
         if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && BySize(call) is { } excess) return excess;
         if ((row.Flags & Flags.Write) == 0) return null;
-        if (_refusesWrites) return $"ERR {MustPropagate}";
         if (_isObeyed && serving.ScriptScreen?.Refuse(session.Db, row, call) is { } difference) return difference;
         if (Undo?.TrySave(row, call, session.Db.Index) == false) return UndoneBy = Ending(ScriptUndo.TooLarge);
         if (Data.Serving == serving) serving.Atomic.Writes();
@@ -395,6 +383,7 @@ public class ScriptRun(
     private string? ByNode(CommandRow row, in Arguments call)
     {
         if ((caller.Port is not null || caller.IsForwarded) && BySlot(row, call) is { } beyond) return beyond;
+        if (MayUndo && ErrorEverywhere(_slot, row, call, node.KeySlots) is { } error) return Ending(error);
         _forecast?.Take(this, row, call);
         if (!_hasUsedSlot && ScriptSlots.UsesKeys(row))
         {
@@ -469,6 +458,12 @@ public class ScriptRun(
     private protected static string OnAllKeys(CommandRow row) =>
         $"CROSSSLOT On primary-port, a script cannot use {row.FullName.ToUpperInvariant()}, which works on all keys. Call it by itself"
         + (row.Has(Traits.ListsKeys | Traits.ScansKeys) ? ", or with a pattern within the key group or hash tag of its keys" : "");
+
+    /// <summary>For a call that names no key of another slot: why it runs neither in place nor on copies; null if it does.</summary>
+    private protected static string? ErrorEverywhere(int slot, CommandRow row, in Arguments call, KeySlots slots) =>
+        WaitsInExec.MustWait(row) ? OnAllKeys(row)
+        : SortPatterns.NameKeys(row, call, slots) && SortPatterns.LeaveSlot(call, slot, slots)
+            ? "CROSSSLOT On primary-port, the patterns of SORT in a script must name keys in the slot of that script" : null;
 
     private bool MayUndo => HasWritten && Undo is not null;
 

@@ -173,7 +173,8 @@ internal sealed class ServerLibrary
         long target = IsNumber(call[1]) ? call.Integer(1) : 0;
         if ((target & ~(long)PropagationTarget.Both) != 0)
             return Fail(call, "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
-        return Running(call).RestrictPropagation((PropagationTarget)target) is { } error ? Fail(call, error) : call.Return();
+        Running(call).RestrictPropagation((PropagationTarget)target);
+        return call.Return();
     }
 
     private static bool IsNumber(Value value) =>

@@ -71,6 +71,22 @@ public sealed class FirstCallTests
         Assert.Matches(":(1000|99.) :2", cluster.Talk("TTL {c}s; LLEN c"));
     }
 
+    [Theory]
+    [InlineData("redis.call('FT.SEARCH','i','*')")]
+    [InlineData("redis.pcall('FT.INFO','i')")]
+    [InlineData("return(redis.call('TS.MRANGE','-','+','FILTER','a=1'))")]
+    [InlineData("redis.call('SORT',KEYS[1],'BY','weight:*')")]
+    [InlineData("return(redis.call('SORT',KEYS[1],'GET','name:*'))")]
+    public void A_command_that_no_script_can_use_on_several_shards_costs_no_job(string failing)
+    {
+        _cluster.Talk("RPUSH c 1 2");
+        foreach (string way in (string[])["EVAL ? 1 c", "FCALL take 1 c", "MULTI; INCR {c}n; EVAL ? 1 c; EXEC"])
+        {
+            Assert.Contains("CROSSSLOT", Call(way, Take + failing, node: 0), StringComparison.Ordinal);
+            Assert.Equal(":2 :0", _cluster.Talk("LLEN c; EXISTS {c}n"));
+        }
+    }
+
     [Fact]
     public void A_script_that_has_started_again_in_another_slot_runs_whole()
     {
@@ -123,6 +139,7 @@ public sealed class FirstCallTests
     [InlineData("RPUSH c 1 2 3#", "LPOP c 2|RPUSH c 4 5|LPUSHX c 6|RPOP c|RPOPLPUSH c {c}to|LMOVE {c}to c left right|RPOP c 9")]
     [InlineData("HSET c a 1 b 2 large #", "HINCRBY c a 5|HSET c b 3 new 4 b 5|HINCRBY c large 1|HSETNX c n 1|HDEL c a b new n large")]
     [InlineData("ZADD c 0.1 a -inf 2 3 #", "ZADD c GT CH 2 a 7 new|ZINCRBY c 1e-9 #|ZREM c 2|ZREM c a new #")]
+    [InlineData("ZADD c 0.1 a -inf 2 3 # 4 b", "ZPOPMIN c|ZPOPMAX c 0|ZPOPMAX c -1|ZPOPMAX c 1|ZADD c 5 2|ZPOPMIN c 9")]
     public void Writes_to_the_elements_of_a_large_key_are_undone(string fill, string writes)
     {
         _cluster.Talk($"{fill.Replace("#", Large)}; EXPIRE c 1000");
@@ -132,6 +149,27 @@ public sealed class FirstCallTests
         Assert.Contains("writes have been undone", _cluster.Talk($"EVAL {script}redis.call('GET','a') 1 c"), StringComparison.Ordinal);
         _cluster.Net.Run(100);
         Assert.Equal([before, before], [_cluster.Ask(_cluster[1], "DEBUG DIGEST"), _cluster.Ask(_cluster[4], "DEBUG DIGEST")]);
+    }
+
+    [Fact]
+    public void A_script_pops_from_a_sorted_set_that_is_too_large_to_save()
+    {
+        string members = string.Join(' ', Enumerable.Range(0, 60).Select(i => $"{i} {i}{Large}"));
+        _cluster.Talk($"CONFIG SET proto-max-bulk-len 1mb; ZADD c {members}");
+        Assert.Equal(":2 :59", _cluster.Talk($"EVAL {Unknown}return(#redis.call('ZPOPMIN',KEYS[1])) 1 c; ZCARD c"));
+    }
+
+    [Fact]
+    public void The_time_for_the_dry_run_of_a_transaction_grows_with_its_calls()
+    {
+        const int Count = 1000;
+        const string Add = "EVAL return(redis.call('SET',KEYS[1]..redis.call('INCR',KEYS[1]),1)) 1 {c}";
+        _cluster[1].TickNs = 80_000;
+        _cluster.Talk(_cluster.Port(1), $"MULTI; {string.Join("; ", Enumerable.Repeat(Add, Count))}; EXEC");
+        _cluster[1].TickNs = 0;
+        Assert.Equal($":{Count + 1}", _cluster.Talk("DBSIZE"));
+        // Copies would have been tried, and have reached a limit.
+        Assert.Equal(0, _cluster[1].Node.State.Statistics.Transactions.Refused);
     }
 
     [Fact]

@@ -55,13 +55,13 @@ public sealed class ScriptsOnCopiesTests
     }
 
     [Fact]
-    public void A_script_that_finds_its_durable_shard_may_read_after_set_repl()
+    public void A_script_that_finds_its_durable_shard_may_use_set_repl()
     {
         const string Local = "EVAL redis.set_repl(redis.REPL_NONE)", Call = "return(redis.call(unpack(ARGV))) 0";
         ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true);
         Assert.Equal(":1", cluster.Talk($"{Local}redis.set_repl(redis.REPL_ALL){Call} SADD {{a}} 1"));
-        Assert.Contains("not allowed in a durable shard", cluster.Talk($"{Local}{Call} SADD {{a}} 2"));
-        Assert.Equal(":1 :0", cluster.Talk($"{Local}{Call} SCARD {{a}}; {Local}{Call} SCARD {{b}}"));
+        Assert.Equal(":1", cluster.Talk($"{Local}{Call} SADD {{a}} 2"));
+        Assert.Equal(":2 :0", cluster.Talk($"{Local}{Call} SCARD {{a}}; {Local}{Call} SCARD {{b}}"));
     }
 
     [Theory]

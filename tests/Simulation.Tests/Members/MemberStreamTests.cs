@@ -167,12 +167,19 @@ public sealed class MemberStreamTests : IDisposable
         Assert.Equal((position, "2"), (primary.Member.Position, _scene.Ask(primary, "DBSIZE")));
     }
 
+    [Fact]
+    public void A_write_that_a_script_keeps_from_replicas_reaches_all_members()
+    {
+        (MemberSeat primary, MemberSeat replica) = _scene.Pair(static _ => { });
+        Assert.Equal("1", _scene.Ask(primary, "EVAL", "redis.set_repl(redis.REPL_NONE) return redis.call('INCR', KEYS[1])", "1", "k"));
+        _scene.World.RunFor(Second);
+        Assert.Equal("1", _scene.Ask(replica, "DBSIZE"));
+    }
+
     [Theory]
-    [InlineData("durable shard", "EVAL", "redis.set_repl(redis.REPL_AOF)", "0")]
     [InlineData("durable shard", "DEBUG", "POPULATE", "1")]
     [InlineData("durable shard", "DEBUG", "REPLICATE", "DEL", "k")]
     [InlineData("durable shard", "CONFIG", "SET", "dir", "/other")]
-    [InlineData("1", "EVAL", "redis.set_repl(redis.REPL_ALL) return 1", "0")]
     public void What_would_make_members_differ_is_refused(string reply, params string[] command)
     {
         (MemberSeat primary, _) = _scene.Pair(static options => options.EnableProtectedConfigs = ProtectedAction.Yes);

@@ -22,6 +22,8 @@ internal sealed class InverseCalls(OverlayStore store, string key)
         (ObjectType.Hash, ["HDEL", _, .. var fields]) => Resetting(fields, OfField),
         // To reset a member that the call does not name changes nothing, so options and scores need not be told apart.
         (ObjectType.SortedSet, ["ZADD" or "ZINCRBY" or "ZREM", _, .. var words]) => Resetting(words, OfScore),
+        (ObjectType.SortedSet, ["ZPOPMIN" or "ZPOPMAX", _]) => Popped(call[0], 1),
+        (ObjectType.SortedSet, ["ZPOPMIN" or "ZPOPMAX", _, var text]) when int.TryParse(text, out int count) => Popped(call[0], count),
         _ => null,
     };
 
@@ -33,6 +35,10 @@ internal sealed class InverseCalls(OverlayStore store, string key)
 
     private Func<string, IEnumerable<string[]>> Moved(string source, char from, char to) =>
         key == source ? reply => Returning($"{from}PUSH", reply) : reply => reply is ['$', not '-', ..] ? [[$"{to}POP", key]] : [];
+
+    private Func<string, IEnumerable<string[]>>? Popped(string command, int count) =>
+        store.Read([command == "ZPOPMIN" ? "ZRANGE" : "ZREVRANGE", key, "0", $"{Math.Max(count, 1) - 1}"]) is ['*', ..] members
+            ? Resetting(ReplyText.TextsOf(members), OfScore) : null;
 
     private IEnumerable<string[]> Returning(string command, string reply)
     {
