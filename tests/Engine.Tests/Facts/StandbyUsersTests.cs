@@ -75,6 +75,38 @@ public sealed class StandbyUsersTests
     }
 
     [Fact]
+    public void A_switch_and_back_keep_what_a_node_needs_after_a_start_with_outdated_files()
+    {
+        foreach (string change in (string[])["report on >one", "report <one >two", "added on >one"])
+            Change(_both.Source, $"SETUSER {change}");
+        for (int round = 0; round < 2; round++)
+        {
+            _both.Switch();
+            _both.Net.Run(4000);
+        }
+
+        foreach (NetHost host in _both.Standby.Hosts) host.Kill();
+        foreach (NetHost host in _both.Standby.Hosts) host.Change = static o => o.Users.Add(["report", "on", ">one"]);
+        foreach (NetHost host in _both.Standby.Hosts) host.Boot();
+        _both.Net.Run(10_000);
+        AssertReplies(("AUTH report one", Refused), ("AUTH report two", Ok), ("AUTH added one", Ok));
+    }
+
+    [Fact]
+    public void A_former_source_drops_what_its_successor_has_revoked_meanwhile()
+    {
+        foreach (string user in (string[])["gone", "rotated"]) Change(_both.Source, $"SETUSER {user} on >one");
+        long last = Region.NumberOf(_both.Source.Run("CLUSTER STANDBY SEAL"));
+        long stamp = Region.NumberOf(_both.Standby.Run($"CLUSTER STANDBY PROMOTE ATLEAST {last}"));
+        _both.Net.Run(4000);
+        foreach (string change in (string[])["DELUSER gone", "SETUSER rotated <one >two"]) Change(_both.Standby, change);
+        Assert.Equal(Ok, _both.Source.Run($"CLUSTER STANDBY FOLLOW {_both.Standby.Address} AFTER {stamp}"));
+        _both.Net.Run(6000);
+        foreach ((string call, string start) in new[] { ("gone one", Refused), ("rotated one", Refused), ("rotated two", Ok) })
+            Assert.All(_both.Source.Hosts, it => Assert.StartsWith(start, _both.Source.Ask(it, $"AUTH {call}"), StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void After_a_promotion_a_restart_brings_back_no_revoked_password_unless_it_was_given_anew()
     {
         foreach (string change in (string[])[">one >two", "<one <two >three"]) Change(_both.Source, $"SETUSER report on {change}");

@@ -23,6 +23,8 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
     /// <summary>Whether the standby was promoted. Its users then count only for nodes that start with outdated files.</summary>
     public bool HasEnded => Pairing == Ended;
 
+    public IEnumerable<string> RevokedLines => Revoked.Select(static grant => RevokedMark + grant);
+
     public static SourceUsers? Parse(string? text)
     {
         if (text?.Split('\n', StringSplitOptions.RemoveEmptyEntries) is not [var pairing, .. var lines]) return null;
@@ -34,11 +36,20 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
         [.. lines.Select(ListedUser.Parse).OfType<ListedUser>().DistinctBy(static user => user.Name)];
 
     public string Encode() => string.Join('\n', First.Select(static user => FirstMark + user.Line)
-        .Concat(Present.Select(static user => PresentMark + user.Line)).Concat(Revoked.Select(static it => RevokedMark + it))
-        .Prepend(Pairing));
+        .Concat(Present.Select(static user => PresentMark + user.Line)).Concat(RevokedLines).Prepend(Pairing));
 
     public SourceUsers With(ListedUser[] users) =>
         this with { Present = users, Revoked = [.. Revoked.Concat(GrantsOf(Present)).Except(GrantsOf(users)).TakeLast(MaxRevoked)] };
+
+    /// <summary>What a standby keeps at its first contact, as after a switch and back. Its nodes may still have the same files.</summary>
+    /// <param name="pairing">The new one.</param>
+    /// <param name="lines">The users of the source. One that was a standby adds its <see cref="RevokedLines"/>.</param>
+    public SourceUsers PairedAnew(string pairing, string[] lines)
+    {
+        ListedUser[] users = UsersIn(lines);
+        IEnumerable<string> revoked = lines.Where(static line => line.StartsWith(RevokedMark)).Select(static line => line[1..]);
+        return new(pairing, Replace(First, Differing(Present, users), users), users, [.. Revoked.Union(revoked)]);
+    }
 
     /// <summary>What a promoted standby keeps. Its own users take the place of those with the same names.</summary>
     /// <param name="own">The users of a node.</param>

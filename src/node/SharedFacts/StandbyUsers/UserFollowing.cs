@@ -45,8 +45,9 @@ internal sealed class UserFollowing(
     /// <summary>Answers <see cref="SourceLink.UsersTopic"/> in a source.</summary>
     public void List(IncomingRpc rpc)
     {
+        IEnumerable<string> lines = users.All.Select(static user => $"{user}").Concat(_applied?.RevokedLines ?? []);
         if (users.AreUnconfirmed) rpc.Fail("TRYAGAIN The users of this node may be outdated");
-        else rpc.RespondAtOnce(Encoding.Latin1.GetBytes(string.Join('\n', users.All)));
+        else rpc.RespondAtOnce(Encoding.Latin1.GetBytes(string.Join('\n', lines)));
     }
 
     public void Upkeep()
@@ -109,18 +110,19 @@ internal sealed class UserFollowing(
         if (source is null) return;
         _link ??= new SourceLink(node, serving, address, static _ => { }) { Pin = pin };
         string pairing = $"{source.Reader} {source.Identity}";
-        if (!_link.IsBusy) _link.ListUsers(lines => Take(pairing, SourceUsers.UsersIn(lines)));
+        if (!_link.IsBusy) _link.ListUsers(lines => Take(pairing, lines));
     }
 
-    private void Take(string pairing, ListedUser[] present)
+    private void Take(string pairing, string[] listed)
     {
+        ListedUser[] present = SourceUsers.UsersIn(listed);
         if (present is [] || !standby.Role.Role.IsStandby()) return;
         StoreIfDue(Plan);
 
         string? Plan(SharedDocument document, Dictionary<string, string?> values)
         {
-            SourceUsers known = SourceUsers.Parse(document[SourceUsers.Entry]) is { } stored && stored.Pairing == pairing ? stored
-                : new SourceUsers(pairing, present, present, []);
+            SourceUsers known = SourceUsers.Parse(document[SourceUsers.Entry]) ?? new SourceUsers("", [], [], []);
+            if (known.Pairing != pairing) known = known.PairedAnew(pairing, listed);
             SourceUsers next = known.With(present);
             if (next.Encode() is var text && text != document[SourceUsers.Entry]) values[SourceUsers.Entry] = text;
             // A restore after its promotion must not take it for a new cluster.
