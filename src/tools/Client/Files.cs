@@ -26,6 +26,9 @@ public static class Files
 
     public static bool IsLink(string path) => Current.IsLink(path);
 
+    /// <inheritdoc cref="IFileSystem.Resolve"/>
+    public static string Resolve(string path) => Current.Resolve(path);
+
     public static FileStatus? StatusOf(string path) => Current.StatusOf(path);
 
     public static long LengthOf(string path) =>

@@ -22,12 +22,11 @@ public sealed class RealFileSystem : IFileSystem
 
     public bool IsLink(string path) => new FileInfo(path).LinkTarget is not null;
 
-    public FileStatus? StatusOf(string path)
-    {
-        if (!File.Exists(path)) return null;
-        FileSystemInfo target = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true) ?? new FileInfo(path);
-        return target is FileInfo { Exists: true } file ? new FileStatus(file.Length, file.LastWriteTimeUtc) : null;
-    }
+    public string Resolve(string path) =>
+        File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? Path.GetFullPath(path);
+
+    public FileStatus? StatusOf(string path) => File.Exists(path) && new FileInfo(Resolve(path)) is { Exists: true } file
+        ? new FileStatus(file.Length, file.LastWriteTimeUtc) : null;
 
     public string[] List(string folder) => Directory.GetFileSystemEntries(folder);
 

@@ -45,6 +45,8 @@ public sealed class BackupDefaultsTests
         Assert.Contains(Unsaved, machines.Type(1, "status", exitCode: 1));
         Assert.Contains(Unsaved, machines.Type(1, "status --strict --wait 1", exitCode: 1));
         Assert.Contains("does not count", machines.Type(1, check.Replace("FILE", Stored)));
+        machines[1].Disk.Make("/link.key").LinkTarget = Stored;
+        Assert.Contains("does not count", machines.Type(1, check.Replace("FILE", "/link.key")));
         machines.Type(1, "backup --check");
         machines[1].Disk.Place("/new.key", Encoding.ASCII.GetBytes(new string('a', 64)));
         machines.Type(1, check.Replace("FILE", "/new.key"), exitCode: 1);

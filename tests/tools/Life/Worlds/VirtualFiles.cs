@@ -62,7 +62,9 @@ internal sealed class VirtualFiles(VirtualTool tool) : IFileSystem
 
     public bool FolderExists(string path) => Disk.HasFolder(Full(path));
 
-    public bool IsLink(string path) => Disk.Resolve(Full(path)) != Full(path);
+    public bool IsLink(string path) => Resolve(path) != Full(path);
+
+    public string Resolve(string path) => Disk.Resolve(Full(path));
 
     public FileStatus? StatusOf(string path) => Disk.Find(Full(path)) is { } file
         ? new FileStatus(file.Length, DateTime.UnixEpoch.AddTicks(file.WrittenAtUs * TimeSpan.TicksPerMicrosecond))

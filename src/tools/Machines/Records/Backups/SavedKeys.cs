@@ -17,7 +17,7 @@ internal static class SavedKeys
     /// <summary>Whether a file would outlive the directory of a machine.</summary>
     public static bool IsOutside(string file)
     {
-        for (string? folder = Path.GetDirectoryName(Path.GetFullPath(file)); folder is not null; folder = Path.GetDirectoryName(folder))
+        for (string? folder = Path.GetDirectoryName(Files.Resolve(file)); folder is not null; folder = Path.GetDirectoryName(folder))
             if (new MachineDirectory(folder).Exists) return false;
         return true;
     }

@@ -27,6 +27,8 @@ internal sealed class MemoryFiles(IDictionary<string, byte[]> initial) : IFileSy
 
     public bool IsLink(string path) => false;
 
+    public string Resolve(string path) => path;
+
     public FileStatus? StatusOf(string path) => Exists(path) ? new FileStatus(_files[path].Length, DateTime.UnixEpoch) : null;
 
     public string[] List(string folder) => [.. Below(folder).Where(file => Path.GetDirectoryName(file) == folder)];
