@@ -113,6 +113,20 @@ public sealed class ForeseenOutageTests
     });
 
     [Fact]
+    public void Mended_secrets_lead_to_the_restart_that_was_refused() => Play(static machines =>
+    {
+        CatchUpTests.FormRegion(machines, 1, "create");
+        string token = machines.Type(1, "token");
+        machines.Reboot(3);
+        Ambient.Sleep(20_000);
+        machines[2].Disk.Place($"{Root}/secrets/password", "damaged"u8);
+        string refusal = machines.Type(2, $"mend secrets --token {token}", exitCode: 1);
+        Assert.DoesNotContain("Nothing was changed", refusal);
+        Assert.EndsWith("\nhexad service restart --yes", refusal);
+        machines.Type(2, "service restart --yes");
+    });
+
+    [Fact]
     public void A_standby_does_not_forget_its_silent_source() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");

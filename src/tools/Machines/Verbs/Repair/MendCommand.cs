@@ -59,9 +59,24 @@ internal static class MendCommand
 
         if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
         else Array.ForEach(damaged, name => machine.WriteSecret(name, invitation.Secrets.GetValueOrDefault(name, "")));
-        if (!line.Has("--no-restart")) new StopCommands(line).RestartWithSecrets(change: static () => { }, isCutOff: false);
         line.Print($"Replaced {string.Join(", ", damaged)}.");
+        if (!line.Has("--no-restart")) RestartWithMendedSecrets(line);
         return 0;
+    }
+
+    // The check before a restart needs the secrets, so they are replaced first. A repetition of this verb would then find nothing to do.
+    private static void RestartWithMendedSecrets(CommandLine line)
+    {
+        try
+        {
+            new StopCommands(line).RestartWithSecrets(change: static () => { }, isCutOff: false);
+        }
+        catch (MachineException e) when (e.Code == ErrorCode.NotConfirmed)
+        {
+            line.Report.NextCommand = line.Typed($"service restart {StopCommands.Yes.Name}");
+            throw new MachineException(string.Concat(line.Report.Losses.Select(static loss => $"{loss.Description}\n"))
+                + $"The nodes need a restart, which has not begun. To accept that outage:\n{line.Report.NextCommand}", e.Code);
+        }
     }
 
     // A running service would write its old ledger again.
