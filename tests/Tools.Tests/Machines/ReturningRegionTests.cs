@@ -86,11 +86,14 @@ public sealed class ReturningRegionTests
 
         RestartBesideSilentStandby(machines);
         PrintedFinding closed = Assert.Single(PrintedFinding.AllIn(machines.Type(2, "status --json", exitCode: 1)),
-            static found => found.Code == FindingCode.AwaitsFacts);
+            static found => found.Code == FindingCode.AwaitsStandby);
         machines.Type(2, string.Join(' ', closed.Commands.Single().Fill(static _ => null)!));
         Assert.Equal("OK", Write(machines, 3000)[^1]);
 
         RestartBesideSilentStandby(machines);
+        machines.Reboot(3);
+        Ambient.Sleep(20_000);
+        Assert.Contains("FACTS OPEN", machines.Type(2, "status", exitCode: 1));
         machines.Type(2, "regions --forget west");
         Assert.Equal("OK", Write(machines, 3000)[^1]);
     });

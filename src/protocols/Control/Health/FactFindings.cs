@@ -29,7 +29,7 @@ public static class FactFindings
 
         if (nodes.Where(static node => node.Info[AwaitsStandbyField] == "1").ToArray() is [var asking, ..] waiting)
         {
-            yield return Finding.Fault(FindingCode.AwaitsFacts, Diagnosis.Addresses(waiting),
+            yield return Finding.Fault(FindingCode.AwaitsStandby, Diagnosis.Addresses(waiting),
                 "This region has restarted, and refuses writes until its standby says that it was not promoted.",
                 "Otherwise both regions could take writes.", "restore the link to the standby. If you know that it was not promoted: "
                 + commands.ForNode(asking.Host, asking.Port, "CLUSTER", "FACTS", "OPEN").If(Precondition.Chosen));

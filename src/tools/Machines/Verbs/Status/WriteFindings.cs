@@ -46,7 +46,8 @@ internal sealed class WriteFindings(ManagedState state, IReadOnlyList<Finding> k
 
     private bool HasKnownCause(ObservedNode node) => known.Any(found => found.Subject.Split(", ").Contains(node.Address)
         && found.Code is FindingCode.MemoryFull or FindingCode.CannotStore or FindingCode.ShardStopped or FindingCode.NoPrimary
-            or FindingCode.NodesDown or FindingCode.AwaitsFacts or FindingCode.Loading or FindingCode.BelowFloor);
+            or FindingCode.NodesDown or FindingCode.AwaitsFacts or FindingCode.AwaitsStandby or FindingCode.Loading
+            or FindingCode.BelowFloor);
 
     // Each node passes writes on to the primaries, so the pause of a replica or a spare holds clients too.
     private IEnumerable<Finding> Pauses() =>
