@@ -200,6 +200,10 @@ public sealed class ClusterNode : IDisposable
         return hasReplied;
     }
 
+    /// <summary>A user without the right to ask has no cluster of machines, and only those record losses.</summary>
+    public IEnumerable<KeyLoss> LostKeys() => TryRequest(out Reply facts, out _, "CLUSTER", "FACTS", "COPY", KeyLoss.Entry)
+        ? KeyLoss.AllIn(facts.Find(KeyLoss.Entry)?.Text) : [];
+
     /// <summary>Sends a command; false after an error.</summary>
     public bool Do(params string[] command) => Ask(out _, command);
 

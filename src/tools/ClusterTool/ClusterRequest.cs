@@ -171,6 +171,9 @@ public sealed record ClusterRequest
     /// <summary>Whether a promoted standby seals its former source; null to do so unless that is a standby already.</summary>
     public bool? Fence { get; init; }
 
+    /// <summary>Whether a recovery or a promotion goes on although newer data is within reach.</summary>
+    public bool SkipsCatchUp { get; init; }
+
     /// <summary>Whether a cluster that is replaced by a new copy saves none of its keys.</summary>
     public bool NoKeep { get; init; }
 

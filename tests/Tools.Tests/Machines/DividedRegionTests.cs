@@ -55,7 +55,7 @@ public sealed class DividedRegionTests
         BeginWithStandby(machines);
         AwaitStage(machines, 1, "finishing");
         foreach (int number in Enumerable.Range(1, 5)) machines.Reboot(number);
-        machines.Type(6, $"cli --cluster promote {West} --cluster-fence --cluster-yes");
+        machines.Type(6, $"cli --cluster promote {West} --cluster-no-catch-up --cluster-yes");
         AwaitStage(machines, 6, "undone");
         machines.Type(6, "cli -e mset a 1 b 2");
 

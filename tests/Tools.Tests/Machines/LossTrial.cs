@@ -16,8 +16,10 @@ internal sealed class LossTrial(SimulatedMachines machines, int number, string c
     /// <summary>Asserts that nothing is lost yet. It runs after each refusal.</summary>
     public required Action IsUnchanged { get; init; }
 
-    /// <summary>False for a verb without <c>--json</c>.</summary>
-    public bool HasDocument { get; init; } = true;
+    /// <summary>False for a verb without <c>--json</c>, and for the cluster tool.</summary>
+    public bool HasDocument { get; init; } = !command.StartsWith("cli ", StringComparison.Ordinal);
+
+    private string Yes => command.StartsWith("cli ", StringComparison.Ordinal) ? "--cluster-yes" : "--yes";
 
     /// <summary>Returns the output of the command that the refusal prints.</summary>
     public string RefuseAndFollow() => machines.Type(number, Refuse());
@@ -33,7 +35,7 @@ internal sealed class LossTrial(SimulatedMachines machines, int number, string c
     public string Refuse()
     {
         string next = RefuseWith(command);
-        if (option != "--yes") next = RefuseWith($"{command} --yes");
+        if (option != Yes) next = RefuseWith($"{command} {Yes}");
         Assert.Contains("type 'yes'", AtTerminal("no", exitCode: 1));
         IsUnchanged();
         return next;

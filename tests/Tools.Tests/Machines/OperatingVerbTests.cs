@@ -88,6 +88,10 @@ public sealed class OperatingVerbTests
         machines.Type(4, $"{Regex.Match(machines.Type(4, "standby east --list-lost"), "standby east .*--replace").Value} --yes");
         Assert.Equal("kept", machines.Type(1, "cli keys *"));
 
+        new LossTrial(machines, 4, "regions --forget east", ClusterTool.LossCode.RegionForgotten)
+        {
+            IsUnchanged = () => Assert.Contains("east", machines.Type(4, "regions")),
+        }.Refuse();
         new LossTrial(machines, 4, "changes off", ClusterTool.LossCode.HistoryNotRead, "--accept-gap")
         {
             IsUnchanged = () => Assert.Contains("changes_enabled:1", machines.Type(4, "cli info changes")),

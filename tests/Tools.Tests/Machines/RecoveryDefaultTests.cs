@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -47,13 +48,17 @@ public sealed class RecoveryDefaultTests
         string refusal = machines.Type(Survivor, "recover --yes", exitCode: 1);
         Assert.EndsWith("\nhexad recover --yes --partial-catch-up", refusal);
         // The silent standby may also have been promoted.
+        refusal = machines.Type(Survivor, "recover --yes --partial-catch-up", exitCode: 1);
+        Assert.Contains("has stopped", machines.Type(Survivor, "recover --dry-run --no-catch-up"));
         machines.Type(Survivor, Regex.Match(refusal, "first run: hexad (.*)").Groups[1].Value);
         Assert.Contains("caught up with the backup", machines.Type(Survivor, "recover --yes --partial-catch-up"));
         Assert.Equal("new", machines.Type(Survivor, "cli -e get added"));
     });
 
-    [Fact]
-    public void A_standby_catches_up_from_a_backup_that_is_younger_than_itself() => Play(static machines =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_standby_catches_up_from_a_backup_that_is_younger_than_itself(bool forgetsSource) => Play(machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");
         WriteOlder(machines);
@@ -65,8 +70,87 @@ public sealed class RecoveryDefaultTests
         WriteNewer(machines);
         for (int number = East; number < West; number++) machines.Reboot(number);
         Start(machines, 4, 5, 6);
+        if (forgetsSource) machines.Type(West, "regions --forget east --yes");
         Assert.Contains("caught up with the backup", machines.Type(West, "promote --yes"));
         AssertNewer(machines, West);
+        machines.Type(West, "regions --forget east");
+        Assert.Contains("has had a backup, and has none now", machines.Type(West, "status", exitCode: 1));
+        machines.Type(West, "backup off");
+        machines.Type(West, "status --wait 30");
+    });
+
+    [Fact]
+    public void A_standby_with_a_backup_on_another_server_still_reaches_that_of_its_source() => Play(static machines =>
+    {
+        Form(machines, "");
+        FormRegion(machines, West, $"create --standby-of {machines.Type(East, "token")}");
+        Ambient.Sleep(15_000);
+        machines.World.Buckets.Create("backups at https://other.test", "operator");
+        Ambient.SetVariable("AWS_ENDPOINT_URL", "https://other.test");
+        machines.Type(West, "backup s3://backups/west");
+        for (int number = West; number < West + 3; number++) machines.Reboot(number);
+        WriteNewer(machines);
+        for (int number = East; number < West; number++) machines.Reboot(number);
+        Start(machines, 4, 5, 6);
+        Assert.Contains("caught up with the backup", machines.Type(West, "promote --yes"));
+        AssertNewer(machines, West);
+    });
+
+    [Fact]
+    public void Recover_does_not_reopen_a_region_beside_its_promoted_standby() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        machines.Reboot(1);
+        machines.Reboot(2);
+        Ambient.Sleep(20_000);
+        machines.Type(West, "promote --yes --no-catch-up");
+        new LossTrial(machines, Survivor, "recover", LossCode.NewerDataUnreachable, "--no-catch-up")
+        {
+            IsUnchanged = () => Assert.Contains("has stopped", machines.Type(Survivor, "recover --dry-run --no-catch-up")),
+        }.RefuseAndFollow();
+    });
+
+    [Fact, Trait("stage", "soak")]
+    public void A_standby_that_cannot_reach_its_running_source_catches_up_from_the_backup() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        WriteOlder(machines);
+        machines.Type(East, $"backup {MeantRestoreTests.NewBucket(machines)}");
+        Ambient.Sleep(15_000);
+        for (int number = West; number < West + 3; number++) machines.Reboot(number);
+        machines.World.World.Network.Rejects.AddRange(
+            from west in Enumerable.Range(West, 3)
+            from east in Enumerable.Range(East, 3)
+            select new RejectRule(machines[west], machines[east], 6379));
+        WriteNewer(machines);
+        Start(machines, 4, 5, 6);
+        Assert.Contains("caught up with the backup",
+            new LossTrial(machines, West, "promote", LossCode.NewerDataUnreachable, "--partial-catch-up")
+            {
+                IsUnchanged = () => machines.Type(West, "cli -e del none", exitCode: 1),
+            }.RefuseAndFollow());
+        AssertNewer(machines, West);
+    });
+
+    [Fact]
+    public void On_machines_the_cluster_tool_leaves_a_recovery_and_a_promotion_to_the_verbs() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        machines.Reboot(1);
+        machines.Reboot(2);
+        Ambient.Sleep(20_000);
+        Try(Survivor, "recover", () => Assert.Contains("has stopped", machines.Type(Survivor, "recover --dry-run --no-catch-up")));
+        Try(West, "promote", () => machines.Type(West, "cli -e del none", exitCode: 1));
+
+        void Try(int number, string verb, Action isUnchanged)
+        {
+            string typed = $"cli --cluster {verb} {machines[number].Address}:6380";
+            Assert.Contains($"run: hexad {verb}\n", machines.Type(number, typed, exitCode: 1));
+            new LossTrial(machines, number, typed, LossCode.NewerDataUnreachable, "--cluster-no-catch-up") { IsUnchanged = isUnchanged }
+                .RefuseAndFollow();
+            Ambient.Sleep(3000);
+            machines.Type(number, "cli -e set a 1");
+        }
     });
 
     [Fact]
@@ -128,7 +212,9 @@ public sealed class RecoveryDefaultTests
         Ambient.Sleep(3000);
         foreach (int number in Enumerable.Range(1, 3).Except([survivor])) machines.Reboot(number);
         Ambient.Sleep(20_000);
-        string opening = Regex.Match(machines.Type(survivor, "recover --yes"), "hexad (mend slots .*)").Groups[1].Value;
+        string output = machines.Type(survivor, "recover --yes");
+        Assert.Matches("(?s)Writes: NOT accepted.*closed to applications", output);
+        string opening = Regex.Match(output, "hexad (mend slots .*)").Groups[1].Value;
 
         string[] lost = [.. keys.Where(key => machines.Type(survivor, $"cli -e exists {key}") == "0")];
         string kept = keys.Except(lost).First();
@@ -139,6 +225,15 @@ public sealed class RecoveryDefaultTests
         Ambient.Sleep(6 * 60_000);
         Assert.Contains("have not been restored", AsApplication($"get {lost[0]}"));
         Assert.Contains("closed to applications", machines.Type(survivor, "status", exitCode: 1));
+
+        machines[survivor].Disk.Place("/password", Encoding.ASCII.GetBytes(OldServers.Password));
+        var old = new OldServers(machines.World, ["10.2.0.1"]);
+        old.Call("SET", lost[0], "old");
+        new LossTrial(machines, survivor, "export redis://10.2.0.1 --password-file /password --exact", LossCode.TargetLacksData,
+            "--accept-loss")
+        {
+            IsUnchanged = () => Assert.Equal("old", old.Call("GET", lost[0]).Text),
+        }.Refuse();
 
         machines.Type(survivor, opening);
         Ambient.Sleep(2000);

@@ -151,7 +151,7 @@ public sealed class SingleShardMachineTests
         Ambient.Sleep(20_000);
         Assert.Contains("gone for good, recover the stopped shards, let another", machines.Type(3, "status", exitCode: 1));
         Assert.Contains("To fix it", machines.Type(3, "cli --cluster doctor 10.1.0.3:6379", exitCode: 1));
-        machines.Type(3, "cli --cluster recover 10.1.0.3:6379 --cluster-yes");
+        machines.Type(3, "cli --cluster recover 10.1.0.3:6379 --cluster-yes --cluster-no-catch-up");
         Assert.Equal("2", machines.Type(3, "cli -e incr kept"));
     });
 

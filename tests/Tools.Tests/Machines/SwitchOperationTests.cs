@@ -115,7 +115,10 @@ public sealed class SwitchOperationTests
         RunUntil(paused.Worker, "AFTER");
         tool.SetPaused(false);
         Assert.Contains("meanwhile", AssertExit(1, tool));
-        Assert.Contains("--cluster-no-fence", machines.Type(East, OpenEast, exitCode: 1));
+        new LossTrial(machines, East, OpenEast.Replace(" --cluster-yes", ""), ClusterTool.LossCode.TwoSidesWrite, "--cluster-no-fence")
+        {
+            IsUnchanged = () => Assert.False(IsOpen(machines, East)),
+        }.Refuse();
         paused.Resume();
         Assert.Equal((false, true), (IsOpen(machines, East), IsOpen(machines, West)));
         machines.Type(East, ToWest);

@@ -55,6 +55,18 @@ public sealed class StandbyFaultTests : RegionScene
         }
     }
 
+    [Fact]
+    public void A_promotion_beside_a_running_source_loses_no_acknowledged_transfer()
+    {
+        Region source = StartSource(3, 0), standby = Start(2, 1);
+        using var bank = new Bank(4, source.Balancer.Port);
+        Follow(standby, source);
+        bank.AwaitTransfers(source.Balancer.Port, 50);
+        standby.Succeed("promote", standby.Balancer.Address);
+        bank.Dispose();
+        Assert.Subset(bank.Audit(standby.Balancer.Port), bank.Acknowledged.Select(static each => each.Number).ToHashSet());
+    }
+
     [Fact, Trait("stage", "soak")]
     public void A_switch_that_is_killed_at_any_step_never_opens_both_sides_and_its_repetition_opens_one()
     {

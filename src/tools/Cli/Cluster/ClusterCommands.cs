@@ -111,6 +111,7 @@ public static class ClusterCommands
         new("promote", -1, AnyNode, "Lets a standby accept writes after its source is lost.", Patience,
             ("fence", "Lets the old source refuse writes, as soon as it can be reached (default)"),
             ("no-fence", "Leaves the old source writable, as for a drill"),
+            ("no-catch-up", "Does not wait for the last writes of a source that still runs"),
             ("via <arg>", "host:port that the old source then names as its successor (default: the argument)"),
             ("accept-loss", "Goes on although slots lack their first copy")),
         new("lost", 2, "promoted_host:port old_host:port", "Lists the changes that the old source has beyond a promotion."),
@@ -187,7 +188,8 @@ public static class ClusterCommands
             ("from-user <arg>", "Username for that source"), ("from-pass <arg>", "Password for that source")),
         new("recover", -1, AnyNode, "Explains why a shard does not serve and what each way out loses, and takes the best one.",
             ("from <arg>", "host:port of the member to go on with (default: the one with the most data)"),
-            ("to <arg>", "host:port of an empty node that replaces a lost one"), Patience),
+            ("to <arg>", "host:port of an empty node that replaces a lost one"), Patience,
+            ("no-catch-up", "On a machine: goes on although 'hexad recover' could take newer data")),
         new("help", 0, "", "Prints this help."),
     ];
 

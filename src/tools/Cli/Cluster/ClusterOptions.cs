@@ -25,6 +25,7 @@ public static class ClusterOptions
         "only-regrouped" => request with { OnlyRegrouped = true },
         "before-update" => request with { BeforeUpdate = true },
         "fence" or "no-fence" => request with { Fence = name == "fence" },
+        "no-catch-up" => request with { SkipsCatchUp = true },
         "no-keep" => request with { NoKeep = true },
         "revive-logins" => request with { RevivesLogins = true },
         "accept-loss" => request with { AcceptLoss = true },

@@ -82,6 +82,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             Show();
             if (_plan.Orders.Count == 0) return End();
             if (Obstacle() is { } obstacle) return log.Fail(obstacle);
+            if (round == 0 && !CatchUpGuard.Passes(MachineVerbs.Recover, request, log)) return 1;
             Review?.Invoke(_plan, _poll.Nodes);
             if (TakeWay() is { } exitCode) return exitCode;
         }

@@ -8,6 +8,8 @@ namespace Hexad.ClusterTool;
 /// <summary>promote host:port — opens a standby, or a source amid a switch, for writes after the other side is lost.</summary>
 public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
 {
+    private string? _runningSource;
+
     /// <summary>Ends running switches just before the side opens. Null leaves that to a <see cref="ReopeningGuard"/>.</summary>
     public Action? BeforeOpening { get; init; }
 
@@ -34,6 +36,9 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         if (fences && opening is Step { Action: "unseal" }) log.Warn("[WARNING] Only a promoted standby can seal the other side.");
         else if (fences) steps.Add(StandbySteps.Fence($"{side}", status, request.Via ?? $"{side}"));
         foreach (Step step in steps) log.Line(step.Text);
+        if (status.IsStandby && !CatchUpGuard.Passes(MachineVerbs.Promote, request, log)) return 1;
+        // The verb does that itself, since it also has other sources.
+        if (fences && status.FollowsSource && !request.SkipsCatchUp && BeforeOpening is null) _runningSource = status.Source;
         bool needsGuard = BeforeOpening is null && opening is Step { Action: "unseal" };
         if (needsGuard && !LossCheck.Passes(request, log, ReopeningGuard.LossesOf(side, status, request, log))) return 1;
         ReopeningGuard? guard = needsGuard ? ReopeningGuard.Begin(side, status, request, log) : null;
@@ -73,9 +78,24 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
     private bool Perform(Side side, Order order, ReopeningGuard? guard)
     {
         if (guard?.EndSwitches() == false) return false;
-        if (order.Arguments is not ["FENCE", ..]) BeforeOpening?.Invoke();
+        if (order.Arguments is not ["FENCE", ..])
+        {
+            BeforeOpening?.Invoke();
+            if (!AwaitLastWrite(side)) return false;
+        }
+
         CloseMovingKeys(side, warns: false);
         return side.Perform(order);
+    }
+
+    // A source that is lost meanwhile is what the command is for.
+    private bool AwaitLastWrite(Side side)
+    {
+        if (_runningSource is null || !Endpoint.TryParse(_runningSource, out Endpoint source)) return true;
+        LastWriteResult result = LastWrite.Await(side, source, request);
+        if (result == LastWriteResult.Arrived) log.Line($"{source} refuses writes, and this standby has all that it had.");
+        if (result == LastWriteResult.Missing) log.Fail(LastWrite.Refusal($"{source}", log.Option(CatchUpGuard.Option), log.Commands));
+        return result != LastWriteResult.Missing;
     }
 
     private int Conclude(Side side, StandbyStatus status, bool fences)

@@ -87,13 +87,8 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     }
 
     // The copy brings the keys of all slots, also of those that a recovery has emptied and closed.
-    private bool EndLosses(Side side)
-    {
-        // A user without this right has no cluster of machines, and only those record losses.
-        bool hasLosses = side.Node!.TryRequest(out Reply facts, out _, "CLUSTER", "FACTS", "COPY", KeyLoss.Entry)
-            && facts.Find(KeyLoss.Entry) is not null;
-        return !hasLosses || side.Ask(out _, "CLUSTER", "FACTS", "AMEND", "DEL", KeyLoss.Entry);
-    }
+    private static bool EndLosses(Side side) =>
+        !side.Node!.LostKeys().Any() || side.Ask(out _, "CLUSTER", "FACTS", "AMEND", "DEL", KeyLoss.Entry);
 
     /// <summary>The steps before the cluster can follow; null after a refusal, which is printed.</summary>
     private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source, Endpoint address)

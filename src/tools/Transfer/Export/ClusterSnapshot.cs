@@ -31,6 +31,9 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
 
     public KeyGroups Groups { get; private set; } = KeyGroups.None;
 
+    /// <summary>The slots whose keys a recovery has lost, and that await a restore.</summary>
+    public string[] ClosedSlots { get; private set; } = [];
+
     /// <summary>The memory that the keys take in the primaries.</summary>
     public long MemoryBytes { get; private set; }
 
@@ -49,6 +52,7 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
         if (Array.Exists(infos, static info => InfoText.Field(info, "standby_state") == "importing"))
             throw new ImportException("This cluster imports, so it may lack keys. Finish the import first.");
         MemoryBytes = infos.Sum(static info => InfoText.Number(info, "used_memory_dataset"));
+        ClosedSlots = [.. primaries[0].LostKeys().Where(static loss => loss.IsClosed).Select(static loss => loss.Slots.Describe(','))];
         GroupState groups = GroupState.Of(primaries[0]) ?? throw Failure();
         Groups = groups.Groups;
         bool isStandby = Array.Exists(primaries, StandbyGuard.RefusesWrites);

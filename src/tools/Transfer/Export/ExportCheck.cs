@@ -34,6 +34,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         if (target.Receiver is not { } server) return !_hasObstacle;
         log.Line($"The export writes to {string.Join(", ", server.Primaries.Select(static primary => primary.Address))}.");
         TargetPrimary[] writable = [.. server.Primaries.Where(CheckWritable)];
+        foreach (string slots in snapshot.ClosedSlots) Loss("lost-keys", $"The keys of slots {slots} are lost, and await a restore.");
         CheckOverwrites(server);
         CheckSurplus(surplus!);
         CheckIndexesOf(server);

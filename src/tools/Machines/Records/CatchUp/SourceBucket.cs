@@ -18,6 +18,11 @@ internal static class SourceBucket
             : BucketSecrets.Names.Select(static name => Prefix + name).Zip(values).ToDictionary();
     }
 
+    /// <summary>What a standby stores with the secrets of a bucket of its own, which replace those that it has begun with.</summary>
+    public static Dictionary<string, string> ToKeep(MachineDirectory machine) =>
+        IsStoredOn(machine) || machine.FindSecret(BackupTarget.LoginSecret) is null ? []
+        : BucketSecrets.Names.ToDictionary(static name => Prefix + name, name => machine.FindSecret(name) ?? "");
+
     /// <summary>Null if the machine has no login for it.</summary>
     public static BucketOptions? StoredOptions(MachineDirectory machine) => BackupTarget.StoredOptions(machine, PrefixOn(machine));
 

@@ -9,7 +9,7 @@ namespace Hexad.Machines;
 //
 //   region:ID             the services of another region, which that keeps current. The nodes read it too: see PromotionInquiry.
 //   region-self           this region's profile
-//   region-profile:ID     a copy of another's
+//   region-profile:ID     a copy of another's. It outlasts that region, whose backup may still have the newest data.
 //   region-roles          see SwitchFence
 //   region-forgotten:ID   the name of one that is gone for good. It stays, so that no third region brings that one back.
 

@@ -116,7 +116,6 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         {
             values[KnownRegion.ForgottenPrefix + region.Id] = region.Name;
             values[KnownRegion.Prefix + region.Id] = null;
-            values[RegionProfile.CopyPrefix + region.Id] = null;
         }
 
         facts.TryAmend(values, ifValues: new Dictionary<string, string?>());

@@ -20,7 +20,7 @@ namespace Hexad.Machines;
 internal sealed class DefaultsDuty(MachineDirectory machine, Func<bool> isInCharge) : IDisposable
 {
     // What "hexad create" of 0.8.0 has stored.
-    private const string CreatedEntry = ClusterGoal.Prefix + "created";
+    private const string CreateMark = ClusterGoal.Prefix + "created";
 
     // After a handover, workers need a moment to ask the new primary.
     private const int PauseMs = 1000, ObserveMs = 10_000;
@@ -44,7 +44,7 @@ internal sealed class DefaultsDuty(MachineDirectory machine, Func<bool> isInChar
         string[] unchosen = MemorySettings.OptionsIn(export.Bytes) is { } settings ? [.. Unchosen(settings)] : [];
         if (taken is null)
         {
-            taken = Plan(node, unchosen, isOfCreate: entries.Find(CreatedEntry) is not null);
+            taken = Plan(node, unchosen, isOfCreate: entries.Find(CreateMark) is not null);
             if (taken is null || !_nodes.Facts.TrySet(TakenDefaults.Entry, expected: null, taken.Text)) return;
         }
 

@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using Hexad.Backup;
 using Hexad.Bucket;
 using Hexad.Client;
@@ -45,7 +47,9 @@ internal static class BucketSetup
         var change = SecretChange.ForRegion(machine, node);
         change.Begin();
         line.Print(SavedSecrets.Notice);
-        change.Store(BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name), line.Print));
+        Dictionary<string, string> secrets =
+            BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name), line.Print);
+        change.Store(secrets.Concat(node.IsStandby() ? SourceBucket.ToKeep(machine) : []).ToDictionary());
         if (line.Value("--key-file") is { } file && SavedKeys.IsOutside(file)) SavedKeys.Add(node, KeyRing.Read(file));
         foreach (string warning in change.AbsenceWarnings(line.Commands)) line.Warn(warning);
         new BlueprintWriter(machine, node).WriteFirst(target, line.Print);

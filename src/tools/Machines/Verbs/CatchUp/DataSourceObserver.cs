@@ -65,13 +65,16 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
         });
     }
 
-    public void AddRegion(KnownRegion region)
+    /// <summary>A region that takes writes has newer data. <c>promote</c> has a check of its own for such a rival.</summary>
+    public void AddRegion(KnownRegion region, bool mayTakeWrites)
     {
         var source = DataSource.Of(region);
         Add(source, () =>
         {
             StandbyStatus status = source.AskRegion(line.Machine).Status;
-            return !status.IsStandby ? new(source, []) { Fault = "It is no standby, so its history has diverged from this one." }
+            return status.IsWritable && !mayTakeWrites
+                ? new(source, []) { IsOutOfReach = true, Fault = "It was promoted. If clients use it, keep them away from this region." }
+                : !status.IsStandby ? new(source, []) { Fault = "It is no standby, so its history has diverged from this one." }
                 : status.Stamp == 0 || status.Cause == "diverged" ? new(source, []) { Fault = "Its copy is not complete." }
                 : new(source, [(CopyPosition.Of(status).Era, status.Stamp)]);
         });

@@ -12,7 +12,7 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles, Clus
 
     private readonly CatchUpCommand _catchUp = new(line, OperationKind.Promotion);
     private CatchUpOrder? _order;
-    private LastWrites? _lastWrites;
+    private KnownRegion? _runningSource;
 
     private bool IsOwnRegion => roles.Subject.Id == line.Machine.Settings.Cluster;
 
@@ -21,18 +21,22 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles, Clus
     {
         if (roles.StatusOf(roles.Subject) is not { IsStandby: true } status) return;
         KnownRegion? source = roles.SourceOf(roles.Subject);
-        if (source is not null && roles.StatusOf(source) is { IsStandby: false } && status is { LagMs: { } lagMs, NeedsOperator: false })
+        if (source is not null && roles.StatusOf(source) is { IsStandby: false } && status is { FollowsSource: true, LagMs: { } lagMs })
         {
             line.Print($"The newest data is in the region {source.Name}, {StandbyText.Seconds(lagMs)} ahead, and this standby still "
                 + $"follows it. To keep that region as the standby: {line.Typed($"switch {roles.LabelOf(roles.Subject)}")}");
-            if (request.Fence == true && !_catchUp.IsSkipped) _lastWrites = new LastWrites(line, roles, source, request);
+            if (request.Fence == true && !_catchUp.IsSkipped) _runningSource = source;
             return;
         }
 
         DataSourceObserver observer = _catchUp.NewObserver();
-        if (source is not null && roles.ProfileOf(source).BackupPlace is { } place)
-            observer.AddBackup(place, source.Id, host => roles.Answers(source, host));
-        foreach (KnownRegion other in roles.Others.Where(other => other != source)) observer.AddRegion(other);
+        foreach (RegionProfile profile in source is null ? roles.ForgottenProfiles() : [roles.ProfileOf(source)])
+        {
+            if (profile.BackupPlace is { } place)
+                observer.AddBackup(place, profile.Id, host => source is not null && roles.Answers(source, host));
+        }
+
+        foreach (KnownRegion other in roles.Others.Where(other => other != source)) observer.AddRegion(other, mayTakeWrites: true);
         var copy = CopyPosition.Of(status);
         // A node that has restarted alone shows its position, but not the facts by which a region counts as answering.
         if (source is not null && roles.StatusOf(source) is null)
@@ -45,7 +49,7 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles, Clus
     /// <summary>Precedes the order that opens the region.</summary>
     public void BeforeOpening()
     {
-        _lastWrites?.Await();
+        if (_runningSource is not null) AwaitLastWrite(_runningSource);
         if (_order is null) return;
         Endpoint[] living = [.. QuickCalls.Ask(line.Machine, roles.NodesOf(roles.Subject), AnswerMs, ["PING"]).Keys];
         PendingCatchUp.Begin(line.Machine, _order, living);
@@ -66,6 +70,16 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles, Clus
         }
 
         return _catchUp.Finish(exitCode);
+    }
+
+    // If the source is lost meanwhile, the next run compares with its backup.
+    private void AwaitLastWrite(KnownRegion source)
+    {
+        ClusterLog log = line.Log(roles.Commands);
+        using var standby = new Side(roles.ClientPortOf(roles.Subject), request, log);
+        if (standby.Open() is null || LastWrite.Await(standby, roles.ClientPortOf(source), request) != LastWriteResult.Arrived)
+            throw new MachineException(LastWrite.Refusal(source.Name, CatchUpCommand.Skip.Name, line.Commands));
+        log.Line($"The region {source.Name} refuses writes, and this standby has all that it had.");
     }
 
     // A standby has a key from its set-up if its source had a bucket then, and learns the address a moment later.

@@ -15,7 +15,7 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpCommand catchUp)
     // The positions from before the takeovers of earlier rounds.
     private List<CopyPosition> _taken = [];
     private List<SourceReach>? _sources;
-    private string? _doubt;
+    private string? _doubt, _whyClosed;
     private long? _era;
 
     /// <summary>Precedes the question of a round.</summary>
@@ -23,7 +23,9 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpCommand catchUp)
     {
         if (_era is null) AdoptPending(nodes);
         _era ??= nodes.Max(static node => StandbyStatus.EraOf(node.Info["changes_stream"])) ?? 0;
-        Compare(CopiesIn(plan.Incidents, nodes), nodes);
+        bool catchesUp = Compare(CopiesIn(plan.Incidents, nodes), nodes) is not null;
+        if (catchesUp && _whyClosed is not null && _taken is [] && !line.Has(ToolCall.DryRun.Name))
+            throw new MachineException($"Nothing was changed. {_whyClosed}");
     }
 
     /// <summary>Precedes the orders of a round.</summary>
@@ -80,7 +82,7 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpCommand catchUp)
             Dictionary<string, string> entries = ReadEntries(nodes);
             if (BackupAssignment.Parse(entries.GetValueOrDefault(BackupAssignment.Entry)) is { IsOn: true } backup)
                 observer.AddBackup(backup.Place, line.Machine.Settings.Cluster, host => nodes.Any(node => node.Host == host));
-            KnownRegion.AllIn(entries).ForEach(observer.AddRegion);
+            foreach (KnownRegion region in KnownRegion.AllIn(entries)) observer.AddRegion(region, mayTakeWrites: false);
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
@@ -91,8 +93,9 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpCommand catchUp)
         if (sources.Exists(static it => it is { Source.Kind: SourceKind.Region, IsOutOfReach: true })
             && nodes.FirstOrDefault(static it => it.Info[FactFindings.MayBeSupersededField] == "1") is { } closed)
         {
-            line.Print("This region has restarted, and takes no writes, also of a catch-up, while a standby is silent. If you know that "
-                + $"none was promoted, first run: {line.Commands.ForNode(closed.Host, closed.Port, "CLUSTER", "FACTS", "OPEN").Text}");
+            _whyClosed = "This region has restarted, and takes no writes, also of a catch-up, while a standby is silent. If you know that "
+                + $"none was promoted, first run: {line.Commands.ForNode(closed.Host, closed.Port, "CLUSTER", "FACTS", "OPEN").Text}";
+            line.Print(_whyClosed);
         }
 
         return sources;

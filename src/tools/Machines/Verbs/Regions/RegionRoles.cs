@@ -76,6 +76,11 @@ internal sealed class RegionRoles
     public RegionProfile ProfileOf(KnownRegion region) =>
         RegionProfile.Parse(ViewOf(Subject)?.Entries.GetValueOrDefault(RegionProfile.CopyPrefix + region.Id), region.Id);
 
+    /// <summary>The same for the regions that it has forgotten.</summary>
+    public IEnumerable<RegionProfile> ForgottenProfiles() => ViewOf(Subject)?.Entries is not { } entries ? []
+        : KnownRegion.IdsUnder(KnownRegion.ForgottenPrefix, entries)
+            .Select(id => RegionProfile.Parse(entries.GetValueOrDefault(RegionProfile.CopyPrefix + id), id));
+
     public bool HasProfileOf(KnownRegion region) => ViewOf(Subject)?.Entries.ContainsKey(RegionProfile.CopyPrefix + region.Id) == true;
 
     public string LabelOf(KnownRegion region) => _observation.LabelOf(region);

@@ -80,6 +80,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
                 : forgotten.ContainsValue(name) || forgotten.ContainsKey(KnownRegion.ForgottenPrefix + name) ? null
                 : $"No region has the name {name}.";
             if (refusal is not null) throw new MachineException($"{refusal} See '{line.Typed("regions")}'.");
+            EndFence();
             line.Print($"The region {name} is forgotten already.");
             return;
         }
@@ -97,6 +98,7 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
             losses.Add($"This cannot be undone, and this region stays a standby. To take writes: {line.Typed("promote")}");
         Consent.Require(line, losses.ConvertAll(loss => line.Outage(LossCode.RegionForgotten, loss)));
         Regions.Forget(node.Call, leaving);
+        EndFence();
         foreach (KnownRegion gone in leaving)
         {
             AuditLog.Write(line.Machine, $"region {gone.Name} forgotten");
@@ -104,6 +106,15 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
         }
 
         line.Print($"Those still have the present secrets. To replace them, see '{line.Typed("rotate --help")}'.");
+    }
+
+    // A promoted region would otherwise report for good that its former source is not sealed.
+    private void EndFence()
+    {
+        if (!_observation.ViewsOf(_observation.Own).Any(static view => view.Role == "promoted")) return;
+        var roles = new RegionRoles(line);
+        // A silent region may be that source behind an unknown address.
+        if (roles.SourceOf(roles.Subject) is null && roles.Others.All(roles.Answers)) node.Call("CLUSTER", "STANDBY", "NOFENCE");
     }
 
     // The present users are the baseline, since a difference may be a revocation on either side.

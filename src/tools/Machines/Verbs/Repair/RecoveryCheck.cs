@@ -52,7 +52,8 @@ internal static class RecoveryCheck
                 backup = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
                 failure = FailedCheck.Of(backup, node.Known(FailedCheck.Entry));
                 state = Observe(line, node);
-                obstacles = [.. ObstaclesIn(state, line.Commands).Where(static found => found.Severity == Severity.Fault)];
+                IEnumerable<Finding> lost = LostKeys.Findings(node.Known(KeyLoss.Entry), line.Machine.Settings.IsCache, line.Commands);
+                obstacles = [.. ObstaclesIn(state, line.Commands).Concat(lost).Where(static found => found.Severity == Severity.Fault)];
             }
             catch (MachineException e)
             {

@@ -1,0 +1,48 @@
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.ClusterTool;
+
+public enum LastWriteResult
+{
+    Arrived,
+
+    /// <summary>The standby has lost its link, so waiting does not help.</summary>
+    SourceLost,
+
+    /// <summary>The standby still follows. The source has not taken the seal, or its changes do not arrive.</summary>
+    Missing,
+}
+
+/// <summary>The catch-up of a standby whose source still runs: it seals that source, and waits for its last write.</summary>
+public static class LastWrite
+{
+    private const int PatienceMs = 30_000, PollMs = 100, SealMs = 5000;
+
+    /// <summary>It waits for as long as the standby advances.</summary>
+    public static LastWriteResult Await(Side standby, Endpoint source, ClusterRequest request)
+    {
+        if (!Endpoint.TryParse(request.Via ?? $"{standby}", out Endpoint via)) return LastWriteResult.Missing;
+        using var client = new NodeClient([source], request.Credentials, new CallTimeouts(SealMs));
+        (long reached, long advancedAtMs) = (0, Ambient.NowMs);
+        long? last = null;
+        for (; standby.Status() is { } status; Ambient.Sleep(PollMs))
+        {
+            if (status.Stamp >= last) return LastWriteResult.Arrived;
+            if (last is not null && status.Stamp > reached) (reached, advancedAtMs) = (status.Stamp, Ambient.NowMs);
+            bool isLate = Ambient.NowMs >= advancedAtMs + PatienceMs;
+            if (!status.FollowsSource && (last is null || isLate)) return LastWriteResult.SourceLost;
+            if (isLate) break;
+            if (last is not null) continue;
+            CallResult<Reply> seal = client.Call("CLUSTER", "STANDBY", "SEAL", "FOR", via.Host, $"{via.Port}", $"{status.Id ?? 0}");
+            if (seal.IsOk) last = seal.Value.Integer;
+        }
+
+        return LastWriteResult.Missing;
+    }
+
+    /// <summary>The error of a promotion whose standby lacks that write. <paramref name="option"/> skips the catch-up.</summary>
+    public static string Refusal(string source, string option, CommandText commands) =>
+        $"This standby has not got the last writes of {source}, which may refuse writes now. To try again, repeat the command. "
+        + (commands.Typed is { } typed ? $"To go on without those writes:\n{typed} {option}" : $"To go on without them, add {option}.");
+}
