@@ -135,7 +135,7 @@ public sealed class UndeclaredKeyTests
             Assert.Matches("^-CROSSSLOT .*set_repl.*Nothing has run :2$", cluster.Talk($"{script} 0; DBSIZE"));
         Assert.Equal(":2", cluster.Talk($"{Query}redis.set_repl(redis.REPL_ALL)return(redis.call('INCRBY','c',n)) 0"));
         Assert.EndsWith("*3 :2 :3 :4", cluster.Talk($"MULTI; {Query}return(n) 2 a b; INCR c; {Count} 1 c c; EXEC"));
-        Assert.Matches(isDurable ? "not allowed in a durable shard" : "^:1$", cluster.Talk($"{Local}{Source} 0 {{a}}1"));
+        Assert.Equal(":1", cluster.Talk($"{Local}{Source} 0 {{a}}1"));
     }
 
     [Fact]

@@ -257,18 +257,16 @@ public sealed class CatchUpTests
         static int ValueIn(StoredFile file) => file.Bytes.AsSpan().IndexOf("balance"u8);
     });
 
-    [Theory, Trait("stage", "soak")]
-    [InlineData(Skip, "old")]
-    [InlineData($"{Recover} --partial-catch-up", "new")]
-    public void A_restarted_survivor_outwaits_its_silent_standby(string command, string value) => Play(machines =>
+    [Fact, Trait("stage", "soak")]
+    public void A_restarted_survivor_outwaits_its_silent_standby() => Play(static machines =>
     {
         Form(machines, SingleShard);
         FormRegion(machines, West, $"create --standby-of {machines.Type(1, "token")}");
         Ambient.Sleep(15_000);
         for (int number = West; number < West + 3; number++) machines.Reboot(number);
         LoseTheNewerCopies(machines);
-        Assert.Contains("Writes: accepted.", machines.Type(Survivor, command));
-        Assert.Equal(value, machines.Type(Survivor, "cli -e getset key:1 later"));
+        Assert.Contains("Writes: accepted.", machines.Type(Survivor, Skip));
+        Assert.Equal("old", machines.Type(Survivor, "cli -e getset key:1 later"));
     });
 
     [Fact, Trait("stage", "soak")]

@@ -69,7 +69,7 @@ internal sealed class LossTrial(SimulatedMachines machines, int number, string c
     private string AtTerminal(string answer, int exitCode)
     {
         var input = new MemoryStream(Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat($"{answer}\n", 3))));
-        return SimulatedMachines.AssertExit(exitCode, VerbDocument.Begin(machines, number, command,
-            output => new(input, output, output) { InputIsTerminal = true, OutputIsTerminal = true }));
+        return SimulatedMachines.AssertExit(
+            exitCode, machines.World.StartHexad(machines[number], command.Split(' '), input, hasTerminal: true));
     }
 }

@@ -131,9 +131,10 @@ internal sealed class VirtualWorld : IWorld
         StartHexad(Desk, ["cli", .. arguments], new MemoryStream(Encoding.UTF8.GetBytes(input)));
 
     /// <summary>Starts <c>hexad cli</c>, or a command for machines. Without a stream for its output, the tool keeps that.</summary>
-    public VirtualTool StartHexad(Simulator.Virtual.Machine machine, string[] arguments, Stream input, Stream? output = null)
+    public VirtualTool StartHexad(
+        Simulator.Virtual.Machine machine, string[] arguments, Stream input, Stream? output = null, bool hasTerminal = false)
     {
-        var tool = new VirtualTool(this, kept => RunHexad(arguments[0], arguments[1..], input, output ?? kept))
+        var tool = new VirtualTool(this, kept => RunHexad(arguments[0], arguments[1..], input, output ?? kept, hasTerminal))
         {
             Machine = machine,
             Arguments = arguments,
@@ -148,10 +149,10 @@ internal sealed class VirtualWorld : IWorld
         foreach (Process process in World.Machines.SelectMany(static machine => machine.Processes).ToArray()) process.Discard();
     }
 
-    private int RunHexad(string program, string[] arguments, Stream input, Stream output)
+    private int RunHexad(string program, string[] arguments, Stream input, Stream output, bool hasTerminal = false)
     {
         if (program != "cli") output = new VerbOutput(output, line => _toolAdvice ??= $"hexad {program} advises the cluster tool\n{line}");
-        var console = new ToolConsole(input, output, output);
+        var console = new ToolConsole(input, output, output) { InputIsTerminal = hasTerminal, OutputIsTerminal = hasTerminal };
         if (program != "cli") return new MachinePrograms(static _ => new VirtualNodeLauncher()).Run(program, arguments, console);
         byte[][] raw = Array.ConvertAll(arguments, Encoding.UTF8.GetBytes);
         int exitCode = CliProgram.Run("hexad cli", arguments, raw, console, Ambient.Variable);
