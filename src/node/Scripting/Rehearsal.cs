@@ -19,7 +19,7 @@ public sealed class Rehearsal : IDisposable
     private const int MaxSteps = 100, MaxCpuNs = 100_000_000;
 
     // Each call of a transaction refills that time a little, since the copies of thousands of calls cost far more than their dry runs.
-    private const int CpuNsPerCall = 500_000;
+    private const int CpuNsPerCall = 500_000, MaxTotalCpuNs = 1_000_000_000;
 
     private const int MaxCapturedValues = 4096;
 
@@ -30,6 +30,7 @@ public sealed class Rehearsal : IDisposable
     private readonly Stack<(CapturedState Variables, ScriptRandom Random, ulong Position)> _undo = [];
     private Certainty _certainty;
     private int _stepCount;
+    private long? _cpuBeganNs;
     private long _cpuDeadlineNs = long.MaxValue - CpuNsPerCall;
 
     // A script has left its slot, or could not be followed.
@@ -58,7 +59,9 @@ public sealed class Rehearsal : IDisposable
     public void Add(Session caller, CommandRow row, in Arguments call, int database, int? slot = null)
     {
         if (_hasEnded) return;
-        _cpuDeadlineNs = Math.Min(_cpuDeadlineNs + CpuNsPerCall, _node.Host.CpuTicks() + MaxCpuNs);
+        long nowNs = _node.Host.CpuTicks();
+        _cpuBeganNs ??= nowNs;
+        _cpuDeadlineNs = Math.Min(Math.Min(_cpuDeadlineNs + CpuNsPerCall, nowNs + MaxCpuNs), _cpuBeganNs.Value + MaxTotalCpuNs);
         if (!TryStep()) _hasEnded = true;
         else if ((row.Flags & Flags.RunsScript) != 0) _hasEnded = !ScriptStays(caller, row, call, database, slot);
         else if (row.Keys.Length == 0) _hasEnded = row.MayWrite || row.Has(Traits.SelectsDatabase);

@@ -32,7 +32,7 @@ public interface IFileSystem
     /// <summary>Whether a path names a symbolic link.</summary>
     bool IsLink(string path);
 
-    /// <summary>The full path of a file, or of the one to which a link leads.</summary>
+    /// <summary>The full path of a file or a folder, or of the one to which a link leads.</summary>
     string Resolve(string path);
 
     /// <summary>Follows links. Returns null if there is no such file.</summary>

@@ -110,8 +110,8 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
     /// <summary>Whether waiting does not help.</summary>
     public bool NeedsOperator => NeedsNewCopy || Cause is "out-of-memory" or "unsupported";
 
-    /// <summary>Whether it gets the changes of its source now.</summary>
-    public bool FollowsSource => IsStandby && LagBytes is not null && !NeedsOperator;
+    /// <summary>Whether it can get the changes of its source, which answers.</summary>
+    public bool ReachesSource => IsStandby && LagMs is not null && !NeedsOperator;
 
     /// <summary>The era that the promotion of this cluster has begun, unless that was forced; null without a source.</summary>
     public long? EraOfPromotion => EraOf(SourceStream) is { } eraOfSource ? Math.Max(Stamp, eraOfSource + 1) : null;

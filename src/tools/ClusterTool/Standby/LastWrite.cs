@@ -7,10 +7,10 @@ public enum LastWriteResult
 {
     Arrived,
 
-    /// <summary>The standby has lost its link, so waiting does not help.</summary>
+    /// <summary>Neither the standby nor the command reaches the source.</summary>
     SourceLost,
 
-    /// <summary>The standby still follows. The source has not taken the seal, or its changes do not arrive.</summary>
+    /// <summary>The source runs, but has not taken the seal, or its changes do not arrive.</summary>
     Missing,
 }
 
@@ -30,12 +30,11 @@ public static class LastWrite
         {
             if (status.Stamp >= last) return LastWriteResult.Arrived;
             if (last is not null && status.Stamp > reached) (reached, advancedAtMs) = (status.Stamp, Ambient.NowMs);
-            bool isLate = Ambient.NowMs >= advancedAtMs + PatienceMs;
-            if (!status.FollowsSource && (last is null || isLate)) return LastWriteResult.SourceLost;
-            if (isLate) break;
+            if (Ambient.NowMs >= advancedAtMs + PatienceMs) break;
             if (last is not null) continue;
             CallResult<Reply> seal = client.Call("CLUSTER", "STANDBY", "SEAL", "FOR", via.Host, $"{via.Port}", $"{status.Id ?? 0}");
             if (seal.IsOk) last = seal.Value.Integer;
+            else if (!status.ReachesSource) return LastWriteResult.SourceLost;
         }
 
         return LastWriteResult.Missing;

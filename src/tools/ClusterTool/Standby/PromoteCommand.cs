@@ -38,7 +38,7 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         foreach (Step step in steps) log.Line(step.Text);
         if (status.IsStandby && !CatchUpGuard.Passes(MachineVerbs.Promote, request, log)) return 1;
         // The verb does that itself, since it also has other sources.
-        if (fences && status.FollowsSource && !request.SkipsCatchUp && BeforeOpening is null) _runningSource = status.Source;
+        if (fences && status.ReachesSource && !request.SkipsCatchUp && BeforeOpening is null) _runningSource = status.Source;
         bool needsGuard = BeforeOpening is null && opening is Step { Action: "unseal" };
         if (needsGuard && !LossCheck.Passes(request, log, ReopeningGuard.LossesOf(side, status, request, log))) return 1;
         ReopeningGuard? guard = needsGuard ? ReopeningGuard.Begin(side, status, request, log) : null;
@@ -94,6 +94,7 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         if (_runningSource is null || !Endpoint.TryParse(_runningSource, out Endpoint source)) return true;
         LastWriteResult result = LastWrite.Await(side, source, request);
         if (result == LastWriteResult.Arrived) log.Line($"{source} refuses writes, and this standby has all that it had.");
+        if (result == LastWriteResult.SourceLost) log.Line($"{source} has stopped answering, so its last writes are missing here.");
         if (result == LastWriteResult.Missing) log.Fail(LastWrite.Refusal($"{source}", log.Option(CatchUpGuard.Option), log.Commands));
         return result != LastWriteResult.Missing;
     }

@@ -17,9 +17,11 @@ internal static class SavedKeys
     /// <summary>Whether a file would outlive the directory of a machine.</summary>
     public static bool IsOutside(string file)
     {
-        for (string? folder = Path.GetDirectoryName(Files.Resolve(file)); folder is not null; folder = Path.GetDirectoryName(folder))
+        for (string? folder = Above(file); folder is not null; folder = Above(folder))
             if (new MachineDirectory(folder).Exists) return false;
         return true;
+
+        static string? Above(string path) => Path.GetDirectoryName(Files.Resolve(path));
     }
 
     /// <summary>Notes that the operator has the keys of a file.</summary>

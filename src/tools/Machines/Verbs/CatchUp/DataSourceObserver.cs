@@ -19,6 +19,9 @@ internal sealed record SourceReach(DataSource Source, (long Era, long Stamp)[] E
     /// <summary>Whether it may have newer data in spite of that, as a source may that does not answer.</summary>
     public bool IsOutOfReach { get; init; }
 
+    /// <summary>Whether it is a region that has answered so.</summary>
+    public bool TakesWrites { get; init; }
+
     /// <summary>Why no catch-up can take its data, and how to keep that; null if one can.</summary>
     public string? Obstacle { get; init; }
 
@@ -73,7 +76,7 @@ internal sealed class DataSourceObserver(CommandLine line, Func<BucketOptions> a
         {
             StandbyStatus status = source.AskRegion(line.Machine).Status;
             return status.IsWritable && !mayTakeWrites
-                ? new(source, []) { IsOutOfReach = true, Fault = "It was promoted. If clients use it, keep them away from this region." }
+                ? new(source, []) { IsOutOfReach = true, TakesWrites = true, Fault = "It takes writes, which this region lacks." }
                 : !status.IsStandby ? new(source, []) { Fault = "It is no standby, so its history has diverged from this one." }
                 : status.Stamp == 0 || status.Cause == "diverged" ? new(source, []) { Fault = "Its copy is not complete." }
                 : new(source, [(CopyPosition.Of(status).Era, status.Stamp)]);

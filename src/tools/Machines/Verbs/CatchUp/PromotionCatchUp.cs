@@ -21,7 +21,7 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles, Clus
     {
         if (roles.StatusOf(roles.Subject) is not { IsStandby: true } status) return;
         KnownRegion? source = roles.SourceOf(roles.Subject);
-        if (source is not null && roles.StatusOf(source) is { IsStandby: false } && status is { FollowsSource: true, LagMs: { } lagMs })
+        if (source is not null && roles.StatusOf(source) is { IsStandby: false } && status is { ReachesSource: true, LagMs: { } lagMs })
         {
             line.Print($"The newest data is in the region {source.Name}, {StandbyText.Seconds(lagMs)} ahead, and this standby still "
                 + $"follows it. To keep that region as the standby: {line.Typed($"switch {roles.LabelOf(roles.Subject)}")}");

@@ -90,7 +90,7 @@ internal sealed class RecoveryCatchUp(CommandLine line, CatchUpCommand catchUp)
         }
 
         List<SourceReach> sources = observer.Await();
-        if (sources.Exists(static it => it is { Source.Kind: SourceKind.Region, IsOutOfReach: true })
+        if (sources.Exists(static it => it is { Source.Kind: SourceKind.Region, IsOutOfReach: true, TakesWrites: false })
             && nodes.FirstOrDefault(static it => it.Info[FactFindings.MayBeSupersededField] == "1") is { } closed)
         {
             _whyClosed = "This region has restarted, and takes no writes, also of a catch-up, while a standby is silent. If you know that "
