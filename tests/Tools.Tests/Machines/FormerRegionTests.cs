@@ -26,7 +26,7 @@ public sealed class FormerRegionTests
         machines.Type(1, $"cli -p 6380 -e xchanges stored lost {place} 0 0");
         machines.Type(1, "cli incr count");
 
-        Assert.Matches("(?s)add --accept-gap.*accepts writes.*run this command again", machines.Type(1, Switch, exitCode: 1));
+        Assert.Matches("(?s)--accept-gap.*accepts writes.*run this command again", machines.Type(1, Switch, exitCode: 1));
         Assert.Equal("2", machines.Type(4, "cli incr count"));
         machines.Type(1, $"{Switch} --accept-gap");
         Ambient.Sleep(8000);

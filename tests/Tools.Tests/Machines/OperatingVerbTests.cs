@@ -83,7 +83,7 @@ public sealed class OperatingVerbTests
         Assert.Contains("sealed", machines.Type(2, "cli cluster standby status"));
         Assert.Contains("cannot seal it", machines.Type(2, "promote --yes", exitCode: 1));
         Assert.Contains("No other region", machines.Type(4, "standby --replace --yes", exitCode: 1));
-        Assert.Contains("add --replace", machines.Type(2, "standby --yes", exitCode: 1));
+        Assert.EndsWith("\nhexad standby --yes --replace", machines.Type(2, "standby --yes", exitCode: 1));
         Assert.Contains("missed", Follow(machines, 2, FindingCode.SwitchUnfinished, "standby", on: 2));
         machines.Type(4, $"{Regex.Match(machines.Type(4, "standby east --list-lost"), "standby east .*--replace").Value} --yes");
         Assert.Equal("kept", machines.Type(1, "cli keys *"));

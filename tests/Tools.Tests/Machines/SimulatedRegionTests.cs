@@ -175,7 +175,7 @@ public sealed class SimulatedRegionTests
         string question = machines.Type(East, "promote --yes", exitCode: 1);
         Assert.Matches("east has its source's writes until .* north has its source's writes until", question);
         Assert.DoesNotContain("--replace", question);
-        Assert.EndsWith("add --beside north.", question);
+        Assert.Matches("\nhexad promote .*--beside north$", question);
         const string Promote = "promote --yes --beside north --no-catch-up", Fence = "Let 10.1.0.4:6380 refuse writes";
         Assert.Contains(Fence, machines.Type(East, Promote));
         string via = machines.Type(East, Promote, exitCode: 1).Split(", add ")[^1].TrimEnd('.');

@@ -48,13 +48,6 @@ public sealed class VerbAdviceTests
     }
 
     [Fact]
-    public void The_advice_to_accept_a_loss_keeps_the_options_of_a_rehearsal()
-    {
-        var copying = new StandbyStatus(StandbyState.Copying, IsWritable: false) { Id = 1, Behind = [("0-16383", 0)] };
-        Assert.EndsWith("add --accept-loss.", StandbySteps.Open("a:1", copying, acceptsLoss: false, CommandText.Verbs).Text);
-    }
-
-    [Fact]
     public void The_nodes_of_a_machine_name_verbs()
     {
         NodeAdvice advice = NodeAdvice.OnMachine;

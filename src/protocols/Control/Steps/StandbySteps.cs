@@ -51,12 +51,7 @@ public static class StandbySteps
         }
 
         if (!acceptsLoss && status.Behind.Any(static slots => slots.Stamp == 0))
-        {
-            // The verb fences unless its options say otherwise, so those have to stay.
-            string option = commands.Option("accept-loss");
-            return new Refused($"{commands.Loss(status)} {string.Join(' ', Gaps(status, commands))} To open it all the same"
-                + (commands.UsesVerbs ? $", add {option}." : $": {commands.Tool($"promote {side} {option}")}."));
-        }
+            return new Refused($"{commands.Loss(status)} {string.Join(' ', Gaps(status, commands))}");
 
         bool isForced = status.Behind.Count > 0 || status.Cause == "diverged";
         return new Step("promote", $"Let {side} stop following, and accept writes",

@@ -14,7 +14,7 @@ public enum LossCode
     ImportObstacle, SourceWrites, SourceNotFollowed, SourceStaysOpen, SourceLost, OnlyCopy,
 
     // Of recoveries and restores.
-    NewerDataUnreachable, KeysReturn, TwoSidesWrite, HistoryNotRead,
+    NewerDataUnreachable, KeysReturn, TwoSidesWrite, HistoryNotRead, KeysReplaced, CopyIncomplete,
 }
 
 /// <summary>Data or service that a command would lose, since it has no safe way. See <see cref="LossCheck"/>.</summary>

@@ -21,6 +21,16 @@ public sealed class LossCheck(ClusterLog log, bool hasYes, bool isDryRun)
         return false;
     }
 
+    /// <summary>
+    /// For a refusal that asks no question, as in the middle of a command. It reports the loss, and returns the lines with the way on.
+    /// </summary>
+    public static string Decline(ClusterLog log, LossCode code, string description, string option)
+    {
+        log.Report.Losses.Add(new Loss(code, description, option, IsAccepted: false));
+        log.Report.WasDeclined = true;
+        return $"{description} {WayOn(log, [option])}";
+    }
+
     /// <summary>Returns null if the command may go on, and has printed the losses then.</summary>
     public string? RefusalOf(IReadOnlyList<Loss> losses)
     {
@@ -30,7 +40,7 @@ public sealed class LossCheck(ClusterLog log, bool hasYes, bool isDryRun)
         if (missing.Length > 0 && !isDryRun && (hasYes || !log.Console.IsInteractive))
         {
             log.Report.WasDeclined = true;
-            return string.Concat(losses.Select(static loss => $"{loss.Description}\n")) + $"{Unchanged} {WayOn(missing)}";
+            return string.Concat(losses.Select(static loss => $"{loss.Description}\n")) + $"{Unchanged} {WayOn(log, missing)}";
         }
 
         foreach (Loss loss in losses) log.Note($"*** {loss.Description}");
@@ -40,7 +50,7 @@ public sealed class LossCheck(ClusterLog log, bool hasYes, bool isDryRun)
         return null;
     }
 
-    private string WayOn(string[] options)
+    private static string WayOn(ClusterLog log, string[] options)
     {
         if (log.Commands.Typed is not { } typed) return $"To accept that, add {string.Join(" and ", options)}.";
         log.Report.NextCommand = $"{typed} {string.Join(' ', options)}";

@@ -53,8 +53,9 @@ internal sealed class LastReaders(Side side, ClusterRequest request, ClusterLog 
         if (LackingBackups(isMeant) is not { } backups) return false;
         string[] ids = Array.ConvertAll(backups, static it => it.Id);
         if (ids.Length == 0) return true;
-        log.Bad($"[ERR] These backups lack changes of {side}, whose log ends with the switch: {string.Join(", ", ids)}. Let them catch up, "
-            + $"or add {log.Option("accept-gap")}.");
+        log.Fail(LossCheck.Decline(log, LossCode.HistoryNotRead,
+            $"These backups lack changes of {side}, whose log ends with the switch: {string.Join(", ", ids)}. Let them catch up.",
+            log.Option("accept-gap")));
         return false;
     }
 

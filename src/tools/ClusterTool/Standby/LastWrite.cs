@@ -1,5 +1,4 @@
 using Hexad.Client;
-using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -41,7 +40,6 @@ public static class LastWrite
     }
 
     /// <summary>The error of a promotion whose standby lacks that write. <paramref name="option"/> skips the catch-up.</summary>
-    public static string Refusal(string source, string option, CommandText commands) =>
-        $"This standby has not got the last writes of {source}, which may refuse writes now. To try again, repeat the command. "
-        + (commands.Typed is { } typed ? $"To go on without those writes:\n{typed} {option}" : $"To go on without them, add {option}.");
+    public static string Refusal(string source, string option, ClusterLog log) => LossCheck.Decline(log, LossCode.NewerDataUnreachable,
+        $"This standby lacks the last writes of {source}, which may refuse writes now. Repeat the command, or give those up.", option);
 }

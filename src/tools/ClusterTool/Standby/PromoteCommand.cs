@@ -29,7 +29,12 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         bool fences = request.Fence ?? (opening is Done ? !IsSourceClosed(side, status) : opening is not Step { Action: "unseal" });
         if (opening is Done && !fences) return Conclude(side, status, fences);
         log.Line(log.Commands.Role($"{side}", status));
-        if (opening is Refused) return log.Fail($"{opening.Text} Nothing was changed.");
+        if (opening is Refused)
+        {
+            string loss = $"{opening.Text} Nothing was changed.";
+            return log.Fail(LossCheck.Decline(log, LossCode.CopyIncomplete, loss, log.Option("accept-loss")));
+        }
+
         if (status is { IsStandby: true, Stamp: > 0 })
             log.Line($"{StandbyText.Lag(status)}\n{log.Commands.Loss(status)} No transaction will be partial.");
         List<Step> steps = opening is Step first ? [first] : [];
@@ -37,8 +42,9 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         else if (fences) steps.Add(StandbySteps.Fence($"{side}", status, request.Via ?? $"{side}"));
         foreach (Step step in steps) log.Line(step.Text);
         if (status.IsStandby && !CatchUpGuard.Passes(MachineVerbs.Promote, request, log)) return 1;
-        // The verb does that itself, since it also has other sources.
-        if (fences && status.ReachesSource && !request.SkipsCatchUp && BeforeOpening is null) _runningSource = status.Source;
+        // The verb waits by itself, since it also has other sources. An incomplete copy would never reach the last write.
+        if (fences && status is { ReachesSource: true, Stamp: > 0 } && !request.SkipsCatchUp && BeforeOpening is null)
+            _runningSource = status.Source;
         bool needsGuard = BeforeOpening is null && opening is Step { Action: "unseal" };
         if (needsGuard && !LossCheck.Passes(request, log, ReopeningGuard.LossesOf(side, status, request, log))) return 1;
         ReopeningGuard? guard = needsGuard ? ReopeningGuard.Begin(side, status, request, log) : null;
@@ -95,7 +101,7 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         LastWriteResult result = LastWrite.Await(side, source, request);
         if (result == LastWriteResult.Arrived) log.Line($"{source} refuses writes, and this standby has all that it had.");
         if (result == LastWriteResult.SourceLost) log.Line($"{source} has stopped answering, so its last writes are missing here.");
-        if (result == LastWriteResult.Missing) log.Fail(LastWrite.Refusal($"{source}", log.Option(CatchUpGuard.Option), log.Commands));
+        if (result == LastWriteResult.Missing) log.Fail(LastWrite.Refusal($"{source}", log.Option(CatchUpGuard.Option), log));
         return result != LastWriteResult.Missing;
     }
 

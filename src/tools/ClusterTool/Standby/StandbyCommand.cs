@@ -110,8 +110,9 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         bool mustEmpty = counts.Sum() > 0 || status.State is not (StandbyState.None or StandbyState.Promoted);
         if (mustEmpty && !request.Replace)
         {
-            return Refuse($"{log.Commands.Role($"{side}", status)} It has {counts.Sum()} keys, which may be the only copy. To delete them "
-                + $"and copy those of the source, add {log.Option("replace")}.");
+            log.Fail(LossCheck.Decline(log, LossCode.KeysReplaced, $"{log.Commands.Role($"{side}", status)} It has {counts.Sum()} keys, "
+                + "which may be the only copy. A new copy would replace them. Nothing was changed.", log.Option("replace")));
+            return null;
         }
 
         if (mustEmpty && hasRead && status is { IsWritable: true, Stamp: > 0 })

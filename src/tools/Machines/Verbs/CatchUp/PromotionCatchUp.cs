@@ -78,7 +78,7 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles, Clus
         ClusterLog log = line.Log(roles.Commands);
         using var standby = new Side(roles.ClientPortOf(roles.Subject), request, log);
         if (standby.Open() is null || LastWrite.Await(standby, roles.ClientPortOf(source), request) != LastWriteResult.Arrived)
-            throw new MachineException(LastWrite.Refusal(source.Name, CatchUpCommand.Skip.Name, line.Commands));
+            throw new MachineException(LastWrite.Refusal(source.Name, CatchUpCommand.Skip.Name, log), ErrorCode.NotConfirmed);
         log.Line($"The region {source.Name} refuses writes, and this standby has all that it had.");
     }
 

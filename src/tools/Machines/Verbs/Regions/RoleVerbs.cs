@@ -208,8 +208,9 @@ internal static class RoleVerbs
             string risk = $"The region {roles.Describe(rival)} takes writes too, and will not be sealed. {times}";
             if (!line.Values(Beside.Name).Select(roles.Named).Contains(rival))
             {
-                throw new MachineException(
-                    $"{risk} Only if no client uses {rival.Name}, as after a rehearsal, add {Beside.Name} {roles.LabelOf(rival)}.");
+                throw new MachineException(LossCheck.Decline(line.Log(roles.Commands), LossCode.TwoSidesWrite,
+                    $"{risk} That is safe only if no client uses {rival.Name}, as after a rehearsal.",
+                    $"{Beside.Name} {roles.LabelOf(rival)}"), ErrorCode.NotConfirmed);
             }
 
             line.Warn(risk);
