@@ -6,11 +6,18 @@ namespace Hexad.Client;
 /// <summary>The standard input on Linux. The stream of .NET edits lines itself on a terminal, which a line editor cannot use.</summary>
 internal sealed class LinuxInput : StandardInputStream
 {
-    private const int InterruptedCall = 4;
+    private const int InterruptedCall = 4, WouldBlock = 11;
 
     // struct pollfd as a number: the descriptor, the events to wait for, and above them those that have occurred.
-    private const ulong ForInput = 1UL << 32;
+    public const ulong ForInput = 1UL << 32, ForOutput = 4UL << 32;
     private const int EventsShift = 48;
+
+    /// <summary>Whether a read or a write that has failed with this error is to be repeated. It first waits for the descriptor.</summary>
+    public static bool AwaitRetry(int error, ulong polled)
+    {
+        if (error == WouldBlock) _ = Poll([polled], 1, -1);
+        return error is InterruptedCall or WouldBlock;
+    }
 
     public override bool WaitBefore(Connection connection)
     {
@@ -40,7 +47,7 @@ internal sealed class LinuxInput : StandardInputStream
         {
             got = ReadFile(0, buffer, buffer.Length);
         }
-        while (got < 0 && Marshal.GetLastPInvokeError() == InterruptedCall);
+        while (got < 0 && AwaitRetry(Marshal.GetLastPInvokeError(), ForInput));
         return (int)got;
     }
 

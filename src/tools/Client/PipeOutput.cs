@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.IO.Pipes;
+using Hexad.Core;
 using Microsoft.Win32.SafeHandles;
 
 namespace Hexad.Client;
@@ -14,7 +15,8 @@ internal static class PipeOutput
         if (OperatingSystem.IsWindows() || !Console.IsOutputRedirected) return Console.OpenStandardOutput();
         try
         {
-            return new AnonymousPipeClientStream(PipeDirection.Out, new SafePipeHandle(1, ownsHandle: false));
+            var pipe = new AnonymousPipeClientStream(PipeDirection.Out, new SafePipeHandle(1, ownsHandle: false));
+            return Platform.IsNative ? new LinuxPipe() : pipe;
         }
         catch (IOException)
         {
