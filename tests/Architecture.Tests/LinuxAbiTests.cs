@@ -64,7 +64,10 @@ public sealed class LinuxAbiTests
             AdviseDontNeed=MADV_DONTNEED AdviseHugePage=MADV_HUGEPAGE MayMove=MREMAP_MAYMOVE MallocMapThreshold=M_MMAP_THRESHOLD
             AdvisePopulateWrite=MADV_POPULATE_WRITE AdviseCollapse=MADV_COLLAPSE
             """,
-        ["Client.LinuxInput"] = "InterruptedCall=EINTR ForInput=(long)POLLIN<<8*AT(pollfd,events) EventsShift=8*AT(pollfd,revents)",
+        ["Client.LinuxInput"] = """
+            InterruptedCall=EINTR WouldBlock=EAGAIN EventsShift=8*AT(pollfd,revents)
+            ForInput=(long)POLLIN<<8*AT(pollfd,events) ForOutput=(long)POLLOUT<<8*AT(pollfd,events)
+            """,
         ["Up.LinuxSignals"] = "SigTerm=SIGTERM",
         ["Cli.Terminal"] = """
             TermiosSize=SIZE(termios) InputFlags=AT(termios,c_iflag) OutputFlags=AT(termios,c_oflag) ControlFlags=AT(termios,c_cflag)

@@ -67,6 +67,19 @@ public sealed class RoleChangeToolTests
     }
 
     [Theory]
+    [InlineData("first", "--fence", false)]
+    [InlineData("first", "--no-catch-up", true)]
+    [InlineData("another", "--fence", true)]
+    public void A_standby_is_not_opened_beside_a_source_that_only_the_tool_reaches(string stream, string flag, bool opens)
+    {
+        using ScriptedServer source = Side(["state", "none"]);
+        using ScriptedServer side = Side(["state", "following", "lag-ms", "-1", "source", At(source), "source-stream", stream]);
+        Assert.Equal(opens, !Run("promote", "--yes", flag, At(side)).Output.Contains("add --no-catch-up", StringComparison.Ordinal));
+        Assert.Equal(opens, side.Asked.Contains("CLUSTER STANDBY PROMOTE"));
+        Assert.DoesNotContain(source.Asked, static call => call.Contains("SEAL", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("0-99@2000", "--fence", "(?s)slots 0-99 have the writes up to .*3.000 s.*can be partial", true)]
     [InlineData("0-99@2000", "--no-fence", "can be partial", true)]
     [InlineData("0-99@0", "--fence", "slots 0-99 have no complete copy.*accept-loss", false)]

@@ -32,8 +32,11 @@ public sealed class ToolProcessTests : IDisposable
     [Theory]
     [InlineData("{ dd oflag=nonblock count=0 status=none </dev/null; \"$0\" cli -p $1 -r 4 echo $(printf %050000d 0); } | wc -c", "200004")]
     [InlineData("{ printf a; sleep 1; printf b; } | { dd iflag=nonblock count=0 status=none; \"$0\" cli -p $1 -x echo; }", "ab")]
-    public void A_non_blocking_pipe_loses_nothing(string script, string expected) =>
+    public void A_non_blocking_pipe_loses_nothing(string script, string expected)
+    {
+        Assert.SkipWhen(PortableHost.IsUsed, "The portable host has the streams of .NET");
         Assert.Equal(expected, Shell.Run("sh", ["-c", script, SourceTree.Hexad, $"{_port}"]).Output.Trim());
+    }
 
     [Fact]
     public void A_client_at_the_port_of_the_dashboard_is_told_so() =>

@@ -23,7 +23,7 @@ public sealed class RealFileSystem : IFileSystem
     public bool IsLink(string path) => new FileInfo(path).LinkTarget is not null;
 
     public string Resolve(string path) =>
-        File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? Path.GetFullPath(path);
+        (IsLink(path) ? File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName : null) ?? Path.GetFullPath(path);
 
     public FileStatus? StatusOf(string path) => File.Exists(path) && new FileInfo(Resolve(path)) is { Exists: true } file
         ? new FileStatus(file.Length, file.LastWriteTimeUtc) : null;

@@ -1,4 +1,5 @@
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -16,7 +17,7 @@ public enum LastWriteResult
 /// <summary>The catch-up of a standby whose source still runs: it seals that source, and waits for its last write.</summary>
 public static class LastWrite
 {
-    private const int PatienceMs = 30_000, PollMs = 100, SealMs = 5000;
+    private const int PatienceMs = 30_000, PollMs = 100, SealMs = 5000, AnswerMs = 1500;
 
     /// <summary>It waits for as long as the standby advances.</summary>
     public static LastWriteResult Await(Side standby, Endpoint source, ClusterRequest request)
@@ -37,6 +38,14 @@ public static class LastWrite
         }
 
         return LastWriteResult.Missing;
+    }
+
+    /// <summary>Whether the source of a standby answers. Another cluster may have its address by now, and has another stream.</summary>
+    public static bool IsHeldBy(Endpoint source, StandbyStatus standby, Credentials credentials)
+    {
+        using var client = new NodeClient([source], credentials, new CallTimeouts(AnswerMs));
+        return client.Call("INFO", "changes") is { IsOk: true } info
+            && InfoText.Field(info.Value.Text, "changes_stream") == standby.SourceStream;
     }
 
     /// <summary>The error of a promotion whose standby lacks that write. <paramref name="option"/> skips the catch-up.</summary>

@@ -8,7 +8,8 @@ namespace Hexad.ClusterTool;
 /// <summary>promote host:port — opens a standby, or a source amid a switch, for writes after the other side is lost.</summary>
 public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
 {
-    private string? _runningSource;
+    // The standby before its promotion, if this command is to get its last writes.
+    private StandbyStatus? _catchingUp;
 
     /// <summary>Ends running switches just before the side opens. Null leaves that to a <see cref="ReopeningGuard"/>.</summary>
     public Action? BeforeOpening { get; init; }
@@ -43,8 +44,7 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         foreach (Step step in steps) log.Line(step.Text);
         if (status.IsStandby && !CatchUpGuard.Passes(MachineVerbs.Promote, request, log)) return 1;
         // The verb waits by itself, since it also has other sources. An incomplete copy would never reach the last write.
-        if (fences && status is { ReachesSource: true, Stamp: > 0 } && !request.SkipsCatchUp && BeforeOpening is null)
-            _runningSource = status.Source;
+        if (fences && status is { IsStandby: true, Stamp: > 0 } && !request.SkipsCatchUp && BeforeOpening is null) _catchingUp = status;
         bool needsGuard = BeforeOpening is null && opening is Step { Action: "unseal" };
         if (needsGuard && !LossCheck.Passes(request, log, ReopeningGuard.LossesOf(side, status, request, log))) return 1;
         ReopeningGuard? guard = needsGuard ? ReopeningGuard.Begin(side, status, request, log) : null;
@@ -97,7 +97,16 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
     // A source that is lost meanwhile is what the command is for.
     private bool AwaitLastWrite(Side side)
     {
-        if (_runningSource is null || !Endpoint.TryParse(_runningSource, out Endpoint source)) return true;
+        if (_catchingUp is not { } status || !Endpoint.TryParse(status.Source, out Endpoint source)) return true;
+        if (!status.ReachesSource)
+        {
+            if (!LastWrite.IsHeldBy(source, status, request.Credentials)) return true;
+            log.Fail(LossCheck.Decline(log, LossCode.NewerDataUnreachable,
+                $"{source} answers and may have newer data, but this standby does not follow it now. Nothing was changed.",
+                log.Option(CatchUpGuard.Option)));
+            return false;
+        }
+
         LastWriteResult result = LastWrite.Await(side, source, request);
         if (result == LastWriteResult.Arrived) log.Line($"{source} refuses writes, and this standby has all that it had.");
         if (result == LastWriteResult.SourceLost) log.Line($"{source} has stopped answering, so its last writes are missing here.");

@@ -110,8 +110,12 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         bool mustEmpty = counts.Sum() > 0 || status.State is not (StandbyState.None or StandbyState.Promoted);
         if (mustEmpty && !request.Replace)
         {
-            log.Fail(LossCheck.Decline(log, LossCode.KeysReplaced, $"{log.Commands.Role($"{side}", status)} It has {counts.Sum()} keys, "
-                + "which may be the only copy. A new copy would replace them. Nothing was changed.", log.Option("replace")));
+            string loss = $"{log.Commands.Role($"{side}", status)} It has {counts.Sum()} keys, which may be the only copy.";
+            string replace = log.Option("replace");
+            // The command that forms a cluster has no such option.
+            if (request.StandbyOf is not null)
+                return Refuse($"{loss} To replace them: {log.Commands.Tool($"standby {side} {address} {replace}")}");
+            log.Fail(LossCheck.Decline(log, LossCode.KeysReplaced, $"{loss} A new copy would replace them. Nothing was changed.", replace));
             return null;
         }
 
