@@ -74,8 +74,9 @@ public sealed class RoleChangeToolTests
     {
         using ScriptedServer source = Side(["state", "none"]);
         using ScriptedServer side = Side(["state", "following", "lag-ms", "-1", "source", At(source), "source-stream", stream]);
-        Assert.Equal(opens, !Run("promote", "--yes", flag, At(side)).Output.Contains("add --no-catch-up", StringComparison.Ordinal));
+        string output = Run("promote", "--yes", flag, At(side)).Output;
         Assert.Equal(opens, side.Asked.Contains("CLUSTER STANDBY PROMOTE"));
+        Assert.Equal(!opens, output.Contains("add --cluster-no-catch-up", StringComparison.Ordinal));
         Assert.DoesNotContain(source.Asked, static call => call.Contains("SEAL", StringComparison.Ordinal));
     }
 
