@@ -74,6 +74,7 @@ public sealed class StoredUsers(NodeState node, UserTable users)
             // The reply leaves first: the new file may close this connection.
             session.EndWait(static reply => reply.Ok());
             users.Replace(read);
+            users.BeginFiling()();
         });
     }
 
@@ -81,6 +82,7 @@ public sealed class StoredUsers(NodeState node, UserTable users)
     public void Save(Session session)
     {
         session.Wait();
+        Action noteFiled = users.BeginFiling();
         node.Host.Submit(new FileWork
         {
             Worker = Worker.State,
@@ -91,7 +93,8 @@ public sealed class StoredUsers(NodeState node, UserTable users)
             {
                 var done = (FileWork)work;
                 bool saved = done.Fault == FileFault.None;
-                if (!saved) node.Host.Log(LogLevel.Warning, $"Writing the ACL file {Path} failed: {done.Error}");
+                if (saved) noteFiled();
+                else node.Host.Log(LogLevel.Warning, $"Writing the ACL file {Path} failed: {done.Error}");
                 session.EndWait(reply =>
                 {
                     if (saved) reply.Ok();
@@ -121,6 +124,9 @@ public sealed class StoredUsers(NodeState node, UserTable users)
         return [.. users.All.Where(user => withoutLine.GetValueOrDefault(user.Name) != user.Rights.ToString())
             .Select(user => UserLine.Write(user.Name, user.Rights)), .. lines];
     }
+
+    /// <summary>Returns what to call once the configuration file has the present <see cref="ConfigLines"/>, if any.</summary>
+    public Action? BeginRewrite() => node.Options.AclFile.Length > 0 ? null : users.BeginFiling();
 
     private void Read(Action<SortedDictionary<string, UserRights>?, string> then) => node.Host.Submit(new FileWork
     {

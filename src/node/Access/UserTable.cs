@@ -9,6 +9,7 @@
 // replies first.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
 using Hexad.Commands;
@@ -40,6 +41,9 @@ public sealed class UserTable
         Default = new User(DefaultName, UndefinedDefault());
         _users.Add(DefaultName, Default);
     }
+
+    /// <summary>Raised with the lines of ACL LIST that the files have, when the running node has loaded or saved them.</summary>
+    public event Action<string[]>? Filed;
 
     /// <summary>The user of new connections.</summary>
     public User Default { get; }
@@ -85,6 +89,13 @@ public sealed class UserTable
             return null;
         UserRights rights = (user ?? Default).Rights;
         return rights.HasPassword(SHA256.HashData(password)) & rights.IsOn ? user : null;
+    }
+
+    /// <summary>Returns what raises <see cref="Filed"/> with the present users, once the files have them.</summary>
+    public Action BeginFiling()
+    {
+        string[] lines = [.. All.Select(static user => $"{user}")];
+        return () => Filed?.Invoke(lines);
     }
 
     /// <summary>The node starts with users that may be outdated.</summary>

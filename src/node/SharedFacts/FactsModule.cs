@@ -72,6 +72,7 @@ public sealed class FactsModule : IModule
         Gate = new StartGate(users, cluster, calls, _amendments, _copy);
         users.Shared = Settings = new SharedSettings(serving, users, calls, _amendments, _copy);
         _following = new UserFollowing(node, serving, users, calls, standby, _copy, Settings);
+        users.Filed += _following.NoteFiled;
         if (serving.ShardObserver is { } observer) _observations = new ObservationStore(node, cluster, _copy, _amendments, observer.Calls);
         changes.Use(Registry);
         changes.Ended += PublishLog;

@@ -5,8 +5,11 @@ using Hexad.Wire;
 
 namespace Hexad.ChangeRules;
 
-/// <summary>The file in which a node stores its copy of the cluster's facts. <paramref name="Owner"/> is the id of that node.</summary>
-public sealed record FactsFile(string Owner, ShardFacts Facts, SharedDocument Document)
+/// <summary>
+/// The file in which a node stores its copy of the cluster's facts. <paramref name="Owner"/> is the id of that node.
+/// <paramref name="FiledGrants"/> is left out unless that node follows the users of a source by itself.
+/// </summary>
+public sealed record FactsFile(string Owner, ShardFacts Facts, SharedDocument Document, string FiledGrants)
 {
     /// <summary>Follows the name of the node's cluster-config-file.</summary>
     public const string Suffix = ".facts";
@@ -16,13 +19,15 @@ public sealed record FactsFile(string Owner, ShardFacts Facts, SharedDocument Do
     {
         var fields = new FieldReader(bytes);
         (string owner, var facts, var document) = (fields.Text(), ShardFacts.Read(ref fields), SharedDocument.Decode(fields.Bytes()));
+        string filedGrants = bytes.Length - fields.Position > sizeof(long) ? fields.Text() : "";
         fields.Require(!fields.HasFailed && (long)Crc64.Of(bytes[..fields.Position]) == fields.Int64());
-        return fields.IsComplete && document is not null ? new FactsFile(owner, facts, document) : null;
+        return fields.IsComplete && document is not null ? new FactsFile(owner, facts, document, filedGrants) : null;
     }
 
     public byte[] Encode()
     {
         FieldWriter fields = Facts.Write(new FieldWriter().Text(Owner)).Bytes(Document.Encode());
+        if (FiledGrants.Length > 0) fields.Text(FiledGrants);
         return fields.Int64((long)Crc64.Of(fields.ToArray())).ToArray();
     }
 }

@@ -227,6 +227,46 @@ public sealed class StandbyUsersTests
         AssertReplies(("AUTH kept one", Ok), ("AUTH gone one", Refused), ("AUTH back one", Ok));
     }
 
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    public void What_is_removed_from_the_files_of_a_node_stays_away_after_each_start(bool isPromoted, bool isSaved)
+    {
+        const string First = "user app on >one +ping\nuser reader on >one ~* +get\n";
+        Change(_both.Source, "SETUSER app on >one +ping");
+        Change(_both.Source, "SETUSER reader on >one ~* +get");
+        RestartWith(First);
+        foreach (string change in (string[])["gone on >one", "app >two", "reader +set"]) Change(_both.Source, $"SETUSER {change}");
+        if (isSaved) Change(_both.Standby, "SAVE");
+        else RestartWith("user app on >one >two +ping\nuser reader on >one ~* +get +set\nuser gone on >one\n");
+        Change(_both.Source, "SETUSER unsaved on >one");
+        if (isPromoted) Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        for (int start = 0; start < 2; start++)
+        {
+            RestartWith(First);
+            AssertReplies(("AUTH gone one", Refused), ("AUTH app two", Refused), ("AUTH app one", Ok), ("AUTH unsaved one", Ok));
+            AssertReplies(("ACL DRYRUN reader set a 1", isPromoted ? "$" : Ok));
+        }
+    }
+
+    [Theory]
+    [InlineData("SAVE")]
+    [InlineData("LOAD")]
+    public void Once_a_promoted_node_has_saved_or_loaded_its_files_a_start_grants_only_what_they_have(string verb)
+    {
+        const string Saved = "user reader on >one ~* +get\n";
+        Change(_both.Source, "SETUSER reader on >one ~* +get");
+        RestartWith(Saved);
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        Change(_both.Standby, verb);
+        Change(_both.Standby, "SETUSER reader >two +set");
+        RestartWith(Saved);
+        AssertReplies(("AUTH reader one", Ok), ("AUTH reader two", Refused), ("ACL DRYRUN reader set a 1", "$"));
+    }
+
     [Fact]
     public void After_a_promotion_a_node_that_has_missed_a_revocation_does_not_spread_that_user()
     {
@@ -292,6 +332,19 @@ public sealed class StandbyUsersTests
     {
         foreach (NetHost host in _both.Standby.Hosts)
             Assert.All(expected, it => Assert.StartsWith(it.Start, _both.Standby.Ask(host, it.Call), StringComparison.Ordinal));
+    }
+
+    private void RestartWith(string aclFile)
+    {
+        foreach (NetHost host in _both.Standby.Hosts)
+        {
+            host.Disk[host.Node.State.InFolder("users.acl")] = System.Text.Encoding.ASCII.GetBytes(aclFile);
+            host.Change = static o => o.AclFile = "users.acl";
+            host.Kill();
+        }
+
+        foreach (NetHost host in _both.Standby.Hosts) host.Boot();
+        _both.Net.Run(10_000);
     }
 
     private void SetOnStandby(string options)

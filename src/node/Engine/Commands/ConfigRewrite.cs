@@ -1,4 +1,5 @@
 // Runs one CONFIG REWRITE: reads the file, rewrites it in memory, and replaces it atomically, while the session is blocked.
+using System;
 using Hexad.Access;
 using Hexad.Core;
 using Hexad.Options;
@@ -29,13 +30,18 @@ internal sealed class ConfigRewrite(NodeState node, StoredUsers storedUsers, Ses
         }
 
         string text = ConfigRewriter.Rewrite(TextFile.Read(read.Result), node.Options, storedUsers.ConfigLines(), everything);
+        Action? noteFiled = storedUsers.BeginRewrite();
         node.Host.Submit(new FileWork
         {
             Worker = Worker.State,
             Verb = FileVerb.Replace,
             Path = path,
             Bytes = LosslessUtf8.GetBytes(text),
-            WhenDone = work => Conclude((FileWork)work),
+            WhenDone = work =>
+            {
+                if (work is FileWork { Fault: FileFault.None }) noteFiled?.Invoke();
+                Conclude((FileWork)work);
+            },
         });
     }
 

@@ -22,7 +22,7 @@ internal sealed class NodeCopy
     private readonly ClusterModule _cluster;
     private readonly CallsModule _calls;
     private readonly List<(IncomingRpc Rpc, DocumentVersion Version)> _awaitingFile = [];
-    private (SharedDocument Document, ShardFacts Facts) _saved = (SharedDocument.Empty, ShardFacts.None);
+    private (SharedDocument Document, ShardFacts Facts, string FiledGrants) _saved = (SharedDocument.Empty, ShardFacts.None, "");
     private FileWork? _read;
     private bool _isWriting;
     private MonotonicMs? _retryAt;
@@ -39,6 +39,9 @@ internal sealed class NodeCopy
     public SharedDocument Document { get; private set; } = SharedDocument.Empty;
 
     public ShardFacts Facts { get; private set; } = ShardFacts.None;
+
+    /// <summary>The encoded <see cref="SharedFacts.FiledGrants"/>, which belong to this node alone.</summary>
+    public string FiledGrants { get; private set; } = "";
 
     public bool IsEmpty => ReferenceEquals(Document, SharedDocument.Empty) && ReferenceEquals(Facts, ShardFacts.None);
 
@@ -72,10 +75,16 @@ internal sealed class NodeCopy
         Save();
     }
 
+    public void Remember(FiledGrants grants)
+    {
+        FiledGrants = grants.Encode();
+        Save();
+    }
+
     /// <summary>The node has left its cluster, and must bring nothing of it to another.</summary>
     public void Clear()
     {
-        Facts = ShardFacts.None;
+        (Facts, FiledGrants) = (ShardFacts.None, "");
         Replace(SharedDocument.Empty);
     }
 
@@ -100,7 +109,7 @@ internal sealed class NodeCopy
     /// <summary>Writes the file if it is outdated. A damaged one stays for now, so that the next start finds it too.</summary>
     public void Save()
     {
-        (SharedDocument Document, ShardFacts Facts) next = (Document, Facts);
+        (SharedDocument, ShardFacts, string) next = (Document, Facts, FiledGrants);
         if (_isWriting || IsDamaged || next == _saved || _node.Now.Monotonic < _retryAt) return;
         _isWriting = true;
         _node.Host.Submit(new FileWork
@@ -108,7 +117,7 @@ internal sealed class NodeCopy
             Worker = Worker.State,
             Verb = FileVerb.Replace,
             Path = Path,
-            Bytes = new FactsFile($"{_calls.Myself.Id}", Facts, Document).Encode(),
+            Bytes = new FactsFile($"{_calls.Myself.Id}", Facts, Document, FiledGrants).Encode(),
             WhenDone = work => Written((FileWork)work, next),
         });
     }
@@ -119,11 +128,11 @@ internal sealed class NodeCopy
         (FileWork read, _read) = (_read!, null);
         IsDamaged = _cluster.Machine.SharesSettings;
         if (read.Fault == FileFault.NotFound && !IsDamaged) return;
-        if (FactsFile.Decode(read.Result) is not var (owner, facts, document))
+        if (FactsFile.Decode(read.Result) is not var (owner, facts, document, filedGrants))
             _cluster.Warn($"{Path} cannot be used ({(read.Error is [_, ..] error ? error : "damaged")}). Other nodes have its contents.");
         else if (owner == $"{_calls.Myself.Id}")
         {
-            (Document, Facts) = _saved = (document, facts);
+            (Document, Facts, FiledGrants) = _saved = (document, facts, filedGrants);
             IsDamaged = false;
         }
     }
@@ -148,7 +157,7 @@ internal sealed class NodeCopy
         Respond(error: null);
     }
 
-    private void Written(FileWork write, (SharedDocument, ShardFacts) contents)
+    private void Written(FileWork write, (SharedDocument, ShardFacts, string) contents)
     {
         Invariant.That(_isWriting);
         _isWriting = false;

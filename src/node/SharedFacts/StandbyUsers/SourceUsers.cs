@@ -77,8 +77,9 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
     /// <param name="before">Up to which users it has followed.</param>
     /// <param name="standby">Its own users.</param>
     /// <param name="keptLogin">The one that its nodes use, and keep after its revocation.</param>
+    /// <param name="removed">The grants that the operator has removed from the files of this node. It does not get them back.</param>
     public IEnumerable<(string Name, ListedUser? Own, ListedUser? Next)> ChangesFor(
-        ListedUser[] before, ListedUser[] standby, string? keptLogin)
+        ListedUser[] before, ListedUser[] standby, string? keptLogin, HashSet<string> removed)
     {
         (Dictionary<string, ListedUser> former, Dictionary<string, ListedUser> present) = (ByName(before), ByName(Present));
         (Dictionary<string, ListedUser> owned, HashSet<string> revoked) = (ByName(standby), [.. Revoked]);
@@ -98,16 +99,30 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
                 if (revoked.Contains($"{name} {DigestOf(next.Permissions)}")) next = next with { Permissions = ofSource.Permissions };
             }
 
+            if (next is not null && removed.Count > 0) next = Without(removed, own, next);
             if (next != own) yield return (name, own, next);
         }
     }
 
-    private static Dictionary<string, ListedUser> ByName(ListedUser[] users) => users.ToDictionary(static user => user.Name);
-
-    // A grant is a login, the right to log in at all, or all other rules together.
-    private static IEnumerable<string> GrantsOf(ListedUser[] users) => users.SelectMany(
+    /// <summary>A grant is a login, the right to log in at all, or all other rules together. Each follows the name of its user.</summary>
+    public static IEnumerable<string> GrantsOf(ListedUser[] users) => users.SelectMany(
         static user => user.EachLogin.Append(DigestOf(user.Permissions)).Concat(user.IsOn ? [On] : []),
         static (user, grant) => $"{user.Name} {grant}");
+
+    private ListedUser? Without(HashSet<string> removed, ListedUser? own, ListedUser next)
+    {
+        if (own is null) return GrantsOf([next]).Any(removed.Contains) ? null : next;
+        return next.WithLogins(next.EachLogin.Where(login => own.EachLogin.Contains(login) || !IsRemoved(login))) with
+        {
+            IsOn = next.IsOn && (own.IsOn || !IsRemoved(On)),
+            // The rules in the files may also be the wider ones, so those of a source count while there is one.
+            Permissions = HasEnded && IsRemoved(DigestOf(next.Permissions)) ? own.Permissions : next.Permissions,
+        };
+
+        bool IsRemoved(string grant) => removed.Contains($"{next.Name} {grant}");
+    }
+
+    private static Dictionary<string, ListedUser> ByName(ListedUser[] users) => users.ToDictionary(static user => user.Name);
 
     private static string DigestOf(string rules) => Convert.ToHexStringLower(SHA256.HashData(Encoding.Latin1.GetBytes(rules)), 0, 8);
 }

@@ -2,7 +2,8 @@
 //
 // The standby's primary of slot 0 asks that of the source, and stores SourceUsers in the document. With shared settings, the same
 // amendment changes the users. Otherwise each node changes its own, also after a start. After a promotion, that primary stores how its
-// own users of the same names change while it runs, and the other nodes follow those.
+// own users of the same names change while it runs, and the other nodes follow those. No node gets back what was removed from
+// its files (FiledGrants).
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -38,6 +39,9 @@ internal sealed class UserFollowing(
     private ListedUser[] _settled = [];
     private (string? Text, ListedUser[] Own)? _stored;
 
+    // The users that its files had when it last loaded or saved them.
+    private ListedUser[]? _filed;
+
     private ListedUser[] Own => SourceUsers.UsersIn(users.All.Select(static user => $"{user}"));
 
     private string? UsedLogin => users.NodeLogin.Digest is { } digest ? "#" + Convert.ToHexStringLower(digest) : null;
@@ -65,20 +69,32 @@ internal sealed class UserFollowing(
     /// <summary>Changes the users of this node, unless they are shared.</summary>
     public void ApplyHere()
     {
+        _filed ??= Own;
         if (SourceUsers.Parse(copy.Document[SourceUsers.Entry]) is not { } source) return;
+        FiledGrants known = FiledGrants.Parse(copy.FiledGrants).With(_filed, source);
+        // As in Redis, a start drops what was granted after the files were current.
+        if (_applied is null && known.AreCurrent) known = known.With(source.Present, source);
+        copy.Remember(known);
         ListedUser[] before = _applied is { } last && (source.HasEnded || last.Pairing == source.Pairing) ? last.Present : source.First;
         HashSet<string> unstored = _applied is null ? [] : SourceUsers.Differing(Own, _settled);
         (_applied, _appliedText) = (source, copy.Document[SourceUsers.Entry]);
         // What this node has stored from its own users may be older than those.
         ListedUser[]? stored = _stored?.Text == _appliedText ? _stored?.Own : null;
         _stored = null;
-        if (stored is null && !SettingEntries.AreShared(copy.Document)) Follow(source, before);
+        if (stored is null && !SettingEntries.AreShared(copy.Document)) Follow(source, before, known.RemovedFrom(_filed));
         _settled = stored ?? SourceUsers.Replace(Own, unstored, _settled);
     }
 
-    private void Follow(SourceUsers source, ListedUser[] before)
+    /// <summary>Takes <see cref="UserTable.Filed"/>.</summary>
+    public void NoteFiled(string[] lines)
     {
-        foreach ((string name, UserRights? rights) in Changes(source, before, Own))
+        _filed = SourceUsers.UsersIn(lines);
+        if (_applied is { } source) copy.Remember((FiledGrants.Parse(copy.FiledGrants) with { AreCurrent = true }).With(_filed, source));
+    }
+
+    private void Follow(SourceUsers source, ListedUser[] before, HashSet<string> removed)
+    {
+        foreach ((string name, UserRights? rights) in Changes(source, before, Own, removed))
         {
             if (rights is null) users.Delete(name);
             else users.Set(name, rights);
@@ -129,7 +145,7 @@ internal sealed class UserFollowing(
             if (values.Count > 0) values[SharedDocument.ToolPrefix + SharedDocument.HadUsers] = "yes";
             if (!SettingEntries.AreShared(document)) return null;
             IEnumerable<string> lines = document.Under(SettingEntries.User).Select(static user => $"user {user.Name} {user.Value}");
-            foreach ((string name, UserRights? rights) in Changes(next, known.Present, SourceUsers.UsersIn(lines)))
+            foreach ((string name, UserRights? rights) in Changes(next, known.Present, SourceUsers.UsersIn(lines), removed: []))
                 values[SettingEntries.User + name] = rights?.ToString();
             return null;
         }
@@ -149,10 +165,11 @@ internal sealed class UserFollowing(
         });
     }
 
-    private List<(string Name, UserRights? Rights)> Changes(SourceUsers source, ListedUser[] before, ListedUser[] owned)
+    private List<(string Name, UserRights? Rights)> Changes(
+        SourceUsers source, ListedUser[] before, ListedUser[] owned, HashSet<string> removed)
     {
         List<(string, UserRights?)> changes = [];
-        foreach ((string name, ListedUser? own, ListedUser? merged) in source.ChangesFor(before, owned, UsedLogin))
+        foreach ((string name, ListedUser? own, ListedUser? merged) in source.ChangesFor(before, owned, UsedLogin, removed))
         {
             ListedUser? next = name == users.NodeLogin.Name && own is not null ? KeepingLogin(own, merged) : merged;
             if (next == own || !UserTable.IsName(name) || (next is null && name == UserTable.DefaultName)) continue;
