@@ -105,6 +105,9 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
     /// <summary>What gives a key its slot: the first prefix of its group, its hash tag, or else all of it.</summary>
     public ReadOnlySpan<byte> HashedPartOf(ReadOnlySpan<byte> key) => Place(ref key) is { } group ? group.Prefixes[0] : key;
 
+    /// <summary>Whether a group or a hash tag gives a key its slot, and so keeps it with others.</summary>
+    public bool Relates(ReadOnlySpan<byte> key) => !SlotIndex.TagOf(key).IsEmpty || GroupOf(key) is not null;
+
     /// <summary>The group that gives a key its slot, or null.</summary>
     public KeyGroup? GroupOf(ReadOnlySpan<byte> key) => Place(ref key);
 

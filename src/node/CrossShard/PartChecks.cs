@@ -177,8 +177,13 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         }
 
         if (isPredicted) return SlotGuard.StaysLater(rehearsal) ? null : ScriptRedirect.NeedsCopies;
+        // The other parts are unknown here, and may write.
         for (int i = 0; i <= last; i++)
-            if (scripts.Guard.RefusalInTransaction(rehearsal, rows[i], work.Calls[i].Arguments) is { } error) return error;
+        {
+            if (scripts.Guard.RefusalInTransaction(rehearsal, rows[i], work.Calls[i].Arguments, hasOtherWrites: true) is { } error)
+                return error;
+        }
+
         return null;
     }
 

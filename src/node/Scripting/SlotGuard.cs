@@ -7,8 +7,10 @@
 //                       script is remembered (CrossSlotScripts)          in a row (FailureStreaks)
 //
 // A transaction is judged as a whole, before its first command. In doubt it tries copies, since its other commands cannot be undone.
+// If they cannot serve it either, it is refused, unless a key group or a hash tag says that the script's keys belong together.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Access;
 using Hexad.Commands;
 using Hexad.Serving;
@@ -31,6 +33,9 @@ internal enum SlotVerdict
 /// <summary>Keeps scripts from failing halfway, and lets their other calls run in place.</summary>
 public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions permissions, Scripts scripts, CrossSlotScripts remembered)
 {
+    private const string Unproven = "CROSSSLOT A script of this transaction computes keys, no dry run can follow it, and it cannot run on "
+        + "copies of its keys. Call it by itself, or give its keys one key group or hash tag";
+
     private readonly FailureStreaks _streaks = new(node, remembered);
 
     // Refusals by a dry run that came too late to abort the other commands. They stop only transactions.
@@ -52,14 +57,14 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
     public static bool StaysLater(Rehearsal part) => part.Stays(Certainty.Exact);
 
     /// <summary>The error for one of its calls if a transaction that copies cannot serve must not run; otherwise null.</summary>
-    public string? RefusalInTransaction(Rehearsal transaction, CommandRow row, in Arguments call)
+    public string? RefusalInTransaction(Rehearsal transaction, CommandRow row, in Arguments call, bool hasOtherWrites)
     {
-        string? refusal = WhyRefused(transaction, row, call);
+        string? refusal = WhyRefused(transaction, row, call, hasOtherWrites);
         transaction.IsRefused = refusal is not null;
         return refusal;
     }
 
-    private string? WhyRefused(Rehearsal transaction, CommandRow row, in Arguments call)
+    private string? WhyRefused(Rehearsal transaction, CommandRow row, in Arguments call, bool hasOtherWrites)
     {
         if (transaction.ErrorEverywhere is { } error) return error;
         if (transaction.Failure is { } failure)
@@ -70,6 +75,7 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
         }
 
         if (transaction.Stays(Certainty.WithTheseNumbers) || !Concerns(row, call)) return null;
+        if (hasOtherWrites && !node.KeySlots.Groups.Relates(call[3])) return Unproven;
         string name = CrossSlotScripts.NameOf(row, call);
         return _streaks.Refuse(name, call[3]) ?? _transactionStreaks.Refuse(name, call[3]);
     }
@@ -84,8 +90,9 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
         foreach ((CommandRow row, SavedCall call) in transaction.Calls[..(last + 1)])
             rehearsal.Add(session, row, call.Words, session.Db.Index);
         if (placement.AvoidsLocks) return rehearsal.Stays(Certainty.AtThisTime) ? null : ScriptRedirect.NeedsCopies;
+        bool hasOtherWrites = transaction.Calls.Count(static each => each.Row.MayWrite) > 1;
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
-            if (RefusalInTransaction(rehearsal, row, call.Words) is { } refusal) return refusal;
+            if (RefusalInTransaction(rehearsal, row, call.Words, hasOtherWrites) is { } refusal) return refusal;
         return null;
     }
 

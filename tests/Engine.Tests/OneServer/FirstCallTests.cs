@@ -46,11 +46,13 @@ public sealed class FirstCallTests
 
     [Theory]
     [MemberData(nameof(Ways))]
-    public void A_call_that_neither_a_dry_run_nor_copies_can_follow_is_undone(string way, int node)
+    public void A_call_that_neither_a_dry_run_nor_copies_can_follow_is_undone_or_refused(string way, int node)
     {
         _cluster.Talk("RPUSH c 1 2");
-        Assert.Contains("writes have been undone", Call(way, Unknown + Take + File, node), StringComparison.Ordinal);
-        Assert.Equal("*2 $1 1 $1 2 :0", _cluster.Talk("LRANGE c 0 -1; EXISTS a"));
+        bool isAlone = !way.Contains("INCR") && !way.Contains("WATCH");
+        string reply = Call(way, Unknown + Take + File, node);
+        Assert.Contains(isAlone ? "writes have been undone" : "EXECABORT", reply, StringComparison.Ordinal);
+        Assert.Equal("*2 $1 1 $1 2 :0", _cluster.Talk("LRANGE c 0 -1; EXISTS a b {c}n"));
     }
 
     [Theory]
@@ -113,6 +115,28 @@ public sealed class FirstCallTests
         string calls = $"MULTI; LPOP c; {other}EVAL return(redis.call('DBSIZE')) 1 {{c}}x; EXEC";
         Assert.Contains("cannot use DBSIZE", _cluster.Talk(_cluster.Port(node), calls), StringComparison.Ordinal);
         Assert.Equal(":2 :0", _cluster.Talk("LLEN c; EXISTS b"));
+    }
+
+    [Theory]
+    [InlineData(0, "MULTI; LPOP c; ?; EXEC")]
+    [InlineData(1, "MULTI; LPOP c; ?; EXEC")]
+    [InlineData(1, "MULTI; ?; LPOP c; EXEC")]
+    [InlineData(0, "MULTI; INCR b; ?; EXEC")]
+    [InlineData(1, "WATCH b; MULTI; LPOP c; ?; EXEC")]
+    public void A_transaction_that_neither_a_dry_run_nor_copies_can_serve_writes_nothing(int node, string calls)
+    {
+        _cluster.Talk($"RPUSH c 1 2 {Large}");
+        string reply = _cluster.Talk(_cluster.Port(node), calls.Replace("?", $"EVAL {Unknown}{Take}{File} 1 c a"));
+        Assert.Matches("-EXECABORT .* CROSSSLOT .* by itself", reply);
+        Assert.Equal(":3 :0", _cluster.Talk("LLEN c; EXISTS a b"));
+    }
+
+    [Fact]
+    public void Such_a_transaction_runs_if_its_script_has_a_hash_tag()
+    {
+        _cluster.Talk($"RPUSH {{c}}in 1 2 {Large}");
+        string calls = $"MULTI; LPOP {{c}}in; EVAL {Unknown}{Take}{File} 1 {{c}}in {{c}}out; EXEC";
+        Assert.EndsWith("*2 $1 1 $1 2", _cluster.Talk(calls), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class ScriptPredictionTests
     private const string Failing = $"{Count} stats:big call INCR audit";
     private const string FailingInDryRun = "EVAL return({redis.call('HDEL',KEYS[1],'n'),redis.call('INCR','audit')}) 1 stats:big";
     private const string FailingUnseen =
-        "EVAL return({redis.call('HGETDEL',KEYS[1],'FIELDS',1,'n'),redis.call('INCR','audit')}) 1 stats:big";
+        "EVAL return({redis.call('HGETDEL',KEYS[1],'FIELDS',1,'n'),redis.call('INCR','audit')}) 1 {stats:big}tagged";
 
     private readonly ShardedCluster _cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 100_000);
 
@@ -101,6 +101,7 @@ public sealed class ScriptPredictionTests
     private void LeaveSlot()
     {
         for (int field = 0; field < 3; field++) _cluster.Talk($"HSET stats:big {field} {new string('x', 50_000)}");
+        _cluster.Talk("COPY stats:big {stats:big}tagged");
         Assert.Equal(":1", _cluster.Talk(Rare));
         _cluster.Net.Run(50);
     }
