@@ -6,6 +6,7 @@ using Hexad.Access;
 using Hexad.Calls;
 using Hexad.Clustering;
 using Hexad.Commands;
+using Hexad.Control;
 using Hexad.Durability;
 using Hexad.Serving;
 
@@ -49,7 +50,7 @@ public static class FactsCommands
             case ("ON", 3): facts!.Settings.SwitchOn(session, facts.OwnSettings.Describe(), replacesShared: false); break;
             case ("OFF", 3): facts!.Settings.SwitchOff(session); break;
             case ("EXPORT", 3) when !serving.State.SharesSettings: call.Reply.Null(); break;
-            case ("EXPORT", 3): call.Reply.Bulk(SharedDocument.Empty.With(SettingsIn(facts!.Document)).Encode()); break;
+            case ("EXPORT", 3): call.Reply.Bulk(Export(facts!.Document)); break;
             case ("IMPORT", 4) when call[3].Length <= 2 * SharedDocument.MaxBytes && DecodeExport(call[3]) is { } exported:
                 facts!.Settings.SwitchOn(session, SettingsIn(exported), replacesShared: true);
                 break;
@@ -75,6 +76,12 @@ public static class FactsCommands
             call.Reply.Array(row.Length);
             foreach (string text in row) call.Reply.Bulk(Encoding.Latin1.GetBytes(text));
         }
+    }
+
+    private static byte[] Export(SharedDocument document)
+    {
+        const string Mark = SharedDocument.ToolPrefix + ClusterGoal.DefaultsEntry;
+        return SharedDocument.Empty.With(new Dictionary<string, string?>(SettingsIn(document)) { [Mark] = document[Mark] }).Encode();
     }
 
     // A command-line client prints a newline after the payload, whose checksum may end with that byte too.

@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Core;
 using Hexad.Life;
 using Hexad.Machines;
 using Xunit;
@@ -304,6 +305,21 @@ public sealed class RebuildTests
         machines.Type(7, commands[0].Groups[1].Value);
         foreach (int number in (int[])[8, 9]) machines.Type(number, $"join {machines.Type(7, "token --dir /new")}");
         Assert.Equal("11", machines.Type(8, "cli get price"));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = ["stage", "soak"])]
+    public void The_options_that_init_has_stored_are_replaced_unless_the_operator_has_chosen_them(bool areChosen) => Play(machines =>
+    {
+        Form(machines);
+        if (!areChosen) machines.Type(1, "cli -e -p 6380 cluster facts amend del manager-defaults");
+        machines.Type(1, "cli -e config set redelivery-lists all maxmemory-clients 0");
+        SaveKey(machines);
+        Rebuild(machines, Init);
+        Ambient.Sleep(20_000);
+        Assert.EndsWith(areChosen ? "all" : JobLists.Known, machines.Type(5, "cli config get redelivery-lists"));
+        Assert.EndsWith(areChosen ? "\n0" : "%", machines.Type(5, "cli config get maxmemory-clients"));
     });
 
     private static VirtualBucket Form(SimulatedMachines machines, string options = "--single-shard")

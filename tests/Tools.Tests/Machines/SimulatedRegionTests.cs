@@ -61,16 +61,20 @@ public sealed class SimulatedRegionTests
         machines.Type(East, "status");
     });
 
-    [Fact, Trait("stage", "soak")]
-    public void A_source_whose_users_do_not_fit_twice_gets_a_standby_with_separate_users() => Play(static machines =>
+    [Fact]
+    public void Users_follow_also_if_they_nearly_fill_the_shared_settings() => Play(static machines =>
     {
         machines.Type(East, "create");
         foreach (int number in (int[])[2, 3]) machines.Join(number);
-        machines.Type(East, $"cli -e acl setuser large ~{new string('k', 600_000)}");
+        machines.Type(East, $"cli -e acl setuser large ~{new string('k', 900_000)}");
+        machines.Type(East, "cli -e acl setuser report on >one");
         machines.Type(West, $"create --standby-of {machines.Type(East, "token")}");
         foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(West, "token")}");
-        Assert.Contains("large", machines.Type(West, "cli acl users"));
-        Assert.Contains("separate", machines.Type(West, "regions"));
+        machines.Type(East, "cli -e acl deluser report");
+        machines.Type(East, "cli -e acl setuser large +ping");
+        Ambient.Sleep(2 * RoundMs);
+        Assert.Equal("default\nhexad\nlarge", machines.Type(West, "cli acl users"));
+        Assert.Equal("OK", machines.Type(West, "cli acl dryrun large ping"));
     });
 
     [Theory]

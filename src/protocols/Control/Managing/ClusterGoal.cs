@@ -64,6 +64,9 @@ public sealed record ManagedMachine(string Name, IReadOnlyList<string> Addresses
 public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
 {
     public const string Prefix = "manager:", Entry = Prefix + "goal";
+
+    /// <summary>The entry which says that the shared options are no former defaults. Their export has it too.</summary>
+    public const string DefaultsEntry = "manager-defaults";
     public const int FewestMachines = 3, MaxNodes = 300;
     public const long DefaultDelayMs = 600_000;
 

@@ -18,6 +18,9 @@ public sealed class InheritedSettings(byte[] saved, byte[] present)
 
     private readonly SharedDocument _saved = Decode(saved), _present = Decode(present);
 
+    /// <summary>The value of an entry of the tools in a payload, or null.</summary>
+    public static string? ToolEntryIn(byte[] payload, string name) => Decode(payload)[SharedDocument.ToolPrefix + name];
+
     /// <summary>The options decide how values are stored. No saved user logs in yet, and no key is evicted or refused.</summary>
     public byte[] WhileRestoring()
     {

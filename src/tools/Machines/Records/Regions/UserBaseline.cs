@@ -1,8 +1,11 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
+using System.IO.Compression;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Core;
 
 namespace Hexad.Machines;
 
@@ -14,10 +17,11 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
 {
     public const string Entry = "users-of-source";
 
-    /// <summary>This copy of the users and the pending ones must fit into one share of the shared document, with other entries.</summary>
-    public const int MaxFirstLength = 300_000;
+    // This copy of the users and the pending ones must fit into one share of the shared document, with other entries. So beyond this
+    // length, they are one line: the mark, and their Brotli stream in Base64.
+    private const int MaxPlainLength = 700_000;
 
-    private const char PendingMark = '+';
+    private const char PendingMark = '+', CompressedMark = '*';
 
     /// <summary>Later versions of users, which a round that has not ended may have applied.</summary>
     public IReadOnlyList<ListedUser> Pending { get; init; } = [];
@@ -33,7 +37,8 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
         if (text?.Split('\n') is not { } lines) return null;
         if (lines[0].Split(' ') is not [var id, var number, .. var unknown] || InfoFields.NumberIn(number) is not { } generation)
             throw new MachineException($"The fact {Entry} is invalid. Run 'hexad regions' with '--users separate', then '--users follow'.");
-        ILookup<bool, string> byPending = lines[1..].ToLookup(static line => line.StartsWith(PendingMark));
+        string[] users = lines is [_, [CompressedMark, .. var compressed]] ? Decompress(compressed).Split('\n') : lines[1..];
+        ILookup<bool, string> byPending = users.ToLookup(static line => line.StartsWith(PendingMark));
         return new UserBaseline(id, generation, ByName(byPending[false]))
         {
             Pending = [.. byPending[true].Select(static line => UserOf(line[1..]))],
@@ -54,12 +59,32 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
         return this with { Users = users, Pending = [] };
     }
 
-    public string Encode() => string.Join('\n', Users.Values.Select(static user => user.Line).Order(StringComparer.Ordinal)
-        .Concat(Pending.Select(static user => PendingMark + user.Line)).Prepend($"{SourceId} {Generation}{UnknownWords}"));
+    public string Encode()
+    {
+        string[] lines = [.. Users.Values.Select(static user => user.Line).Order(StringComparer.Ordinal),
+            .. Pending.Select(static user => PendingMark + user.Line)];
+        if (lines.Sum(static line => line.Length) > MaxPlainLength) lines = [CompressedMark + Compress(string.Join('\n', lines))];
+        return string.Join('\n', lines.Prepend($"{SourceId} {Generation}{UnknownWords}"));
+    }
 
     public static Dictionary<string, ListedUser> ByName(IEnumerable<string> lines) => lines.Select(UserOf)
         .Where(static user => user.Name != MachineDirectory.User).DistinctBy(static user => user.Name)
         .ToDictionary(static user => user.Name);
+
+    private static string Compress(string text)
+    {
+        using var compressed = new MemoryStream();
+        using (var stream = new BrotliStream(compressed, CompressionLevel.Optimal)) stream.Write(LosslessUtf8.GetBytes(text));
+        return Convert.ToBase64String(compressed.ToArray());
+    }
+
+    private static string Decompress(string text)
+    {
+        using var plain = new MemoryStream();
+        using var stream = new BrotliStream(new MemoryStream(Convert.FromBase64String(text)), CompressionMode.Decompress);
+        stream.CopyTo(plain);
+        return LosslessUtf8.GetString(plain.ToArray());
+    }
 
     private static ListedUser UserOf(string line) =>
         ListedUser.Parse(line) ?? throw new MachineException("A list of users has an invalid line.");

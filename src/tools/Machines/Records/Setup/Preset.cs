@@ -45,7 +45,8 @@ internal static class Preset
     /// <summary>Gives a new cluster its options. A value that the operator has set, or put into this machine's files, wins.</summary>
     public static void Apply(MachineDirectory machine, LocalNodes nodes)
     {
-        nodes.Facts.Update(TakenDefaults.Entry, static stored => stored ?? TakenDefaults.Unchanged.Text);
+        // A standby is marked when it gets the settings of its source.
+        if (machine.Settings.StandbyOf.Length == 0) TakenDefaults.Mark(nodes.Facts, RebuildPlan.Of(machine)?.Settings);
         PresetOption[] unset = [.. PendingOptionsOf(machine).Where(option => HasDefault(option.Name))];
         if (unset.Length == 0) return;
         IReadOnlyDictionary<string, string> edits = new NodeConfiguration(machine, 0, new ConfigLayout(machine, onlyNode: 0)).Values;

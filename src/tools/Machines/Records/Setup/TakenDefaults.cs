@@ -1,6 +1,9 @@
 using System.Collections.Generic;
 using System.Linq;
 
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Machines;
@@ -11,7 +14,7 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed record TakenDefaults(string Text)
 {
-    public const string Entry = "manager-defaults";
+    public const string Entry = ClusterGoal.DefaultsEntry;
 
     private const string Done = "done";
 
@@ -31,6 +34,13 @@ internal sealed record TakenDefaults(string Text)
 
     public static TakenDefaults Planning(IEnumerable<(string Name, string Value)> changes) =>
         new(string.Concat(changes.Select(static change => $"{change.Name} {change.Value}\n").Prepend("planned\n")));
+
+    /// <summary>Marks a new cluster, unless it inherits these settings from one that had not taken the options yet.</summary>
+    public static void Mark(ClusterFacts facts, byte[]? inherited = null)
+    {
+        if (inherited is not null && Parse(InheritedSettings.ToolEntryIn(inherited, Entry)) is not { IsDone: true }) return;
+        facts.Update(Entry, static stored => stored ?? Unchanged.Text);
+    }
 
     public TakenDefaults Finished() => new(Text + Done);
 }

@@ -40,11 +40,12 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         (List<Endpoint> services, Endpoint clientPort) = Exchange(source, []);
         Endpoint[] firstNodes = [.. services.Select(static at => at with { Port = at.Port - MachineSettings.BusOffset + 1 })];
         Endpoint firstNode = firstNodes.FirstOrDefault(_nodes.HasLoaded, firstNodes[0]);
-        _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", LosslessUtf8.GetString(SettingsFrom(firstNode)));
+        byte[] settings = SettingsFrom(firstNode);
+        _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", LosslessUtf8.GetString(settings));
+        TakenDefaults.Mark(_nodes.Facts, settings);
         Dictionary<string, ListedUser> users = UserBaseline.UsersIn(_nodes.Call(machine.Nodes[0], "ACL", "LIST"));
         string baseline = new UserBaseline(machine.Settings.StandbyOf, Generation: 1, users).Encode();
-        if (baseline.Length <= UserBaseline.MaxFirstLength) _nodes.Facts.Update(UserBaseline.Entry, _ => baseline);
-        else log.Warn("The source has too many users for their changes to follow. Make each change in both regions.");
+        _nodes.Facts.Update(UserBaseline.Entry, _ => baseline);
         return Procedures.BecomeStandby(machine.Nodes[0], clientPort, machine.Login, log, whileCopying);
     }
 
