@@ -27,6 +27,7 @@ public sealed class BackupDefaultsTests
     [Theory]
     [InlineData("/other", true)]
     [InlineData($"{Url}-2", false)]
+    [Tries(LossCode.BackupEnds)]
     public void A_running_backup_gets_another_target_only_with_its_option(string target, bool isTyped) => Play(machines =>
     {
         BackUp(machines);
@@ -107,6 +108,7 @@ public sealed class BackupDefaultsTests
     });
 
     [Fact]
+    [Tries(LossCode.BackupEnds)]
     public void A_switch_to_a_region_without_a_backup_needs_its_option_and_then_a_decision() => Play(static machines =>
     {
         FormRegions(machines);

@@ -74,16 +74,24 @@ public sealed class BackupTakeoverTests
     });
 
     [Fact]
+    [Tries(LossCode.HistoryNotRead)]
     public void A_successor_reports_a_gap_if_the_nodes_no_longer_have_the_changes() => Play(static machines =>
     {
         FormRegion(machines, 1, "create", "east");
         machines.Type(1, "backup off");
         Ambient.Sleep(6000);
-        machines.Type(1, "cli incr count");
+        FormerRegionTests.LoseBackup(machines, 1);
         Ambient.Sleep(2000);
-        machines.Type(1, $"cli --cluster changes 10.1.0.1:6380 purge {Ambient.UnixMs - 500} --cluster-yes --cluster-accept-gap");
+        string? oldest = Oldest();
+        new LossTrial(machines, 1, $"changes purge {Ambient.UnixMs - 500}", LossCode.HistoryNotRead, "--accept-gap")
+        {
+            IsUnchanged = () => Assert.Equal(oldest, Oldest()),
+        }.RefuseAndFollow();
+        Assert.NotEqual(oldest, Oldest());
         machines.Type(2, "backup s3://east/shop");
         Assert.Matches("(?s)has a gap.*1 are equal", machines.Type(2, "restore --pattern count --dry-run"));
+
+        string? Oldest() => InfoText.Field(machines.Type(1, "cli -e info changes"), "changes_oldest_position");
     });
 
     [Fact]

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Life;
 using Hexad.Machines;
@@ -47,6 +48,7 @@ public sealed class ConflictTests
         Assert.All(Kinds, running => Assert.Equal(Conflict.None, Conflicts.Between(running, wanted)));
 
     [Fact, Trait("length", "long")]
+    [Tries(LossCode.OperationDisturbed)]
     public void Every_ordered_pair_of_kinds_goes_on_asks_waits_or_is_refused_as_the_table_says() => Play(static machines =>
     {
         var scene = new OperationScene(machines);
@@ -72,6 +74,12 @@ public sealed class ConflictTests
         scene.Store(new Operation("first", OperationKind.Unknown) { Place = OperationPlace.Terminal, RenewedUnixMs = Ambient.UnixMs });
         Assert.Contains("Nothing was changed", AssertExit(1, Pass(scene, OperationKind.Switch, answer: "no\n")));
         AssertExit(0, Pass(scene, OperationKind.Switch, answer: "yes\n"));
+        string? old = Secret();
+        new LossTrial(machines, 2, "rotate secrets", LossCode.OperationDisturbed) { IsUnchanged = () => Assert.Equal(old, Secret()) }
+            .RefuseAndFollow();
+        Assert.NotEqual(old, Secret());
+
+        string? Secret() => machines.FileOn(2, $"secrets/{MachineSecrets.NodePassword}");
     });
 
     [Fact, Trait("length", "long"), Trait("stage", "soak")]

@@ -12,21 +12,34 @@ namespace Hexad.Tools.Tests;
 public sealed class ForeseenOutageTests
 {
     [Fact]
+    [Tries(LossCode.MachineNeeded)]
     public void A_machine_that_the_cluster_needs_does_not_stop() => Play(static machines =>
     {
         machines.Form();
         machines.Type(3, "service stop");
-        Trial("service restart").Refuse();
-        Trial("service stop").RefuseAndFollow();
+        foreach (string command in (string[])["service restart", "address 10.1.0.2"])
+        {
+            string before = RunId(machines, 2);
+            GoOn(command);
+            OperationFaults.Until(() => machines.Begin(2, "cli -e set key 1") is var set && set.WaitForExit(60_000) && set.ExitCode == 0);
+            Assert.NotEqual(before, RunId(machines, 2));
+        }
+
+        GoOn("service stop");
         machines.Type(2, "cli -e ping", exitCode: 1);
 
-        LossTrial Trial(string command) => new(machines, 2, command, LossCode.MachineNeeded)
+        void GoOn(string command)
         {
-            IsUnchanged = () => Assert.Equal("OK", machines.Type(2, "cli -e set key 1")),
-        };
+            string before = RunId(machines, 2);
+            new LossTrial(machines, 2, command, LossCode.MachineNeeded)
+            {
+                IsUnchanged = () => Assert.Equal(("OK", before), (machines.Type(2, "cli -e set key 1"), RunId(machines, 2))),
+            }.RefuseAndFollow();
+        }
     });
 
     [Fact]
+    [Tries(LossCode.ClientsLockedOut)]
     public void A_user_with_three_passwords_keeps_them() => Play(static machines =>
     {
         machines.Type(1, "create");
@@ -34,13 +47,13 @@ public sealed class ForeseenOutageTests
         for (int i = 0; i < 2; i++) machines.Type(1, "add-user web --rotate");
         new LossTrial(machines, 1, "add-user web --rotate --finish", LossCode.ClientsLockedOut)
         {
-            HasDocument = false,
             IsUnchanged = () => Assert.Equal("OK", machines.Type(1, $"cli auth web {first}")),
         }.RefuseAndFollow();
         Assert.StartsWith("WRONGPASS", machines.Type(1, $"cli auth web {first}"));
     });
 
     [Fact]
+    [Tries(LossCode.ClientsLockedOut)]
     public void A_rotation_whose_password_nobody_has_seen_does_not_finish() => Play(static machines =>
     {
         machines.Type(1, "create");
@@ -55,8 +68,11 @@ public sealed class ForeseenOutageTests
         Assert.StartsWith("WRONGPASS", machines.Type(1, $"cli auth {first}"));
     });
 
-    [Fact]
-    public void A_machine_without_room_for_a_raised_limit_does_not_join() => Play(static machines =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = ["stage", "soak"])]
+    [Tries(LossCode.MachineTooSmall)]
+    public void A_machine_without_room_for_a_raised_limit_does_not_join(bool answers) => Play(machines =>
     {
         machines.Type(1, "create --node-memory 256mb");
         machines.Type(1, "cli -e config set maxmemory 2gb");
@@ -64,14 +80,14 @@ public sealed class ForeseenOutageTests
         string token = machines.Type(1, "token");
         var trial = new LossTrial(machines, 2, $"join {token}", LossCode.MachineTooSmall)
         {
-            HasDocument = false,
             IsUnchanged = () => Assert.DoesNotContain("10.1.0.2", machines.Type(1, "cli -p 6380 cluster facts get manager:goal")),
         };
-        trial.RefuseAndAnswer();
+        _ = answers ? trial.RefuseAndAnswer() : trial.RefuseAndFollow();
         Assert.Contains("10.1.0.2", machines.Type(1, "cli -p 6380 cluster facts get manager:goal"));
     });
 
     [Fact]
+    [Tries(LossCode.Division)]
     public void A_single_shard_is_not_divided() => Play(static machines =>
     {
         CatchUpTests.FormRegion(machines, 1, "create");
@@ -85,48 +101,72 @@ public sealed class ForeseenOutageTests
     });
 
     [Fact]
+    [Tries(LossCode.OperationDisturbed, LossCode.SwitchAborted)]
     public void A_switch_is_neither_disturbed_nor_ended_by_force() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");
         PausedWorker paused = PausedWorker.Begin(machines, 4, "switch --yes", "PROMOTE");
         string id = Regex.Match(machines.Type(4, "operations"), @"\b[0-9a-f]{8}\b").Value;
-        Trial("service stop", LossCode.OperationDisturbed).Refuse();
-        Assert.Contains("To go on", Trial($"operations {id} --cancel --force", LossCode.SwitchAborted).RefuseAndFollow());
+        Trial(6, "service stop", LossCode.OperationDisturbed).RefuseAndFollow();
+        Assert.Empty(machines[6].Processes);
+        Assert.Contains("To go on", Trial(4, $"operations {id} --cancel --force", LossCode.SwitchAborted).RefuseAndFollow());
         paused.Worker.Kill();
+        foreach (string step in (string[])["start", "wait"]) machines.Type(6, $"service {step}");
         machines.Type(4, "switch --yes");
         machines.Type(4, "cli -e set key 1");
 
-        LossTrial Trial(string command, LossCode code) =>
-            new(machines, 4, command, code) { IsUnchanged = () => Assert.False(paused.Terminal.HasEnded, paused.Terminal.Output) };
+        LossTrial Trial(int number, string command, LossCode code) => new(machines, number, command, code)
+        {
+            IsUnchanged = () => Assert.False(paused.Terminal.HasEnded || machines[number].Processes.Count == 0, paused.Terminal.Output),
+        };
     });
 
-    [Fact]
-    public void Fewer_copies_need_consent() => Play(static machines =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = ["stage", "soak"])]
+    [Tries(LossCode.RiskyResize)]
+    public void Fewer_copies_need_consent(bool answers) => Play(machines =>
     {
         CatchUpTests.FormRegion(machines, 1, "create");
         string before = Copies();
-        new LossTrial(machines, 1, "scale --replicas 1", LossCode.RiskyResize) { IsUnchanged = () => Assert.Equal(before, Copies()) }
-            .RefuseAndAnswer();
+        var trial = new LossTrial(machines, 1, "scale --replicas 1", LossCode.RiskyResize)
+        {
+            IsUnchanged = () => Assert.Equal(before, Copies()),
+        };
+        _ = answers ? trial.RefuseAndAnswer() : trial.RefuseAndFollow();
         Assert.NotEqual(before, Copies());
 
         string Copies() => $"{VerbDocument.Of(machines, 1, "scale").One("present")["replicas"]}";
     });
 
     [Fact]
+    [Tries(LossCode.MachineNeeded)]
     public void Mended_secrets_lead_to_the_restart_that_was_refused() => Play(static machines =>
     {
         CatchUpTests.FormRegion(machines, 1, "create");
         string token = machines.Type(1, "token");
         machines.Reboot(3);
         Ambient.Sleep(20_000);
-        machines[2].Disk.Place($"{Root}/secrets/password", "damaged"u8);
+        string before = RunId(machines, 2);
+        Damage();
         string refusal = machines.Type(2, $"mend secrets --token {token}", exitCode: 1);
         Assert.DoesNotContain("Nothing was changed", refusal);
         Assert.EndsWith("\nhexad service restart --yes", refusal);
-        machines.Type(2, "service restart --yes");
+        new LossTrial(machines, 2, $"mend secrets --token {token}", LossCode.MachineNeeded) { Prepare = Damage, IsUnchanged = Runs }
+            .RefuseAndFollow();
+        Assert.NotEqual(before, before = RunId(machines, 2));
+
+        // A machine whose key is revoked takes all secrets anew, and asks before that.
+        token = machines.Type(1, "token --for 10.1.0.2");
+        new LossTrial(machines, 2, $"mend secrets --token {token}", LossCode.MachineNeeded) { IsUnchanged = Runs }.RefuseAndFollow();
+        Assert.NotEqual(before, RunId(machines, 2));
+
+        void Damage() => machines[2].Disk.Place($"{Root}/secrets/password", "damaged"u8);
+        void Runs() => Assert.Equal(before, RunId(machines, 2));
     });
 
     [Fact]
+    [Tries(LossCode.RegionForgotten)]
     public void A_standby_does_not_forget_its_silent_source() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");
@@ -146,4 +186,7 @@ public sealed class ForeseenOutageTests
     [InlineData("join hexad:shop:1800000000:hash:signature:16379:10.0.0.1 --yes", "join TOKEN --yes")]
     [InlineData("restore s3://backups/shop --pattern a*", "restore s3://backups/shop --pattern 'a*'")]
     public void A_refusal_repeats_no_password(string typed, string shown) => Assert.Equal(shown, TypedCommand.Of(typed.Split(' ')));
+
+    private static string RunId(SimulatedMachines machines, int number) =>
+        InfoText.Field(machines.Type(number, "cli -e -p 6380 info server"), "run_id")!;
 }

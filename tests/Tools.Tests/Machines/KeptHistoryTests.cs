@@ -68,6 +68,7 @@ public sealed class KeptHistoryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = ["stage", "soak"])]
+    [Tries(LossCode.HistoryNotUploaded)]
     public void A_drain_names_history_that_is_not_uploaded_and_another_machine_restores_and_uploads_it(bool isTyped) => Play(machines =>
     {
         (VirtualBucket bucket, long unixMs) = DeleteInOutage(machines);

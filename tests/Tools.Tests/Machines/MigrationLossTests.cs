@@ -17,6 +17,8 @@ public sealed class MigrationLossTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Tries(LossCode.TargetOverwritten, LossCode.TargetKeepsKeys, LossCode.TargetLacksData,
+        LossCode.WritesNotExported, LossCode.TargetEvicts)]
     public void An_export_changes_no_target_without_consent(bool answers) => Play(machines =>
     {
         OldServers old = Prepare(machines, "databases 2");
@@ -51,10 +53,11 @@ public sealed class MigrationLossTests
 
         machines.Type(1, "cli -e setrange large 4000000 x");
         old.Call("CONFIG", "SET", "maxmemory", $"{InfoText.Number(old.Call("INFO").Text, "used_memory") + 2_000_000}");
-        new LossTrial(machines, 1, $"export {Url} --replace", LossCode.TargetEvicts, "--allow-eviction")
+        old.Call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
+        GoOn(new(machines, 1, $"export {Url} --replace", LossCode.TargetEvicts, "--allow-eviction")
         {
             IsUnchanged = () => Assert.Equal(0, old.Call("EXISTS", "b").Integer),
-        }.Refuse();
+        }, answers);
 
         void Accept(string command, LossCode code, string option)
         {
@@ -67,6 +70,7 @@ public sealed class MigrationLossTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Tries(LossCode.ImportObstacle, LossCode.SourceNotFollowed, LossCode.SourceWrites)]
     public void An_import_begins_no_lossy_copy_without_consent(bool answers) => Play(machines =>
     {
         OldServers old = Prepare(machines, "");
@@ -97,6 +101,7 @@ public sealed class MigrationLossTests
     });
 
     [Fact]
+    [Tries(LossCode.ImportObstacle)]
     public void An_import_leaves_no_function_and_no_compaction_rule_behind_without_consent() => Play(static machines =>
     {
         OldServers old = Prepare(machines, "", "create --sharded");
@@ -132,6 +137,7 @@ public sealed class MigrationLossTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Tries(LossCode.SourceStaysOpen, LossCode.OnlyCopy, LossCode.SourceLost)]
     public void An_import_ends_in_no_loss_without_consent(bool answers) => Play(machines =>
     {
         OldServers old = Prepare(machines, "");

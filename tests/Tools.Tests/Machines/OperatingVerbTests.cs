@@ -64,6 +64,7 @@ public sealed class OperatingVerbTests
     });
 
     [Fact]
+    [Tries(LossCode.HistoryNotRead)]
     public void After_a_disaster_the_advised_verbs_promote_list_the_lost_writes_and_make_a_new_standby() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines);

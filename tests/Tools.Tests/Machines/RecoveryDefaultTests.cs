@@ -97,6 +97,7 @@ public sealed class RecoveryDefaultTests
     });
 
     [Fact]
+    [Tries(LossCode.NewerDataUnreachable)]
     public void Recover_does_not_reopen_a_region_beside_its_promoted_standby() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");
@@ -111,6 +112,7 @@ public sealed class RecoveryDefaultTests
     });
 
     [Fact, Trait("stage", "soak")]
+    [Tries(LossCode.NewerDataUnreachable)]
     public void A_standby_that_cannot_reach_its_running_source_catches_up_from_the_backup() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");
@@ -181,12 +183,18 @@ public sealed class RecoveryDefaultTests
     });
 
     [Fact]
+    [Tries(LossCode.KeysReplaced)]
     public void A_new_copy_first_saves_the_writes_that_its_source_lacks() => Play(static machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");
         machines.Type(West, "promote --no-fence --yes");
         machines.Type(West, "cli -e set only-west 1");
-        Match kept = Regex.Match(machines.Type(West, "standby --of east --replace --yes"), @"10\.1\.0\.(\d):\d+ keeps .* in (\S+)\.");
+        string output = new LossTrial(machines, West, "standby --of east", LossCode.KeysReplaced, "--replace")
+        {
+            Asks = false,
+            IsUnchanged = () => Assert.Equal("1", machines.Type(West, "cli -e incrby only-west 0")),
+        }.RefuseAndFollow();
+        Match kept = Regex.Match(output, @"10\.1\.0\.(\d):\d+ keeps .* in (\S+)\.");
         Assert.Equal("0", machines.Type(West, "cli -e exists only-west"));
         machines.Type(West, "status --wait 60");
         Assert.Contains(kept.Groups[2].Value, machines.Type(West, "status", exitCode: 1));
@@ -200,9 +208,36 @@ public sealed class RecoveryDefaultTests
         machines.Type(West, "status");
     });
 
+    [Fact]
+    [Tries(LossCode.CopyIncomplete)]
+    public void A_standby_whose_source_is_lost_during_its_copy_is_promoted_only_with_its_option() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, "--single-shard");
+        machines.Type(West, "promote --no-fence --yes");
+        machines.Type(East, "cli -e setrange large 4000000 x");
+        VirtualTool copy = machines.Begin(West, "standby --of east --replace --yes");
+        bool follows = false;
+        copy.BeforeSend = (_, bytes) =>
+        {
+            if (follows) copy.Abort();
+            copy.ThrowIfEnded();
+            follows = bytes.AsSpan().IndexOf("\nFOLLOW\r"u8) >= 0;
+        };
+        AssertExit(137, copy);
+        for (int number = East; number < West; number++) machines.Reboot(number);
+        Ambient.Sleep(20_000);
+        new LossTrial(machines, West, "promote", LossCode.CopyIncomplete, "--accept-loss")
+        {
+            Asks = false,
+            IsUnchanged = () => machines.Type(West, "cli -e del none", exitCode: 1),
+        }.RefuseAndFollow();
+        Assert.Equal("0", machines.Type(West, "cli -e del large"));
+    });
+
     [Theory]
     [InlineData(1)]
     [InlineData(2, Traits = ["stage", "soak"])]
+    [Tries(LossCode.TargetLacksData)]
     public void The_slots_of_a_lost_shard_stay_closed_until_the_operator_opens_them(int survivor) => Play(machines =>
     {
         string[] keys = [.. Enumerable.Range(0, 30).Select(static i => $"key:{i}")];
@@ -233,7 +268,8 @@ public sealed class RecoveryDefaultTests
             "--accept-loss")
         {
             IsUnchanged = () => Assert.Equal("old", old.Call("GET", lost[0]).Text),
-        }.Refuse();
+        }.RefuseAndFollow();
+        Assert.Equal("old", old.Call("GET", kept).Text);
 
         machines.Type(survivor, opening);
         Ambient.Sleep(2000);

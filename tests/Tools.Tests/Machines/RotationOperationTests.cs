@@ -138,7 +138,11 @@ public sealed class RotationOperationTests
     {
         OperationFaults.Form(machines, SingleShard);
         BeginUntil(machines, "rotate password", 1).Terminal.Kill();
-        Assert.Contains("has changed while this command waited", machines.Type(2, "rotate password --finish", exitCode: 1));
+        string refusal = machines.Type(2, "rotate password --finish", exitCode: 1);
+        Assert.Contains("has changed while this command waited", refusal);
+        Assert.Equal(2, Accepted(machines, 2, Password).Length);
+        machines.Type(2, refusal.Split("\nhexad ")[^1]);
+        Assert.Single(Accepted(machines, 2, Password));
     });
 
     [Fact, Trait("stage", "soak")]

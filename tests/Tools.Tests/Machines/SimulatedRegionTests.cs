@@ -152,6 +152,7 @@ public sealed class SimulatedRegionTests
     });
 
     [Fact, Trait("stage", "soak")]
+    [Tries(LossCode.TwoSidesWrite)]
     public void A_third_region_is_not_promoted_beside_another_and_gets_a_new_copy_after_a_switch() => Play(static machines =>
     {
         const string NewCopy = "standby north --of west --replace";
@@ -177,7 +178,11 @@ public sealed class SimulatedRegionTests
         Assert.DoesNotContain("--replace", question);
         Assert.Matches("\nhexad promote .*--beside north$", question);
         const string Promote = "promote --yes --beside north --no-catch-up", Fence = "Let 10.1.0.4:6380 refuse writes";
-        Assert.Contains(Fence, machines.Type(East, Promote));
+        Assert.Contains(Fence, new LossTrial(machines, East, "promote --no-catch-up", LossCode.TwoSidesWrite, "--beside north")
+        {
+            Asks = false,
+            IsUnchanged = () => machines.Type(East, "cli -e del none", exitCode: 1),
+        }.RefuseAndFollow());
         string via = machines.Type(East, Promote, exitCode: 1).Split(", add ")[^1].TrimEnd('.');
         Assert.Contains(Fence, machines.Type(East, $"{Promote} {via}"));
         Assert.Equal("later", machines.Type(East, "cli get key"));

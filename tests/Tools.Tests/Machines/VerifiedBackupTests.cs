@@ -73,13 +73,17 @@ public sealed class VerifiedBackupTests
     [Theory]
     [InlineData(Url)]
     [InlineData(Folder, Traits = ["stage", "soak"])]
+    [Tries(LossCode.HistoryDeleted)]
     public void The_last_whole_snapshot_stays_until_a_later_one_is_verified(string target) => Play(machines =>
     {
         Form(machines, target);
         machines.Type(1, "backup --now");
         DamageNewest(machines, target);
         string[] before = Dumps(machines, target);
-        machines.Type(1, "backup --max-age 5s --prune-now");
+        Assert.Contains("is deleted now", new LossTrial(machines, 1, "backup --max-age 5s", LossCode.HistoryDeleted, "--prune-now")
+        {
+            IsUnchanged = () => Assert.False(Polling.Until(() => !Dumps(machines, target).Contains(before[0]), 10_000)),
+        }.AvoidAndOptOut());
         Assert.True(Polling.Until(() => !Dumps(machines, target).Contains(before[0]), 120_000), "nothing is pruned");
         Assert.DoesNotContain(Dumps(machines, target)[^1], before);
         Assert.Contains("[OK] 3 keys", machines.Type(1, "backup --check"));
