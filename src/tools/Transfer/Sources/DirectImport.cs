@@ -16,6 +16,9 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     private readonly PlanRun _run = new(request, log);
     private readonly List<byte[][]> _postponed = [];
 
+    // The report has named these, so the import goes on without them.
+    private readonly HashSet<string> _keptLibraries = [];
+
     private ClusterNode First => source.Primaries[0].Node;
 
     /// <summary>Whether it also takes the functions, and databases other than 0.</summary>
@@ -29,6 +32,14 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
 
     /// <summary>Those that are imported.</summary>
     private List<int> Databases => field ??= [.. UsedDatabases.Where(database => WhyLeftOut(database) is null)];
+
+    // The report has named the libraries that cannot be read.
+    private Dictionary<string, byte[]> Libraries => field ??= source.Libraries(warn: static _ => { });
+
+    private List<Reply> Indexes =>
+        field ??= [.. source.IndexHolders().Select(node => SourceIndexes.Read(node, request.FromCredentials, log))];
+
+    private bool ClusterHasKeys => map.Masters.Any(static master => master.CountKeys() != 0);
 
     /// <summary>Returns the exit code.</summary>
     public static int Run(Endpoint endpoint, Endpoint from, ClusterRequest request, ClusterLog log)
@@ -78,7 +89,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
             return log.Fail($"Keys cannot be imported: {obstacle}. Nothing was changed.");
         ImportFindings findings = new ImportCheck(map, request, log).Of(source, ImportMethod.Scan, Databases.Contains);
         if (request.Replace) CheckOtherDatabases(findings);
-        if (!findings.PrintAndAsk(request, log)) return 1;
+        if ((TakesAll && !CheckOwnDefinitions(findings)) || !findings.PrintAndAsk(request, log)) return 1;
         log.Note($"*** Importing {keyCount} keys from DB {string.Join(", ", Databases)}");
         log.Note(request.Copy ? "*** The writers of the source must stop, since a copy misses their writes."
             : $"*** The keys are deleted from {From}. To keep them there, add {log.Option("copy")}.");
@@ -98,6 +109,27 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         // A node that hides its databases may use any.
         List<int> UsedOn(ClusterNode master) =>
             master.TryRequest(out Reply info, out _, "INFO", "keyspace") ? InfoText.Databases(info.Text) : others;
+    }
+
+    // Those of the cluster stay even with "replace", which is about keys. False after an error, which is printed.
+    private bool CheckOwnDefinitions(ImportFindings findings)
+    {
+        foreach ((string name, byte[] code) in Libraries)
+        {
+            if (!map.Masters.Any(master => RestoredDefinitions.CodeOn(master, name) is { } own && !own.SequenceEqual(code))) continue;
+            _keptLibraries.Add(name);
+            findings.Add("library-stays", ImportSeverity.Obstacle,
+                $"Not imported: the function library {name}, since the cluster has another of that name. FUNCTION DELETE removes that.");
+        }
+
+        // Reading the indexes may cost the source a snapshot.
+        if (!source.IndexHolders().Any(SearchDefinitions.AreOn) || !(ClusterHasKeys || map.Masters.Any(SearchDefinitions.AreOn)))
+            return true;
+        return Indexes.TrueForAll(new SearchDefinitions(request with { DryRun = true }, map, log)
+        {
+            CreatesNoTemporary = ClusterHasKeys,
+            Warn = text => findings.Add("index-stays", ImportSeverity.Obstacle, text.TrimStart('*', ' ')),
+        }.Create);
     }
 
     private int Transfer(long keyCount)
@@ -163,30 +195,31 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
             };
         }
 
-        // The report has named the libraries that cannot be read.
-        if (TakesAll && source.Libraries(warn: static _ => { }) is { Count: > 0 } libraries)
-            yield return new PlanStep("functions", $"Load {libraries.Count} function libraries", () => libraries.All(CopyLibrary));
+        if (TakesAll && Libraries.Count > 0)
+            yield return new PlanStep("functions", $"Load {Libraries.Count} function libraries", () => Libraries.All(CopyLibrary));
     }
 
     // A TEMPORARY index would take the keys that the cluster has already along when it expires.
-    private bool CopyIndexes()
-    {
-        var definitions = new SearchDefinitions(request, map, log)
-        {
-            CreatesNoTemporary = map.Masters.Any(static master => master.CountKeys() != 0),
-            Postponed = _postponed,
-        };
-        return source.IndexHolders().All(node => definitions.Create(SourceIndexes.Read(node, request.FromCredentials, log)));
-    }
+    private bool CopyIndexes() =>
+        Indexes.TrueForAll(new SearchDefinitions(request, map, log) { CreatesNoTemporary = ClusterHasKeys, Postponed = _postponed }.Create);
 
-    // The cluster's own library stays even with "replace", which is about keys.
+    // Only loading a library shows whether the cluster takes it, so that comes before the first key.
     private bool CopyLibrary(KeyValuePair<string, byte[]> library)
     {
+        if (_keptLibraries.Contains(library.Key)) return true;
         foreach (ClusterNode master in map.Masters)
         {
             if (RestoredDefinitions.CodeOn(master, library.Key).AsSpan().SequenceEqual(library.Value)) continue;
             if (master.Call([.. SourceCommand.Words("FUNCTION LOAD"), library.Value]) is not { } reply) return false;
-            if (reply.IsError) log.Warn($"*** Not imported: the function library {library.Key}. {master.Address} replies: {reply.Text}");
+            if (!reply.IsError) continue;
+            string text = $"Not imported: the function library {library.Key}. {master.Address} replies: {reply.Text.TrimEnd('.')}.";
+            if (!request.Import.IsForced)
+            {
+                log.Fail(LossCheck.Decline(log, LossCode.ImportObstacle, $"{text} No key was copied.", log.Option("force")));
+                return false;
+            }
+
+            log.Warn($"*** {text}");
         }
 
         return true;
