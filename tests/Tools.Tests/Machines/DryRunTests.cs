@@ -34,7 +34,7 @@ public sealed class DryRunTests
         old.Call("ACL", "SETUSER", "default", "+dump", "-config");
         Assert.Matches("(?s)reads from 10.2.0.1:6379.*for min-replicas-to-write.*cannot make 10.2.0.1:6379 refuse writes",
             machines.Type(1, $"{import} --dry-run"));
-        Assert.Contains("--with-settings cannot copy these", machines.Type(1, $"{import} --dry-run --with-settings"));
+        Refused(machines, $"{import} --with-settings", "--with-settings cannot copy these");
         old.Call("ACL", "SETUSER", "default", "+config");
 
         machines.Type(1, "cli set a 1");

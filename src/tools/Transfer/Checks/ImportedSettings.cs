@@ -49,7 +49,7 @@ internal sealed class ImportedSettings
             findings.Add("option-differs", ImportSeverity.Note, $"{Notifications} is \"{_options[1].Value}\" at the source. It is copied.");
         if (unknown.Count > 0 && _request.WithSettings)
         {
-            findings.Add("settings-not-copied", ImportSeverity.Warning, $"{log.Option("with-settings")} cannot copy these, since the "
+            findings.Add("settings-not-copied", ImportSeverity.Obstacle, $"{log.Option("with-settings")} cannot copy these, since the "
                 + $"source refuses CONFIG GET or ACL LIST: {string.Join(", ", unknown.Distinct())}. Allow that, or set them here.");
         }
 

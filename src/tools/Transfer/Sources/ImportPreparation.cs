@@ -84,21 +84,15 @@ internal sealed class ImportPreparation(Endpoint cluster, ImportTarget target, I
         return ClusterMap.LoadLiving(cluster, errors, request.Credentials) ?? throw new ImportException(errors.Report.ErrorLine);
     }
 
-    // The typed server may have failed since, and the stream must go on then.
+    // The typed server may have failed since, so any primary will do. No later step copies the settings.
     private void CopySettingsLate(Endpoint address)
     {
-        try
-        {
-            SourceView view = new SourceServer(address, request.FromCredentials).Observe(target.Copy);
-            if (view.Problem is { } problem) throw new ImportException(problem);
-            using var server = new ScannedServer(view.Primaries.First().Address, request.FromCredentials);
-            using ClusterMap map = LoadMap();
-            CopySettings(map, server);
-        }
-        catch (ImportException e)
-        {
-            log.Warn($"*** Not all settings are copied this time. {e.Message}");
-        }
+        SourceView view = new SourceServer(address, request.FromCredentials).Observe(target.Copy);
+        SourceInfo primary = view.Primaries.FirstOrDefault()
+            ?? throw new ImportException(ImportAdvice.ForSilentSource(view, request.FromCredentials, log));
+        using var server = new ScannedServer(primary.Address, request.FromCredentials);
+        using ClusterMap map = LoadMap();
+        CopySettings(map, server);
     }
 
     private void CheckWriters(ScanSource source, string reason, ImportFindings findings)
