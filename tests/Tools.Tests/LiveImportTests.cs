@@ -254,7 +254,8 @@ public sealed class LiveImportTests
         scene.Add($"{replicaOf}\nreplica-announce-ip {other.Host}");
         scene.Write("SET a 1", "WAIT 2 0");
         scene.Follow();
-        string output = scene.CutOver(copies: 1);
+        Assert.Contains($"{other} cannot be made to refuse", Finish(scene.Import("--cluster-cut-over"), exitCode: 1));
+        string output = Finish(scene.Import("--cluster-cut-over --cluster-accept-loss"));
         Assert.Equal("OK", Ask(other.Endpoint, "SET a 1"));
         Assert.Contains($"The replica {other}", output);
         Assert.StartsWith("NOREPLICAS", Ask(replica.Endpoint, "REPLICAOF NO ONE", "SET a 2"));

@@ -67,7 +67,7 @@ public sealed class MigrationTests : PageScene
         from='rediss://:secret@127.0.0.1:6401 --cluster-from-cacert old.crt --cluster-from-cert old.crt --cluster-from-key old.key'
         from="$from --cluster-from-server-name old"
         new --cluster import 127.0.0.1:6379 --cluster-from $from --cluster-follow &
-        new --cluster import 127.0.0.1:6379 --cluster-from $from --cluster-cut-over --cluster-compare
+        new --cluster import 127.0.0.1:6379 --cluster-from $from --cluster-cut-over --cluster-compare --cluster-force
         old config set min-replicas-to-write 0
         old rename followed moved
         new --cluster import 127.0.0.1:6379 --cluster-from redis://:secret@127.0.0.1:6400

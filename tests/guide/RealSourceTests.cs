@@ -58,7 +58,7 @@ public sealed class RealSourceTests : PageScene
             kill -9 $(cat 7002/pid)
             old 7003 cluster failover takeover
             await says "^2$" old 7003 incr a
-            import --cluster-cut-over --cluster-no-compare || { cat follower; false; }
+            import --cluster-cut-over --cluster-no-compare --cluster-force || { cat follower; false; }
             echo $(for key in a b c {b}gone; do redis-cli -c -n {{database}} incr $key; done)     # prints 3 3 2 1
             """);
     }

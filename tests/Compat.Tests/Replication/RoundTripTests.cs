@@ -36,7 +36,7 @@ public sealed class RoundTripTests : IDisposable
         using Process follower = Shell.Start(SourceTree.Hexad, ["cli", "--cluster", .. import, "--cluster-follow"]);
         try
         {
-            Tool([.. import, "--cluster-cut-over", "--cluster-no-compare"]);
+            Tool([.. import, "--cluster-cut-over", "--cluster-no-compare", "--cluster-force"]);
         }
         finally
         {

@@ -19,9 +19,11 @@ internal sealed class CutOver(
     private const int MaxAttempts = 10, MaxPauses = 3, RetryMs = 1_000;
 
     private readonly CutOverEnding _ending = new(target, store, source.Login, log);
+    private readonly FenceConsent _consent = new(request, log);
     private int _pauses;
 
-    public void Run()
+    /// <summary>Returns false if the cluster has opened beside a server that may take writes, and nobody has accepted that.</summary>
+    public bool Run()
     {
         // The terminal may be gone before the source is reopened.
         log.Console.OutlivesOutput |= !request.DryRun;
@@ -29,10 +31,9 @@ internal sealed class CutOver(
         {
             try
             {
-                if (request.DryRun) Rehearse();
-                else if (_pauses == 0 && FinishInterrupted()) log.Good("[OK] All shards accept writes now.");
-                else Attempt();
-                return;
+                if (!request.DryRun) return Conclude(_pauses == 0 && FinishInterrupted() ? "All shards accept writes now." : Attempt());
+                Rehearse();
+                return true;
             }
             catch (ImportException e) when (e.Fault == ImportFault.Stale && number < MaxAttempts && _pauses < MaxPauses)
             {
@@ -41,6 +42,14 @@ internal sealed class CutOver(
                 Ambient.Sleep(RetryMs);
             }
         }
+    }
+
+    private bool Conclude(string result)
+    {
+        bool isClosed = _consent.Covers(_ending.Gaps);
+        if (isClosed) log.Good($"[OK] {result}");
+        else log.Line($"The cut-over is done, so do not repeat it. {result}");
+        return isClosed;
     }
 
     private bool FinishInterrupted()
@@ -60,11 +69,12 @@ internal sealed class CutOver(
         return _ending.TakeOver(record) == CutOverOutcome.Finished;
     }
 
-    private void Attempt()
+    // Returns the text of its result.
+    private string Attempt()
     {
         // An attempt may give up in the middle of a request, so it has its own connection.
         using var watched = new ImportTarget(entrance, request);
-        using var attempt = new CutOverAttempt(watched, source, advice, request, log);
+        using var attempt = new CutOverAttempt(watched, source, _consent, advice, request, log);
         SourceView view = attempt.Prepare();
         log.Step(">>> Closing the source");
         long pauseMs = Pause(attempt, view);
@@ -72,13 +82,13 @@ internal sealed class CutOver(
         attempt.Report();
         long keyCount = target.Shards.Sum(static shard => shard.KeyCount);
         log.Report.Results.Add([("keys", keyCount), ("pause_ms", pauseMs)]);
-        log.Good($"[OK] The cluster has {keyCount} keys, and accepts writes after a pause of {pauseMs} ms. Give the clients its address.");
+        return $"The cluster has {keyCount} keys, and accepts writes after a pause of {pauseMs} ms. Give the clients its address.";
     }
 
     private void Rehearse()
     {
         using var watched = new ImportTarget(entrance, request);
-        using var attempt = new CutOverAttempt(watched, source, advice, request, log);
+        using var attempt = new CutOverAttempt(watched, source, _consent, advice, request, log);
         SourceView view = attempt.Prepare();
         long pauseMs = attempt.EndRehearsal();
         WarnOfAbsentMembers(view);

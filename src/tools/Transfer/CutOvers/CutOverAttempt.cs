@@ -11,7 +11,8 @@ namespace Hexad.Transfer;
 /// Brings the cluster to the last write of a closed source, for one set of primaries and one run of the follower. If either changes, it
 /// throws an <see cref="ImportException"/> with <see cref="ImportFault.Stale"/>.
 /// </summary>
-internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, ImportAdvice advice, ClusterRequest request, ClusterLog log)
+internal sealed class CutOverAttempt(
+    ImportTarget target, SourceServer source, FenceConsent consent, ImportAdvice advice, ClusterRequest request, ClusterLog log)
     : IDisposable
 {
     // The rest of the three seconds is for opening one side.
@@ -22,7 +23,6 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     private const int LossPolls = 12;
 
     private readonly List<string> _risks = [];
-    private readonly HashSet<LossCode> _accepted = [];
     private SourceView _view = new(SourceKind.Server, []);
     private Comparison? _comparison;
     private bool _isSourceLost;
@@ -41,6 +41,9 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
     private int TimeoutMs => LimitsPause ? PauseTimeoutMs : SourceFence.TimeoutMs;
 
     private long PatienceMs => request.PatienceSeconds * 1000L;
+
+    private IEnumerable<FenceGap> GapsOutOfReach =>
+        _view.Shards.SelectMany(static shard => shard.OutOfReach).Select(member => GapOf(member.Address, member.Problem));
 
     // An idle follower writes marks too, so batches count only during a copy.
     private long Progress => target.Copy is { HasAllSlots: true } copy ? copy.Progress : target.Shards.Sum(static it => it.Mark.Batches);
@@ -72,6 +75,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         if (request.Import.Compares != false) Compare();
         request.Import.Progress.Step = "waiting until the cluster has caught up";
         CatchUp();
+        consent.Require(GapsOutOfReach);
         RequireCopies();
         // This comes last: an observation waits for silent members, and all later changes are left for the pause.
         _comparison?.Narrow(LimitsPause ? ComparesUntilMs : long.MaxValue);
@@ -103,7 +107,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         target.Waiting = CheckPause;
         SourceFence.Try(fence.Members, static member => member.Close(), TimeoutMs);
         RequireConnected(primaries);
-        foreach (MemberFence open in primaries.Where(static primary => primary.Failure is not null)) AcceptInPause(StaysOpen(open));
+        foreach (MemberFence open in fence.Members.Where(static member => member.HasFailedAlive)) AcceptInPause(open);
         if (_isSourceLost) return Drain(ReadClosed(primaries));
         AwaitOffsets(ReadClosed(primaries));
         _comparison?.Repair(() => ReadClosed(primaries), LimitsPause ? ClosedAtMs + ComparesUntilMs : long.MaxValue);
@@ -131,8 +135,11 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             throw new ImportException($"The primary {lost.Address} does not answer: {lost.Failure!.Message}.", ImportFault.Stale);
     }
 
-    private static string StaysOpen(MemberFence primary) =>
-        $"{primary.Address} cannot be made to refuse writes ({primary.Failure!.Message}). Stop its writers, since later writes are lost.";
+    private FenceGap GapOf(MemberFence open) => GapOf(open.Address, open.Failure!.Message);
+
+    private FenceGap GapOf(Endpoint server, string reason) => new(server, $"{server} cannot be made to refuse writes ({reason}). "
+        + (_view.Primaries.Any(primary => primary.Address == server) ? "Stop its writers, since later writes are lost."
+            : "Stop that replica, since it would accept writes after a failover."));
 
     // Otherwise a refusal would come only after the comparison, and after the other members were closed.
     private void CheckFence()
@@ -141,12 +148,13 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         fence.Check();
         MemberFence[] primaries = [.. _view.Primaries.Select(primary => fence.At(primary.Address)!)];
         RequireConnected(primaries);
-        if (Array.FindAll(primaries, static primary => primary.Failure is not null) is [_, ..] open)
-            Accept(LossCode.SourceStaysOpen, string.Join(' ', open.Select(StaysOpen)));
+        FenceGap[] open = [.. fence.Members.Where(static member => member.HasFailedAlive).Select(GapOf), .. GapsOutOfReach];
+        // The service of a machine closes a server again after its restart.
+        consent.Require([.. open, .. log.Commands.IsOnMachine ? [] : fence.GapsAfterRestart(log)]);
         if (!request.DryRun) return;
-        _risks.AddRange(fence.Members.Except(primaries).Where(static member => member.Failure is not null)
-            .Select(static member => $"{member.Address} cannot be closed ({member.Failure!.Message}), so stop it after the cut-over."));
-        _risks.AddRange(fence.Shortcomings(log));
+        _risks.AddRange(fence.Members.Where(static member => member is { Failure: null, IsExclusive: false })
+            .Select(static member => MemberFence.WithoutRights(member.Address)));
+        if (log.Commands.IsOnMachine) _risks.AddRange(fence.GapsAfterRestart(log).Select(static gap => gap.Text));
     }
 
     private void Compare()
@@ -208,7 +216,7 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
             if (losses < LossPolls && !isGone && !isLate) continue;
             if (problem.Text is not { } reason) throw NoProgress();
             bool mayHaveData = loss is not null && !isGone && !request.AcceptLoss;
-            Accept(LossCode.SourceLost, $"The source {(isGone ? "does not answer" : "cannot be followed")} ({reason.TrimEnd('.')}). "
+            AcceptLostSource($"The source {(isGone ? "does not answer" : "cannot be followed")} ({reason.TrimEnd('.')}). "
                 + "If it is lost, the cluster may lack its last writes, or parts of them."
                 + (mayHaveData ? $"\nIf the source has all data, copy it again instead of cutting over: {advice.DropCopy}" : ""));
             _isSourceLost = true;
@@ -218,19 +226,20 @@ internal sealed class CutOverAttempt(ImportTarget target, SourceServer source, I
         source.CheckTyped(_view, log);
     }
 
-    private void Accept(LossCode code, string risk)
+    private void AcceptLostSource(string risk)
     {
-        if (TransferLosses.RefusalOf(request, log, log.Loss(code, risk, "accept-loss", request.AcceptLoss)) is { } refusal)
+        if (TransferLosses.RefusalOf(request, log, log.Loss(LossCode.SourceLost, risk, "accept-loss", request.AcceptLoss)) is { } refusal)
             throw new ImportException(refusal);
-        _accepted.Add(code);
     }
 
-    // Nobody can be asked while the source is closed.
-    private void AcceptInPause(string risk)
+    // Nobody can be asked while the source is closed. A replica that has not answered may do so in the next attempt.
+    private void AcceptInPause(MemberFence open)
     {
-        if (_accepted.Contains(LossCode.SourceStaysOpen)) return;
-        if (!request.AcceptLoss) throw new ImportException($"{risk} To go on, add {log.Option("accept-loss")}.");
-        _risks.Add(risk);
+        FenceGap gap = GapOf(open);
+        if (consent.HasNamed(gap)) return;
+        ImportFault fault = open.IsConnected ? ImportFault.Fatal : ImportFault.Stale;
+        if (!request.AcceptLoss) throw new ImportException($"{gap.Text} To go on, add {log.Option("accept-loss")}.", fault);
+        _risks.Add(gap.Text);
     }
 
     // Asks all members.

@@ -28,6 +28,9 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
     /// <summary>When the last shard was opened.</summary>
     public long OpenedAtMs { get; private set; }
 
+    /// <summary>The <see cref="SourceFence.Gaps"/> of the cut-over that this has finished.</summary>
+    public IReadOnlyList<FenceGap> Gaps { get; private set; } = [];
+
     /// <summary>Takes an unfinished cut-over over, whether or not its runner lives.</summary>
     public CutOverOutcome Settle() => store.Read().Record is { } found ? TakeOver(found) : CutOverOutcome.None;
 
@@ -65,6 +68,7 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
         // A command that cancels the import opens the shards too, but takes the record first.
         lease.Confirm();
         if (fence.Finish(log) is [_, ..] unsaved && log.Commands.IsOnMachine) store.BeginWatch(lease.Record, unsaved);
+        Gaps = fence.Gaps;
         lease.End(stillClosed: []);
         return true;
     }

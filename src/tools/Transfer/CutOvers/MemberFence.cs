@@ -29,6 +29,9 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
     /// <summary>Why the last step has failed, or null.</summary>
     public ConnectionException? Failure { get; private set; }
 
+    /// <summary>Whether the last step has failed on a server that may be running.</summary>
+    public bool HasFailedAlive => Failure is { IsAbsent: false };
+
     public bool IsConnected => _connection is not null;
 
     /// <summary>Whether the login may disconnect other runners, and so they this one.</summary>

@@ -24,6 +24,9 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
 
     public MemberFence[] Members { get; } = [.. addresses.Select(static address => new MemberFence(address))];
 
+    /// <summary>After <see cref="Finish"/>: the members that may take writes, and that no service watches.</summary>
+    public List<FenceGap> Gaps { get; } = [];
+
     public MemberFence? At(Endpoint address) => Array.Find(Members, member => member.Address == address);
 
     public void Connect(CutOverLease lease)
@@ -49,17 +52,19 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
         Try(Members, static member => member.CheckClosable());
     }
 
-    /// <summary>After <see cref="Check"/>: what <see cref="Finish"/> could not do on the members that can be closed.</summary>
-    public IEnumerable<string> Shortcomings(ClusterLog log)
+    /// <summary>After <see cref="Check"/>: the members that can be closed, but cannot store that.</summary>
+    public FenceGap[] GapsAfterRestart(ClusterLog log)
     {
         MemberFence[] closable = Array.FindAll(Members, static member => member.Failure is null);
         IReadOnlyDictionary<Endpoint, string?> reasons = Ask(closable, static member => member.WhyNoRewrite());
-        foreach (MemberFence member in closable)
-        {
-            if (!member.IsExclusive) yield return MemberFence.WithoutRights(member.Address);
-            if (reasons.GetValueOrDefault(member.Address) is { } reason)
-                yield return $"After the cut-over, {member.Address} {AfterRestart(log)} ({reason}).";
-        }
+        return
+        [
+            .. from member in closable
+            let reason = reasons.GetValueOrDefault(member.Address)
+            where reason is not null
+            select new FenceGap(member.Address,
+                $"After the cut-over, {member.Address} {AfterRestart(log)} ({reason}). Stop it for good then.", NeedsRestart: true),
+        ];
     }
 
     /// <summary>Runs a step on all these members at once. Each notes its own failure.</summary>
@@ -82,16 +87,21 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
             .Select(static member => $"*** {MemberFence.WithoutRights(member.Address)}")];
         // One may have restarted since it was closed.
         Step(Members, "Closing", static member => member.Close(), "may accept writes, at the latest after a failover. Stop it");
+        Gaps.AddRange(Members.Where(static member => member.HasFailedAlive).Select(static member =>
+            new FenceGap(member.Address, $"{member.Address} may still accept writes, which the cluster would lack. Stop it.")));
         MemberFence[] closed = Array.FindAll(Members, static member => member is { FormerCount: not null, IsConnected: true });
         Send("CLIENT KILL TYPE normal", "keeps its clients");
         Send("CLIENT KILL TYPE pubsub", "keeps its subscribers");
         Send("CONFIG REWRITE", AfterRestart(log));
-        SourceInfo[] unsaved = [.. Ask(closed.Where(static it => it.Failure is not null), static it => it.Describe()).Values];
+        MemberFence[] failed = Array.FindAll(closed, static member => member.Failure is not null);
+        IReadOnlyDictionary<Endpoint, SourceInfo> unsaved = Ask(failed, static member => member.Describe());
+        Gaps.AddRange(failed.Where(member => !log.Commands.IsOnMachine || !unsaved.ContainsKey(member.Address)).Select(static member =>
+            new FenceGap(member.Address, $"{member.Address} refuses writes only until it is restarted. Stop it.", NeedsRestart: true)));
         if (closed.Length > 0)
             log.Line("The source refuses writes. To undo that, run this and CONFIG REWRITE. It will lack what was written to the cluster:");
         foreach (MemberFence member in closed) log.Line(UndoCommand(member, log));
         warnings.ForEach(log.Warn);
-        return unsaved;
+        return [.. unsaved.Values];
 
         void Send(string command, string consequence) => Step(closed, command, member => member.Call(command.Split(' ')), consequence);
 

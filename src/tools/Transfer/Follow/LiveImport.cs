@@ -103,8 +103,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (request.DryRun) return Rehearse(cutOver, target, store);
         if (request.Credentials.Machine is { } machine && (hasImport || AwaitImport(target)))
             SourceAccess.Entrust(machine, from!, request, log);
-        cutOver.Run();
-        return 0;
+        return cutOver.Run() ? 0 : 1;
     }
 
     private int Rehearse(CutOver cutOver, ImportTarget target, CutOverStore store)

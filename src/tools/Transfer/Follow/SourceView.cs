@@ -36,6 +36,13 @@ internal sealed record SourceShard(SlotRanges Slots, SourceInfo? Primary)
 
     public IReadOnlyList<AbsentMember> Absent { get; init; } = [];
 
+    /// <summary>
+    /// The absent members that may be running, since a member has a link to them. In a cluster, a link can have another address than its
+    /// node, so the number of links counts too.
+    /// </summary>
+    public IEnumerable<AbsentMember> OutOfReach => Primary?.Replicas.Count() > Replicas.Count ? Absent
+        : Absent.Where(absent => Replicas.Append(Primary).Any(member => member?.Replicas.Contains(absent.Address) == true));
+
     /// <summary>Why its primary is not known for sure, or does not have just these slots. Otherwise null.</summary>
     public string? Problem => Primary is null ? Absent.Count > 0 ? $"{Absent[0]}" : "its replicas have no primary"
         : Rivals is [var rival, ..] ? $"both {Primary.Address} and {rival.Address} are primaries. If no failover is under way, stop one"

@@ -65,7 +65,10 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
             log.Report.Results.Add(ImportStatus.ResultOf(goal, null));
             if (ordered == ImportStage.Cancelling)
                 return goal.Stage == ImportStage.Cancelled ? 0 : log.Fail("The cluster was open already, and keeps its keys.");
-            return goal.Stage == ImportStage.Done ? 0 : log.Fail("Another command has ended the import. The cluster is open.");
+            if (goal.Stage != ImportStage.Done) return log.Fail("Another command has ended the import. The cluster is open.");
+            if (goal.RefusedLoss is not { } gap) return 0;
+            log.Report.Losses.Add(gap);
+            return log.Fail($"The cluster is open, but {gap.Description}");
         }
 
         if (ordered == ImportStage.Cancelling || goal.Stage != ImportStage.Running || reading?.Phase != ImportPhase.Following) return null;
