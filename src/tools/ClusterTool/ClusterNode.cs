@@ -200,7 +200,19 @@ public sealed class ClusterNode : IDisposable
         return hasReplied;
     }
 
-    /// <summary>A user without the right to ask has no cluster of machines, and only those record losses.</summary>
+    /// <summary>
+    /// Asks for its copy of the entries with a prefix; false after an error, which is printed. A server without the command has none.
+    /// </summary>
+    public bool TryAskFacts(string prefix, out Dictionary<string, string> entries)
+    {
+        bool hasReplied = TryRequest(out Reply facts, out string fault, "CLUSTER", "FACTS", "COPY", prefix);
+        entries = hasReplied ? new ClusterFacts(_ => facts).ReadCopy() : [];
+        if (hasReplied || ForeignText.ErrorOf(fault) is KnownError.UnknownCommand or KnownError.UnknownSubcommand) return true;
+        Complain(facts, fault);
+        return false;
+    }
+
+    /// <summary>It also has none after an error. A decision that needs all of them uses <see cref="TryAskFacts"/>.</summary>
     public IEnumerable<KeyLoss> LostKeys() => TryRequest(out Reply facts, out _, "CLUSTER", "FACTS", "COPY", KeyLoss.Entry)
         ? KeyLoss.AllIn(facts.Find(KeyLoss.Entry)?.Text) : [];
 

@@ -72,6 +72,9 @@ public static class Conflicts
         [Switch] = new() { Wait = [Restore, Rotation, Switch, .. CatchUps], Warn = [KeyMove, OperationKind.Division, Theft, Unknown] },
         [Rotation] = new() { Wait = [Switch, Rotation, .. CatchUps], Warn = [OperationKind.Division, Unknown] },
 
+        // Until these end, keys are missing.
+        [Export] = new() { Wait = [Restore, .. CatchUps] },
+
         [Stop] = new() { Warn = [Restore, Switch, Rotation, CutOver, .. CatchUps, Unknown] },
     };
 

@@ -47,6 +47,9 @@ public enum OperationKind
 
     /// <summary>The stop of a machine, about which <c>hexad service check</c> asks.</summary>
     Stop,
+
+    /// <summary>It changes nothing, and has no record.</summary>
+    Export,
 }
 
 public enum OperationState

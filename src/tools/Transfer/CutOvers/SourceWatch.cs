@@ -42,8 +42,9 @@ public sealed class SourceWatch(Endpoint cluster, ClusterRequest request, Cluste
     {
         using ClusterNode node = ClusterNode.LoadAny(cluster, log, request.Credentials)
             ?? throw new ImportException("The cluster cannot be read.");
-        // Only a durable cluster has such entries.
-        if (!node.TryRequest(out Reply copy, out _, "CLUSTER", "FACTS", "COPY", ClosedServers.Entry) || copy.Elements.Count == 0) return;
+        if (!node.TryAskFacts(ClosedServers.Entry, out Dictionary<string, string> entries))
+            throw new ImportException("It is unknown whether the cluster keeps the source of an import closed.");
+        if (entries.Count == 0) return;
         if (target is null)
         {
             log.Note("*** The source of the import is kept closed, also if it loads this file. To reopen it then, run "

@@ -52,12 +52,14 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
         if (Array.Exists(infos, static info => InfoText.Field(info, "standby_state") == "importing"))
             throw new ImportException("This cluster imports, so it may lack keys. Finish the import first.");
         MemoryBytes = infos.Sum(static info => InfoText.Number(info, "used_memory_dataset"));
-        ClosedSlots = [.. primaries[0].LostKeys().Where(static loss => loss.IsClosed).Select(static loss => loss.Slots.Describe(','))];
+        IEnumerable<KeyLoss> losses = KeyLoss.AllIn(FactsOf(primaries[0], KeyLoss.Entry).GetValueOrDefault(KeyLoss.Entry));
+        ClosedSlots = [.. losses.Where(static loss => loss.IsClosed).Select(static loss => loss.Slots.Describe(','))];
         GroupState groups = GroupState.Of(primaries[0]) ?? throw Failure();
         Groups = groups.Groups;
         bool isStandby = Array.Exists(primaries, StandbyGuard.RefusesWrites);
         // The records of a transaction across shards are deleted after its reply, which counts as a change too.
         Polling.Until(() => request.AcceptsSnapshot || Array.TrueForAll(primaries, HasNoRecords), RestMs);
+        RequireNoConflict(map);
         _writeCounts = WriteCountsOf(map);
         Save(map, primaries);
         // A pause does not hold up what a standby applies.
@@ -66,6 +68,7 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
         using ClusterMap now = LoadMap();
         if (SignatureOf(now) != SignatureOf(map) || !new DurableShards(now, _steps).IsAtRestSince(map))
             throw new ImportException("A primary or its slots have changed, so the snapshots may lack keys. Run this command again.");
+        RequireNoConflict(now);
         GroupState later = GroupState.Of(now.Find(primaries[0].Id)!) ?? throw Failure();
         if (groups.Move is not null || later.Version != groups.Version) throw MovingKeys();
     }
@@ -119,6 +122,22 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
     // A shard deletes the keys of slots that it has given away only gradually.
     private bool IsOf(BackupDump dump, SplitKey key) =>
         OpenKeyMove.Owns(key.Name) ? throw MovingKeys() : dump.Slots.Has(Groups.SlotOf(key.Name).Value);
+
+    private Dictionary<string, string> FactsOf(ClusterNode node, string prefix) =>
+        node.TryAskFacts(prefix, out Dictionary<string, string> entries) ? entries : throw Failure();
+
+    // Only machines record operations, and reading those needs more rights than an export has otherwise.
+    private void RequireNoConflict(ClusterMap map)
+    {
+        ClusterNode first = map.Masters.FirstOrDefault(static primary => primary.Slots.Has(0)) ?? throw Failure();
+        InfoFields info = InfoOf(first, "facts");
+        if (!log.Commands.IsOnMachine && ManagerStatus.In(info) is null) return;
+        List<Operation> recorded = Operation.AllIn(FactsOf(first, Operation.EntryPrefix)).ConvertAll(new Silences(info).AddTo);
+        Operation? other = recorded.Find(static it => Conflicts.With(it, OperationKind.Export, Ambient.UnixMs) != Control.Conflict.None);
+        if (other is null) return;
+        var status = new OperationStatus(other, Ambient.UnixMs);
+        throw new ImportException($"{status.Warning} So the cluster may lack keys.\n    {status.ToFinding(log.Commands)!.Remedy}");
+    }
 
     private ClusterMap LoadMap() => ClusterMap.LoadLiving(cluster, _steps, request.Credentials) ?? throw Failure();
 

@@ -1,5 +1,6 @@
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Transfer;
 
 namespace Hexad.Machines;
@@ -13,9 +14,9 @@ internal static class ExportVerb
         """,
         [
             new("--for", "SERVER", "What loads the file: a URL, or a name such as redis-7.2 (default: the oldest Redis that can)"),
-            new("--replace", "", "Overwrites the file, or keys and function libraries of the same names"),
+            new("--replace", "", "Overwrites the file, or keys, function libraries and indexes of the same names"),
             new("--exact", "", "Also deletes the keys, libraries and indexes that only the target has, after a question"),
-            new("--keep-other-keys", "", "Leaves the keys that only the target has, although clients may have deleted them here"),
+            new("--keep-other-keys", "", "Leaves the keys, libraries and indexes that only the target has, and that may be stale"),
             new("--snapshot", "", "Succeeds although clients write meanwhile; the target lacks those writes"),
             new("--accept-loss", "", "Leaves out what the target cannot hold, and lets it lose a replica"),
             new("--allow-eviction", "", "Continues even if the target may not have enough memory"),
@@ -59,6 +60,7 @@ internal static class ExportVerb
             AllowEviction = line.Has("--allow-eviction"),
             DryRun = line.Has("--dry-run"),
         };
+        EarlierOperations.Await(line, node, OperationKind.Export);
         line.ShowProgress(request.DryRun ? "Examining" : "Exporting");
         return new ExportCommand(request, line.Log(line.Commands)).Run(node.Node, place);
     }
