@@ -64,7 +64,7 @@ public sealed class ExportTests
         const string Surplus = "2 keys (\"paid\" in database 0, \"a\" in database 3), the library";
         Assert.Contains($"Only the target has {Surplus}", Export(scene, $"{Url} --cluster-replace", exitCode: 1));
         Assert.Equal("old", Ask(scene.Source.Endpoint, "GET a"));
-        Export(scene, $"{Url} --cluster-replace --cluster-keep-other-keys");
+        Export(scene, $"{Url} --cluster-replace --cluster-keep-other-keys --cluster-accept-loss");
         Assert.Contains("Choose one", Export(scene, $"{Url} --cluster-exact --cluster-keep-other-keys", exitCode: 1));
         Assert.Contains($"deletes what only the target has: {Surplus}", Export(scene, $"{Url} --cluster-exact --cluster-dry-run"));
         Finish(scene.World.StartTool(["--cluster", "export", $"{scene.Cluster}", Url, "--cluster-exact"], "no\n"), exitCode: 1);

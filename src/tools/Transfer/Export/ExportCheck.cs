@@ -20,8 +20,13 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
     /// <summary>The commands for the definitions of search that the target gets.</summary>
     public List<byte[][]> Definitions { get; } = [.. contents.Definitions];
 
+    /// <summary>The indexes of the target that make way for those of the same names, unless the export is exact.</summary>
+    public List<byte[]> ReplacedIndexes { get; } = [];
+
     /// <summary>The findings that an option accepts. The caller prints them.</summary>
     public List<Loss> Losses { get; } = [];
+
+    private Loss Overwriting => log.Loss(LossCode.TargetOverwritten, "The export overwrites them.", "replace", request.Replace);
 
     /// <summary>Prints the other findings. Returns false if one of them stops the export.</summary>
     public bool Run(ClusterSnapshot snapshot, TargetSurplus? surplus)
@@ -29,7 +34,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         CheckKeys();
         CheckDefinitions();
         foreach (string name in contents.AmbiguousLibraries)
-            Warn("ambiguous-library", $"The shards have different libraries named {name}. That of the first shard is exported.");
+            Loss("ambiguous-library", $"The shards have different libraries named {name}.", "Only that of the first shard is exported.");
         foreach (TargetPrimary primary in target.Server?.Primaries ?? []) CheckMemory(primary, snapshot.MemoryBytes);
         if (target.Receiver is not { } server) return !_hasObstacle;
         log.Line($"The export writes to {string.Join(", ", server.Primaries.Select(static primary => primary.Address))}.");
@@ -37,7 +42,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         foreach (string slots in snapshot.ClosedSlots) Loss("lost-keys", $"The keys of slots {slots} are lost, and await a restore.");
         CheckOverwrites(server);
         CheckSurplus(surplus!);
-        CheckIndexesOf(server);
+        CheckIndexesOf(server, surplus!);
         foreach (TargetPrimary primary in writable) CheckPermissions(primary);
         CheckClock(server);
         if (server.IsCluster && !server.Software.IsHexad)
@@ -62,6 +67,12 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
     private static int Find(string option, byte[][] command) => TextOf(command[0]) == "FT.CREATE"
         && command.Select(TextOf).TakeWhile(static argument => argument != "SCHEMA").ToList().LastIndexOf(option) is > 1 and int position
             ? position : -1;
+
+    // The commands that create an index with its synonyms and aliases.
+    private static IEnumerable<string> LinesOf(string? index, IEnumerable<byte[][]> commands) => commands
+        .Where(command => IndexOf(command) == index)
+        .Select(static command => string.Join(' ', command.Select(static argument => QuotedText.Quote(argument))))
+        .Order(StringComparer.Ordinal);
 
     private static string Describe(ValueNeed need) => need.Name switch
     {
@@ -120,7 +131,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         {
             byte[][] command = Definitions[i];
             if (Find(OwnIndexOption, command) is not (> 0 and int position)) continue;
-            Warn("index-option", $"Only Hexad has {OwnIndexOption}, so the index {QuotedText.Quote(command[1])} will find other words.");
+            Loss("index-option", $"Only Hexad has {OwnIndexOption}.", $"The index {QuotedText.Quote(command[1])} will find other words.");
             Definitions[i] = [.. command[..position], .. command[(position + 1)..]];
         }
     }
@@ -171,9 +182,9 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         foreach (byte[][] definition in Definitions.DistinctBy(static command => TextOf(command[0])))
         {
             if (primary.RefusalOf(definition) is not { } reason) continue;
-            // An exact export would first drop the target's own index.
+            // The export would first drop the target's own index.
             Obstacle("definition-permission", $"{primary.Address} will refuse {TextOf(definition[0])}: {reason}.",
-                isAccepted: !request.Exact, OtherLogin);
+                isAccepted: !request.Exact && ReplacedIndexes.Count == 0, OtherLogin);
         }
     }
 
@@ -192,8 +203,18 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             Loss keeping = log.Loss(LossCode.TargetKeepsKeys, "Such keys stay, even if clients have deleted them in the cluster, "
                 + $"as with finished jobs. For a rollback, add {log.Option("exact")} instead, which deletes them.",
                 "keep-other-keys", request.KeepsOtherKeys);
+            Loss stale = keeping with
+            {
+                Description = $"They stay, even if the cluster has dropped them. To delete them, add {log.Option("exact")} instead.",
+            };
             if (surplus.Keys.Count > 0) Add("other-keys", $"Only the target has {string.Join(", ", parts)}.", keeping);
-            else if (parts.Length > 0) Warn("other-libraries", $"Only the target has {string.Join(", ", parts)}.");
+            else if (parts.Length > 0) Add("other-libraries", $"Only the target has {string.Join(", ", parts)}.", stale);
+            string[] indexes =
+            [
+                .. surplus.Indexes.Where(name => !LinesOf(TextOf(name), contents.Definitions).Any())
+                    .Select(static name => QuotedText.Quote(name)),
+            ];
+            if (indexes.Length > 0) Add("other-indexes", $"Only the target has the indexes {string.Join(", ", indexes)}.", stale);
             if (surplus.Gap is { } gap && target.Receiver!.KeyCount > contents.Existing.Count)
                 Add("other-keys-unknown", $"It is unknown which other keys the target has, since {gap}.", keeping);
             return;
@@ -213,8 +234,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
 
     private void CheckOverwrites(TargetServer server)
     {
-        Loss overwriting = log.Loss(LossCode.TargetOverwritten, "The export overwrites them.", "replace", request.Replace);
-        if (contents.Existing.Count > 0) Add("existing-keys", $"The target already has {contents.Existing}.", overwriting);
+        if (contents.Existing.Count > 0) Add("existing-keys", $"The target already has {contents.Existing}.", Overwriting);
         if (contents.Libraries.Count == 0) return;
         HashSet<string> differing = [];
         foreach (TargetPrimary primary in server.Primaries)
@@ -238,22 +258,38 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         }
 
         if (differing.Count == 0) return;
-        Add("existing-libraries", $"The target has other libraries named {string.Join(", ", differing)}.", overwriting);
+        Add("existing-libraries", $"The target has other libraries named {string.Join(", ", differing)}.", Overwriting);
     }
 
-    private void CheckIndexesOf(TargetServer server)
+    // Only Hexad lists its definitions. An index of another server may differ, and may be TEMPORARY.
+    private void CheckIndexesOf(TargetServer server, TargetSurplus surplus)
     {
         if (Definitions.Count == 0 || request.Exact) return;
-        HashSet<string?> existing = [.. server.Primaries[0].Call("FT._LIST").Elements.Select(static name => TextOf(name.Bytes))];
+        byte[][][] listed = [.. server.Primaries[0].Call(SearchDefinitions.List).Elements.Select(SearchDefinitions.WithInitialScan)];
+        bool hasOwnKeys = server.KeyCount > contents.Existing.Count;
         foreach (byte[][] creation in Definitions.FindAll(static command => TextOf(command[0]) == "FT.CREATE"))
         {
-            string name = QuotedText.Quote(creation[1]);
-            if (existing.Contains(IndexOf(creation)))
-                Warn("existing-index", $"The target has an index named {name}, which stays as it is, with its aliases and synonyms.");
-            else if (Find("TEMPORARY", creation) > 0 && server.KeyCount > contents.Existing.Count)
+            (string index, string name) = (TextOf(creation[1]), QuotedText.Quote(creation[1]));
+            if (!surplus.Indexes.Exists(other => TextOf(other) == index))
+            {
+                if (Find("TEMPORARY", creation) < 0 || !hasOwnKeys) continue;
                 Loss("temporary-index", $"TEMPORARY indexes such as {name} would take the target's own keys along when they expire.");
-            else continue;
-            Definitions.RemoveAll(command => IndexOf(command) == IndexOf(creation));
+            }
+            else if (!LinesOf(index, listed).SequenceEqual(LinesOf(index, Definitions)))
+            {
+                string text = $"The target has an index named {name}, whose schema, aliases and synonyms may differ.";
+                if (!hasOwnKeys)
+                {
+                    Add("existing-index", text, Overwriting);
+                    ReplacedIndexes.Add(creation[1]);
+                    continue;
+                }
+
+                Loss("existing-index", text, "It stays as it is, since dropping it could delete the target's other keys. "
+                    + "To get that of the cluster, drop it there first.");
+            }
+
+            Definitions.RemoveAll(command => IndexOf(command) == index);
         }
     }
 
@@ -276,8 +312,8 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
         else Loss(code, $"{text} {OtherLogin}");
     }
 
-    private void Loss(string code, string text) =>
-        Add(code, text, log.Loss(LossCode.TargetLacksData, "The export leaves them out.", "accept-loss", request.AcceptLoss));
+    private void Loss(string code, string text, string consequence = "The export leaves them out.") =>
+        Add(code, text, log.Loss(LossCode.TargetLacksData, consequence, "accept-loss", request.AcceptLoss));
 
     private void Add(string code, string text, Loss consequence)
     {

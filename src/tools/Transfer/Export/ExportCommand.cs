@@ -98,6 +98,7 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
             _outcome = "The target has a part of the data. To complete it, run this command again"
                 + (request.Exact ? "." : $" with {log.Option("replace")}.");
             if (request.Exact) surplus!.Delete();
+            else surplus!.Drop(check.ReplacedIndexes);
             using var writer = new ServerWriter(target.Server!, request.Replace);
             Copy(snapshot, contents, check.Definitions, writer);
             if (!HasKeptAll(target.Server!, writer)) return 1;
@@ -234,7 +235,9 @@ public sealed class ExportCommand(ClusterRequest request, ClusterLog log)
         if (InfoText.Field(info, "role") != InfoText.Field(primary.Info, "role"))
             throw new ImportException($"{primary.Address} has become a replica, and its successor may lack keys.");
         // In a failover by Sentinel, the former primary accepts writes for some seconds after its replica has left it.
-        if (InfoText.Number(info, "connected_slaves") >= InfoText.Number(primary.Info, "connected_slaves")) return;
+        // The link of an import cannot take over, and may end at any time after its cut-over.
+        if (new SourceInfo(primary.Address, info).Replicas.Count() >= new SourceInfo(primary.Address, primary.Info).Replicas.Count())
+            return;
         string doubt = $"{primary.Address} has lost a replica, so another server may have taken over without the keys.";
         if (!request.AcceptLoss) throw new ImportException($"{doubt} If the load drops replicas, add {log.Option("accept-loss")}.");
         log.Warn($"*** {doubt}");

@@ -24,7 +24,7 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
 
     public SortedSet<string> Libraries { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>All search indexes of the target, if the export replaces these.</summary>
+    /// <summary>All search indexes of the target. An exact export replaces these.</summary>
     public List<byte[]> Indexes { get; } = [];
 
     public void Find(ExportContents contents)
@@ -43,8 +43,10 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
         }
 
         Libraries.ExceptWith(contents.Libraries.Keys);
-        if (isToBeDeleted && server.Primaries[0].TrySelect(0))
-            Indexes.AddRange(List(server.Primaries[0], "FT._LIST").Select(static name => name.Bytes));
+        TargetPrimary first = server.Primaries[0];
+        if (!first.TrySelect(0)) return;
+        // Only an exact export needs the permission for that.
+        Indexes.AddRange((isToBeDeleted ? List(first, "FT._LIST") : first.Call("FT._LIST").Elements).Select(static name => name.Bytes));
     }
 
     /// <summary>The first command of the deletion that the target would refuse, with the reason; null if there is none.</summary>
@@ -65,12 +67,17 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
         return null;
     }
 
-    // Dropping a TEMPORARY index deletes its keys, so that comes before any are written.
-    public void Delete()
+    /// <summary>Dropping a TEMPORARY index deletes its keys, so this comes before any are written.</summary>
+    public void Drop(List<byte[]> indexes)
     {
         TargetPrimary first = server.Primaries[0];
-        if (Indexes.Count > 0 && !first.TrySelect(0)) throw new ImportException($"{first.Address} refuses SELECT.");
-        foreach (byte[] index in Indexes) Require(first, first.Call("FT.DROPINDEX", index));
+        if (indexes.Count > 0 && !first.TrySelect(0)) throw new ImportException($"{first.Address} refuses SELECT.");
+        foreach (byte[] index in indexes) Require(first, first.Call("FT.DROPINDEX", index));
+    }
+
+    public void Delete()
+    {
+        Drop(Indexes);
         foreach (TargetPrimary primary in server.Primaries)
         {
             foreach (Reply library in primary.Call("FUNCTION LIST").Elements.Select(static it => it.Find("library_name")!))
