@@ -1,0 +1,125 @@
+using System;
+using System.Text;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+using Operation = Hexad.Control.Operation;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The verbs import and export leave no definition, setting or open server behind without consent.</summary>
+[Trait("length", "long")]
+public sealed class TransferRefusalTests
+{
+    private const string Url = "redis://10.2.0.1 --password-file /password";
+
+    [Fact]
+    public void An_export_leaves_no_stale_definition_at_its_target() => Play(static machines =>
+    {
+        OperationFaults.Form(machines, "create");
+        OldServers old = AddServer(machines);
+        machines.Type(1, "cli set a 1");
+        old.Call("FT.CREATE", "docs", "SCHEMA", "n", "NUMERIC");
+        Accept(LossCode.TargetKeepsKeys, "--keep-other-keys");
+        machines.Type(1, "cli ft.create docs schema title text");
+        Accept(LossCode.TargetOverwritten, "--replace");
+        old.Call("FUNCTION", "LOAD", "#!lua name=one\nredis.register_function('f', function() return 1 end)");
+        Accept(LossCode.TargetKeepsKeys, "--keep-other-keys");
+
+        void Accept(LossCode code, string option)
+        {
+            new LossTrial(machines, 1, $"export {Url}", code, option) { IsUnchanged = () => Assert.Equal(0, old.Call("DBSIZE").Integer) }
+                .RefuseAndAnswer();
+            Assert.Equal(1, old.Call("DEL", "a").Integer);
+        }
+    });
+
+    [Fact]
+    public void An_export_waits_for_a_restore_and_does_not_pass_a_failed_one() => Play(static machines =>
+    {
+        var scene = new OperationScene(machines);
+        var restore = new Operation("half", OperationKind.Restore) { Place = OperationPlace.Terminal, RenewedUnixMs = Ambient.UnixMs };
+        scene.Store(restore);
+        VirtualTool export = machines.Begin(1, "export /dump.rdb");
+        OperationFaults.Until(() => export.ExitCode is not null || export.Output.Contains("Waiting until", StringComparison.Ordinal));
+        scene.Store(restore with { State = OperationState.Failed, Stage = "keys" });
+        Assert.Contains("operations half --dismiss", AssertExit(1, export));
+        Assert.Contains("operations half --dismiss", machines.Type(1, "cli --cluster export 10.1.0.1:6380 /dump.rdb", exitCode: 1));
+        Assert.Null(machines[1].Disk.Peek("/dump.rdb"));
+        machines.Type(1, "operations half --dismiss --yes");
+
+        export = machines.Begin(1, "export /dump.rdb");
+        export.BeforeSend = (_, request) =>
+        {
+            if (request.AsSpan().IndexOf("SYNC"u8) < 0) return;
+            export.BeforeSend = null;
+            scene.Store(restore with { RenewedUnixMs = Ambient.UnixMs });
+        };
+        Assert.Contains("is under way", AssertExit(1, export));
+        scene.Store(restore with { State = OperationState.Done });
+        machines.Type(1, "export /dump.rdb");
+    });
+
+    [Fact]
+    public void An_import_does_not_begin_without_the_settings_that_it_was_asked_for() => Play(static machines =>
+    {
+        OperationFaults.Form(machines, "create");
+        OldServers old = AddServer(machines);
+        old.Call("SET", "a", "1");
+        old.Call("ACL", "SETUSER", "default", "-acl|list");
+        new LossTrial(machines, 1, $"import {Url} --with-settings", LossCode.ImportObstacle, "--force")
+        {
+            IsUnchanged = () => Assert.Equal("0", machines.Type(1, "cli del a")),
+        }.RefuseAndFollow();
+    });
+
+    [Theory]
+    [InlineData("ACL SETUSER default -config|set")]
+    [InlineData("CONFIG SET requirepass other")]
+    public void A_cut_over_leaves_no_replica_of_the_source_open(string cause) => Play(machines =>
+    {
+        (OldServers old, OldServers replica) = ImportWithReplica(machines);
+        replica.Call(cause.Split(' '));
+        new LossTrial(machines, 2, "import --cut-over", LossCode.SourceStaysOpen, "--accept-loss")
+        {
+            IsUnchanged = () => Assert.Null(old.Refusal()),
+        }.RefuseAndFollow();
+        Assert.Equal("2", machines.Type(1, "cli incr a"));
+    });
+
+    [Fact]
+    public void A_cut_over_that_loses_a_replica_after_the_opening_fails_and_says_that_the_cluster_is_open() => Play(static machines =>
+    {
+        Action? beforeOpening = null;
+        machines.World.HexadStarted += tool => tool.BeforeSend = tool.Arguments is not ["service", "import", ..] ? null : (_, request) =>
+        {
+            if (request.AsSpan().IndexOf("opening"u8) >= 0) beforeOpening?.Invoke();
+        };
+        (_, OldServers replica) = ImportWithReplica(machines);
+        beforeOpening = () => replica.Call("CLIENT", "KILL", "TYPE", "normal");
+        string output = machines.Type(2, "import --cut-over", exitCode: 1);
+        Assert.Matches("(?s)CONFIG SET min-replicas-to-write 0.*Give the clients its address.*10.2.0.2:6379", output);
+        Assert.Equal("2", machines.Type(1, "cli incr a"));
+    });
+
+    private static (OldServers Primary, OldServers Replica) ImportWithReplica(SimulatedMachines machines)
+    {
+        OperationFaults.Form(machines, "create");
+        OldServers old = AddServer(machines), replica = new(machines.World, ["10.2.0.2"]);
+        old.Call("SET", "a", "1");
+        replica.Call("REPLICAOF", "10.2.0.1", $"{Machine.Port}");
+        OperationFaults.Until(() => replica.Call("GET", "a").Text == "1");
+        machines.Type(1, $"import {Url}");
+        return (old, replica);
+    }
+
+    private static OldServers AddServer(SimulatedMachines machines)
+    {
+        machines[1].Disk.Place("/password", Encoding.ASCII.GetBytes(OldServers.Password));
+        return new OldServers(machines.World, ["10.2.0.1"]);
+    }
+}
