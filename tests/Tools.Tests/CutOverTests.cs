@@ -174,6 +174,8 @@ public sealed class CutOverTests
 
         Ask(old[1].Endpoint, "ACL SETUSER default +config|set");
         old[5].Disable();
+        // Its primary lists it until repl-timeout.
+        Ambient.Sleep(70_000);
         ITool tool = StopAt(scene.Start($"{import} --cluster-cut-over --cluster-compare"), ">>> Closing");
         (string from, string to) = (Ask(old[0].Endpoint, "CLUSTER MYID"), Ask(old[1].Endpoint, "CLUSTER MYID"));
         Ask(old[1].Endpoint, $"CLUSTER SETSLOT 3300 IMPORTING {from}");

@@ -91,6 +91,8 @@ public sealed class TransferEndingTests
         Assert.Contains($"{replica} cannot be made to refuse writes", Finish(tool, exitCode: 1));
         scene.Write("INCR a");
         replica.Disable();
+        // Its primary lists it until repl-timeout.
+        Ambient.Sleep(70_000);
         Finish(scene.Import(CutOver));
         Assert.Equal("3", Ask(scene.Cluster, "INCR a"));
     });

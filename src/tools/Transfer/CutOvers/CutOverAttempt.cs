@@ -139,7 +139,7 @@ internal sealed class CutOverAttempt(
 
     private FenceGap GapOf(Endpoint server, string reason) => new(server, $"{server} cannot be made to refuse writes ({reason}). "
         + (_view.Primaries.Any(primary => primary.Address == server) ? "Stop its writers, since later writes are lost."
-            : "Stop that replica, since it would accept writes after a failover."));
+            : "It would accept them after a failover. Stop that replica, and cut over when its primary no longer lists it in ROLE."));
 
     // Otherwise a refusal would come only after the comparison, and after the other members were closed.
     private void CheckFence()
