@@ -93,10 +93,12 @@ internal sealed class Follower(
         if (source is not null) _watch.Advance(rules, source);
         else if (store.State.Role == StandbyRole.Stopped) _watch.NoteShape(rules);
         if (IsTooFarAhead) return;
-        if (_arrived is var (pull, page)) Store(rules, pull, page);
+        // While no shard stores, all come to rest at the least stored stamp, where a backup finds each transaction whole.
+        bool isHeld = serving.OpenTransactions!.IsHeldForBackup;
+        if (!isHeld && _arrived is var (pull, page)) Store(rules, pull, page);
         if (rules.HasDue || copy.HasPieces) serving.Background.SlotMoves.Wake(_job ??= Apply);
         bool mayAsk = _link is not { IsBusy: true } && !copy.HasPieces && !_isCopyUncommitted && !(node.Now.Monotonic < _refusal?.Until);
-        if (source is not null && mayAsk) Ask(rules, source);
+        if (source is not null && mayAsk && !isHeld) Ask(rules, source);
     }
 
     private void Ask(StandbyShard rules, StandbySource source)

@@ -38,7 +38,7 @@ public sealed class StandbyToolTests : RegionScene
         Assert.Contains("its keys stay", again);
 
         string backup = Path.Combine(standby.Nodes[0].Folder, "backup");
-        Assert.Contains("half of a transaction", standby.Succeed("backup", node, backup));
+        Assert.Contains("Backup created", standby.Succeed("backup", node, backup));
         Assert.All((string[][])[["restore", node, backup], ["changes", node, "on"], ["durability", node, "off"],
             ["key-groups", node, "remove", "shop"]], command => Refuses(standby, "This cluster is a standby", command));
         Assert.Contains($"is a standby of {link}", standby.Succeed("check", node));

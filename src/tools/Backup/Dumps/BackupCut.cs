@@ -2,7 +2,8 @@
 //
 //   HOLD on all ─▶ no intent or decision is left ─▶ all snapshots begin ─▶ RELEASE: has each hold lasted? ─▶ the files arrive together
 //
-// Only transactions that write on several shards wait, and only until the release.
+// Only transactions that write on several shards wait, and only until the release. A standby stores no changes of its source meanwhile,
+// and its snapshots begin when all shards have applied the same ones.
 using System;
 using System.Collections.Generic;
 using System.IO;
@@ -12,6 +13,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 
@@ -38,9 +40,9 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
 
     private int SilenceMs => Math.Max(LeastSilenceMs, request.TimeoutMs);
 
-    /// <summary>Whether clients can run transactions across shards.</summary>
-    public static bool IsNeeded(ClusterMap map) =>
-        map.Masters.Count() > 1 && map.Nodes.Any(static node => InfoText.Number(Info(node, "transactions"), "txn_enabled") == 1);
+    /// <summary>Whether clients can run transactions across shards, here or at the source of a standby.</summary>
+    public static bool IsNeeded(ClusterMap map) => map.Masters.Count() > 1
+        && (map.Nodes.Any(static node => InfoText.Number(Info(node, "transactions"), "txn_enabled") == 1) || map.Masters.Any(Follows));
 
     /// <summary>Whether the snapshot of a primary has begun here. Other servers have no part in a transaction.</summary>
     public bool Has(ClusterNode master) => _downloads.ContainsKey(master);
@@ -69,6 +71,9 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
             return Fail($"Transactions across shards do not end. To see why: {log.Commands.Tool($"check {map.Nodes[0].Address}")}");
         // Slots that are being handed over would be in no dump. The caller notices if they still are.
         Polling.Until(() => _downloads.Keys.All(static it => InfoText.Number(Info(it, "changes"), "changes_open_moves") == 0), HandoverMs);
+        ClusterNode[] followers = [.. _downloads.Keys.Where(Follows)];
+        long? stamp = null;
+        if (followers.Length > 1 && !Polling.Until(() => (stamp = CommonStamp(followers)) is not null, DrainMs)) return FailAsStandby();
         long pausedAtMs = Ambient.NowMs;
         bool isPaused = PausesWrites
             && _downloads.Keys.All(static master => master.TryRequest(out _, out _, "CLIENT", "PAUSE", $"{PauseMs}", "WRITE"));
@@ -84,6 +89,8 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
         }
 
         IsOfOneMoment = isPaused && Ambient.NowMs - pausedAtMs < PauseMs - PauseMarginMs;
+        // The nodes of the previous release go on storing.
+        if (stamp is not null && CommonStamp(followers) != stamp) return FailAsStandby();
         return _downloads.Keys.All(hasAllWrites) && _downloads.Keys.All(Release);
     }
 
@@ -138,6 +145,21 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
 
     private static bool HasNoRecords(ClusterNode node) => Info(node, "transactions") is var info
         && InfoText.Field(info, "txn_intents") == "0" && InfoText.Field(info, "txn_decisions") == "0";
+
+    private static bool Follows(ClusterNode primary) =>
+        primary.Slots.Count > 0 && StandbyGuard.StateOf(primary) is StandbyState.Following or StandbyState.Stopped;
+
+    // The least stored stamp, if all shards have applied it and none has later data. Otherwise null.
+    private static long? CommonStamp(ClusterNode[] followers)
+    {
+        string[] infos = Array.ConvertAll(followers, static node => Info(node, "standby"));
+        long least = infos.Min(static info => InfoText.Number(info, "standby_stored_stamp"));
+        return least > 0 && Array.TrueForAll(infos, info => InfoText.Number(info, "standby_promotable_stamp") == least
+            && InfoText.Number(info, "standby_applied_stamp") >= least) ? least : null;
+    }
+
+    private bool FailAsStandby() => Fail("The shards of this standby have the data of different times, so a backup could have half of a "
+        + "transaction. Let it catch up, and finish any upgrade. Or back up its source; if that is lost, promote the standby first.");
 
     private bool Release(ClusterNode master) => master.Ask(out Reply lasted, "CLUSTER", "TRANSACTIONS", "RELEASE") && (lasted.Integer == 1
         || Fail($"Node {master.Address} has not held back transactions until all snapshots had begun. Run the backup again."));

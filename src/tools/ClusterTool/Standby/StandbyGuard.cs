@@ -5,7 +5,7 @@ using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>What the other commands refuse or warn of on a standby, before they change anything.</summary>
+/// <summary>What the other commands refuse on a standby, before they change anything.</summary>
 public static class StandbyGuard
 {
     /// <summary>The state of a node's shard. Other servers have none.</summary>
@@ -34,18 +34,11 @@ public static class StandbyGuard
         return false;
     }
 
-    /// <summary>Whether the keys of a cluster are worth a backup; prints the refusal or a warning otherwise.</summary>
+    /// <summary>Whether the keys of a cluster are worth a backup; prints the refusal otherwise.</summary>
     public static bool MayBackUp(ClusterMap map, ClusterLog log)
     {
-        StandbyState[] states = [.. map.Masters.Select(StateOf)];
-        if (states.Contains(StandbyState.Copying))
-        {
-            log.Bad("[ERR] This standby has not finished its first copy, so a backup would lack keys.");
-            return false;
-        }
-
-        if (states.Length > 1 && states.Any(static state => state is StandbyState.Following or StandbyState.Stopped))
-            log.Warn("[WARNING] The shards of a standby apply changes at different times, so its backup can have half of a transaction.");
-        return true;
+        if (!map.Masters.Select(StateOf).Contains(StandbyState.Copying)) return true;
+        log.Bad("[ERR] This standby has not finished its first copy, so a backup would lack keys.");
+        return false;
     }
 }
