@@ -38,6 +38,11 @@ public static class StandbyText
     public static AdvisedCommand Takeover(this CommandText commands, string address, StandbyStatus status) =>
         commands.ForCluster("promote", address).If(Precondition.GoneForGood, status.Source);
 
+    /// <summary>The command that opens a sealed source whose successor is lost.</summary>
+    public static string Reopening(this CommandText commands, string source, string successor) => commands.Tool($"promote {source}"
+        + (!commands.UsesVerbs ? $" {commands.Option("no-fence")}"
+            : commands.RegionAt(successor) is { } region ? $" {MachineVerbs.Beside} {commands.Word(region.Name)}" : ""));
+
     /// <summary>Why a cluster neither accepts writes nor keeps up with a source; null if it does one of these.</summary>
     public static Finding? Trouble(string address, StandbyStatus status, CommandText commands)
     {

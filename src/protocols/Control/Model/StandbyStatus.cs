@@ -65,6 +65,9 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
     /// <summary>The name of that source's stream of changes.</summary>
     public string SourceStream { get; init; } = "";
 
+    /// <summary>The identity of that source, which stays when its stream begins anew; 0 if it is unknown.</summary>
+    public long SourceIdentity { get; init; }
+
     /// <summary>The time of the data at a promotion, past or possible; 0 if none is possible.</summary>
     public long Stamp { get; init; }
 
@@ -167,6 +170,7 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
         {
             Source = Text("source"),
             SourceStream = Text("source-stream"),
+            SourceIdentity = InfoFields.NumberIn(Text("source-identity")) ?? 0,
             Stamp = Known("stamp") ?? 0,
             CopiedSlots = Known("copied-slots") ?? 0,
             CopiedBytes = Known("copied-bytes") ?? 0,

@@ -69,7 +69,7 @@ public sealed record SwitchPlan(SwitchStage Stage, string Refusal = "")
         {
             return Refuse($"{from.Address} is sealed for {successor}, which may accept writes already. To finish that switch: "
                 + $"{commands.Tool($"switch {from.Address} {commands.Word(successor)}")}. If that side is lost, open the old one first: "
-                + commands.Tool($"promote {from.Address}"));
+                + commands.Reopening(from.Address, successor));
         }
 
         return new(from.Status.State is StandbyState.None or StandbyState.Promoted ? SwitchStage.Begin : SwitchStage.Seal);

@@ -10,7 +10,7 @@ public static class MachineVerbs
 
     // Words that the cluster tool lacks. All other options have the same name in both.
     public const string Forget = "forget", Of = "--of", ListLost = "--list-lost", LostAfter = "--lost-after", Spares = "--spares";
-    public const string PruneUntil = "--prune-until";
+    public const string PruneUntil = "--prune-until", Beside = "--beside";
 
     /// <summary>Null for a command that handles single nodes, as only the manager does there.</summary>
     internal static AdvisedCommand? For(CommandText commands, string command, Argument[] arguments)

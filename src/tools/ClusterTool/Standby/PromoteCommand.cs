@@ -8,11 +8,11 @@ namespace Hexad.ClusterTool;
 /// <summary>promote host:port — opens a standby, or a source amid a switch, for writes after the other side is lost.</summary>
 public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
 {
-    // The standby before its promotion, if this command is to get its last writes.
-    private StandbyStatus? _catchingUp;
+    /// <summary>Gets the side, its state and the step that opens it, before the question. False after a printed refusal.</summary>
+    public Func<Side, StandbyStatus, Decision, bool>? Review { get; init; }
 
-    /// <summary>Ends running switches just before the side opens. Null leaves that to a <see cref="ReopeningGuard"/>.</summary>
-    public Action? BeforeOpening { get; init; }
+    /// <summary>Ends running switches and catches up, just before the side opens. False after a printed refusal.</summary>
+    public required Func<bool> BeforeOpening { get; init; }
 
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run(Endpoint endpoint)
@@ -42,14 +42,9 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         if (fences && opening is Step { Action: "unseal" }) log.Warn("[WARNING] Only a promoted standby can seal the other side.");
         else if (fences) steps.Add(StandbySteps.Fence($"{side}", status, request.Via ?? $"{side}"));
         foreach (Step step in steps) log.Line(step.Text);
-        if (status.IsStandby && !CatchUpGuard.Passes(MachineVerbs.Promote, request, log)) return 1;
-        // The verb waits by itself, since it also has other sources. An incomplete copy would never reach the last write.
-        if (fences && status is { IsStandby: true, Stamp: > 0 } && !request.SkipsCatchUp && BeforeOpening is null) _catchingUp = status;
-        bool needsGuard = BeforeOpening is null && opening is Step { Action: "unseal" };
-        if (needsGuard && !LossCheck.Passes(request, log, ReopeningGuard.LossesOf(side, status, request, log))) return 1;
-        ReopeningGuard? guard = needsGuard ? ReopeningGuard.Begin(side, status, request, log) : null;
+        if (Review?.Invoke(side, status, opening) == false) return 1;
         var plan = new Plan(steps) { Question = "Do that? (type 'yes' to accept): ", IsShown = true };
-        int exitCode = new PlanRun(request, log) { Perform = order => Perform(side, order, guard) }.Run(plan);
+        int exitCode = new PlanRun(request, log) { Perform = order => Perform(side, order) }.Run(plan);
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (side.Status() is not { } now) return 1;
         side.Floors.ForEachBelow(LowerFloor);
@@ -81,37 +76,11 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         if (warns) OpenKeyMove.Warn(map, log);
     }
 
-    private bool Perform(Side side, Order order, ReopeningGuard? guard)
+    private bool Perform(Side side, Order order)
     {
-        if (guard?.EndSwitches() == false) return false;
-        if (order.Arguments is not ["FENCE", ..])
-        {
-            BeforeOpening?.Invoke();
-            if (!AwaitLastWrite(side)) return false;
-        }
-
+        if (order.Arguments is not ["FENCE", ..] && !BeforeOpening()) return false;
         CloseMovingKeys(side, warns: false);
         return side.Perform(order);
-    }
-
-    // A source that is lost meanwhile is what the command is for.
-    private bool AwaitLastWrite(Side side)
-    {
-        if (_catchingUp is not { } status || !Endpoint.TryParse(status.Source, out Endpoint source)) return true;
-        if (!status.ReachesSource)
-        {
-            if (!LastWrite.IsHeldBy(source, status, request.Credentials)) return true;
-            log.Fail(LossCheck.Decline(log, LossCode.NewerDataUnreachable,
-                $"{source} answers and may have newer data, but this standby does not follow it now. Nothing was changed.",
-                log.Option(CatchUpGuard.Option)));
-            return false;
-        }
-
-        LastWriteResult result = LastWrite.Await(side, source, request);
-        if (result == LastWriteResult.Arrived) log.Line($"{source} refuses writes, and this standby has all that it had.");
-        if (result == LastWriteResult.SourceLost) log.Line($"{source} has stopped answering, so its last writes are missing here.");
-        if (result == LastWriteResult.Missing) log.Fail(LastWrite.Refusal($"{source}", log.Option(CatchUpGuard.Option), log));
-        return result != LastWriteResult.Missing;
     }
 
     private int Conclude(Side side, StandbyStatus status, bool fences)

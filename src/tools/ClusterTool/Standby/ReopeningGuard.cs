@@ -17,26 +17,23 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
 
     private StandbyStatus? _shown;
 
-    /// <summary>Warns if the standby may be open. Returns null if no service can be running a switch from this source.</summary>
-    public static ReopeningGuard? Begin(Side source, StandbyStatus seal, ClusterRequest request, ClusterLog log)
+    /// <summary>
+    /// Precedes the question. Nothing seals a successor that takes writes too, so those of one side would be lost. It prints a refusal,
+    /// and returns false then.
+    /// </summary>
+    public bool Passes()
     {
-        var guard = new ReopeningGuard(source, seal, request, log);
-        if (seal.IsSuperseded || !guard.MayHaveToken()) return null;
-        guard._shown = guard.StandbyNow();
-        if (guard._shown is null)
-            log.Warn($"[WARNING] {seal.Successor} does not answer. A switch may have promoted it, and then both sides will accept writes.");
-        else if (!guard._shown.IsWritable && SwitchFence.MayBeOpen(guard._shown))
-            log.Warn($"[WARNING] {seal.Successor} has stopped following, and may be about to accept writes. {guard.WayOn}");
-        return guard;
-    }
-
-    /// <summary>Reopening a source beside a successor that takes writes loses those of one of them.</summary>
-    public static Loss[] LossesOf(Side source, StandbyStatus seal, ClusterRequest request, ClusterLog log)
-    {
-        var guard = new ReopeningGuard(source, seal, request, log);
-        if (guard.StandbyNow() is not { IsWritable: true }) return [];
-        string description = $"A command has promoted {seal.Successor}, so both sides will accept writes. {guard.WayOn}";
-        return [new Loss(LossCode.TwoSidesWrite, description, log.Option("no-fence"), request.Fence == false)];
+        if (seal.Successor.Length == 0) return true;
+        string? risk = (_shown = StandbyNow()) switch
+        {
+            null => $"{seal.Successor} does not answer. A switch may have promoted it, and then both sides will accept writes. "
+                + "That is safe only if no client can write there.",
+            { IsWritable: true } => $"A command has promoted {seal.Successor}, so both sides will accept writes. {WayOn}",
+            _ when SwitchFence.MayBeOpen(_shown) => $"{seal.Successor} has stopped following, and may be about to accept writes. {WayOn}",
+            _ => null,
+        };
+        return risk is null
+            || LossCheck.Passes(request, log, new Loss(LossCode.TwoSidesWrite, risk, log.Option("no-fence"), request.Fence == false));
     }
 
     private string WayOn =>
@@ -45,19 +42,26 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
     /// <summary>Returns false, after printing an error, if the standby has come further than the operator has accepted.</summary>
     public bool EndSwitches()
     {
-        bool isRaised = Call(source.Endpoint, SwitchFence.RaiseCommand()).IsOk;
-        bool isSourceClosed = CloseConnections(source.Endpoint);
-        bool isStandbyClosed = _standby is not null && CloseConnections(_standby);
+        bool areEnded = seal.IsSuperseded || !MayHaveToken() || RaiseFence();
         StandbyStatus? present = StandbyNow();
-        if (SwitchFence.MayBeOpen(present) && present?.State != _shown?.State)
+        if (present?.State != _shown?.State && (present is null || SwitchFence.MayBeOpen(present)))
         {
-            log.Bad($"[ERR] The promotion of {seal.Successor} has begun meanwhile, so {source} stays sealed. {WayOn}");
+            log.Bad(present is null ? $"[ERR] {seal.Successor} has stopped answering meanwhile, so {source} stays sealed. Run this again."
+                : $"[ERR] The promotion of {seal.Successor} has begun meanwhile, so {source} stays sealed. {WayOn}");
             return false;
         }
 
-        if (!isRaised || !isSourceClosed || !isStandbyClosed || present is null)
+        if (!areEnded)
             log.Warn("[WARNING] Not all nodes have confirmed the end of the switch. Keep all clients away from the other side.");
         return true;
+    }
+
+    // Whether all nodes of both sides have confirmed it.
+    private bool RaiseFence()
+    {
+        bool isRaised = Call(source.Endpoint, SwitchFence.RaiseCommand()).IsOk;
+        bool isSourceClosed = CloseConnections(source.Endpoint);
+        return _standby is not null && CloseConnections(_standby) && isRaised && isSourceClosed;
     }
 
     // A worker stores its token before its first order. A release without the shared document rejects the command.

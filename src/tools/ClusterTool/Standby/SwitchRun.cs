@@ -68,6 +68,6 @@ public sealed class SwitchRun(Side from, Side to, ClusterRequest request, Cluste
         log.Bad(_stage == SwitchStage.Follow
             ? $"[ERR] {to} accepts writes, and has all that {from} had. It has no standby yet: fix the cause, and run this command again."
             : $"[ERR] The switch is not finished, and both sides may refuse writes. Run this command again. If {to} is lost, and no "
-                + $"client can write there, this opens the old side: {log.Commands.Tool($"promote {from}")}");
+                + $"client can write there, this opens the old side: {log.Commands.Reopening($"{from}", $"{to}")}");
     }
 }

@@ -77,9 +77,9 @@ internal sealed class PromotionCatchUp(CommandLine line, RegionRoles roles, Clus
     {
         ClusterLog log = line.Log(roles.Commands);
         using var standby = new Side(roles.ClientPortOf(roles.Subject), request, log);
-        if (standby.Open() is null || LastWrite.Await(standby, roles.ClientPortOf(source), request) != LastWriteResult.Arrived)
-            throw new MachineException(LastWrite.Refusal(source.Name, CatchUpCommand.Skip.Name, log), ErrorCode.NotConfirmed);
-        log.Line($"The region {source.Name} refuses writes, and this standby has all that it had.");
+        if (standby.Open() is null) throw new MachineException($"The state of {roles.Subject.Name} is unknown, so it stays a standby.");
+        var lastWrite = new LastWrite(standby, roles.ClientPortOf(source), request, log) { Name = source.Name, HasOtherSources = true };
+        if (lastWrite.Await() is { } refusal) throw new MachineException(refusal, ErrorCode.NotConfirmed);
     }
 
     // A standby has a key from its set-up if its source had a bucket then, and learns the address a moment later.

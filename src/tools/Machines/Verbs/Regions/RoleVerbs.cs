@@ -20,7 +20,8 @@ internal static class RoleVerbs
     private static readonly Flag AcceptGap = new("--accept-gap", "", "Continues even if a backup lacks changes of the former source");
     private static readonly Flag AcceptLoss = new("--accept-loss", "", "Continues even if the initial copy is incomplete");
     private static readonly Flag NoFence = new("--no-fence", "", "Leaves the former source writable, as for a drill");
-    private static readonly Flag Beside = new("--beside", "REGION", "Continues even if that region is still writable after a drill");
+    private static readonly Flag Beside =
+        new(MachineVerbs.Beside, "REGION", "Continues even if that region is silent, or writable after a drill");
     private static readonly Flag Replace = new("--replace", "", "Replaces all its keys by a new copy, after saving them as kept-* files");
     private static readonly Flag NoKeep = new("--no-keep", "", "With --replace: saves no keys");
     private static readonly Flag Of = new(MachineVerbs.Of, "REGION|HOST:PORT", "Its source (default: the region that takes the writes)");
@@ -58,7 +59,7 @@ internal static class RoleVerbs
         if (!roles.Answers(next) && Array.Find(roles.Others, it => roles.StatusOf(it) is { IsSealed: true }) is { } closed)
         {
             throw new MachineException($"The region {roles.Describe(next)} does not answer. If it is lost, and no client can write there, "
-                + $"open the former source: {line.Typed($"promote {roles.LabelOf(closed)}")}");
+                + $"open the former source: {line.Typed($"promote {roles.LabelOf(closed)} {Beside.Name} {roles.LabelOf(next)}")}");
         }
 
         Endpoint entrance = roles.ClientPortOf(next);
@@ -145,7 +146,7 @@ internal static class RoleVerbs
         {
             foreach (KnownRegion rival in roles.Others.Where(other => roles.TakesWrites(other) && !roles.CanSeal(region, other)))
                 CheckRival(line, roles, rival);
-            WarnOfSilentRivals(line, roles);
+            Consent.Require(line, [.. SilentRivals(roles).Select(silent => LossBeside(line, roles, silent))]);
         }
 
         // A region that is open already seals only a former source that is not forgotten, and does not follow it.
@@ -175,24 +176,30 @@ internal static class RoleVerbs
         var promotion = new PromoteCommand(tool.Request, tool.Log) { BeforeOpening = PrepareOpening };
         return Conclude(line, roles, catchUp.Finish(promotion.Run(roles.ClientPortOf(region))));
 
-        void PrepareOpening()
+        bool PrepareOpening()
         {
             switches.Supersede(decided);
             if (!line.Has(NoFence.Name)) switches.RequireNoNewWriter();
             catchUp.BeforeOpening();
+            return true;
         }
     }
 
-    private static void WarnOfSilentRivals(CommandLine line, RegionRoles roles)
+    // Those that may have been promoted, and that the opening of the subject does not seal.
+    private static KnownRegion[] SilentRivals(RegionRoles roles)
     {
-        // The only other region is the source, also behind an unknown address.
-        if (roles.Others is [_]) return;
-        foreach (KnownRegion silent in roles.Others.Where(it => !roles.Answers(it) && it != roles.SourceOf(roles.Subject)))
-        {
-            line.Warn($"The region {roles.Describe(silent)} does not answer. Make sure that it has not been promoted too: "
-                + $"only the source of {roles.Subject.Name} is sealed.");
-        }
+        if (roles.TakesWrites(roles.Subject)) return [];
+        KnownRegion[] silent = Array.FindAll(roles.Others, it => !roles.Answers(it));
+        if (roles.StatusOf(roles.Subject) is { IsSealed: true } or { Successor.Length: > 0 }) return silent;
+        if (roles.SourceOf(roles.Subject) is { } source) return Array.FindAll(silent, it => it != source);
+        // The only silent region is the source behind an unknown address, unless the source may be a forgotten one.
+        return silent is [_] && !roles.ForgottenProfiles().Any() ? [] : silent;
     }
+
+    private static Loss LossBeside(CommandLine line, RegionRoles roles, KnownRegion silent) => new(LossCode.TwoSidesWrite,
+        $"The region {roles.Describe(silent)} does not answer, and will not be sealed. If it has been promoted, two regions will take "
+        + "writes. That is safe only if it has not been, or if no client can write there.",
+        $"{Beside.Name} {roles.LabelOf(silent)}", line.Values(Beside.Name).Select(roles.Named).Contains(silent));
 
     private static void CheckRival(CommandLine line, RegionRoles roles, KnownRegion rival)
     {
