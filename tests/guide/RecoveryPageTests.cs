@@ -70,7 +70,7 @@ public sealed class RecoveryPageTests : PageScene
         lost=$(hexad cli -h 127.0.0.3 -p 6381 dbsize)
         end 127.0.0.1-6381 127.0.0.3-6381
         """, !doesItReturn ? Step("A shard is lost") + "test $(count 300) = $lost -a $(count 300 new) = $((300 - lost))" : """
-        hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes
+        hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes --cluster-accept-loss
         write 1 50 newest
         begin 127.0.0.3-6381 127.0.0.1-6381
         both() { for n in 1 3; do hexad cli -h 127.0.0.$n -p 6381 info durability || :; done; }

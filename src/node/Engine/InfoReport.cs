@@ -355,6 +355,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             text.Line("cluster_redelivered_elements", port.RedeliveredCount);
         if (node.Cluster is { IsStarted: true, Machine.Layout.Stage: >= Hexad.Cluster.ShardStage.Converting })
             text.Line("cluster_converting", true);
+        if (node.Serving.ClosedSlots.Count is > 0 and var closedCount) text.Line("cluster_closed_slots", closedCount);
         if (node.Cluster is { IsStarted: true, Machine.LastTakeover: { SilentMs: { } silentMs } takeover })
         {
             text.Line("cluster_last_takeover_from", takeover.Address);

@@ -79,6 +79,7 @@ public sealed class ClusterMap : IDisposable
             return null;
         }
 
+        if (start.HasClosedSlots) map._nodes.ForEach(static node => node.UseClosedSlots());
         map.CountReplicas(log);
         return map;
 

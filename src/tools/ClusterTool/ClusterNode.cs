@@ -59,6 +59,9 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether it has <c>cluster-single-shard yes</c>. Set by <see cref="LoadView"/>.</summary>
     public bool IsSingleShard { get; private set; }
 
+    /// <summary>Whether applications are kept from slots that have lost their keys. Set by <see cref="NodeLoader"/>.</summary>
+    public bool HasClosedSlots { get; private set; }
+
     /// <summary>Unlike an empty primary of a sharded cluster, such a node refuses all commands that use data.</summary>
     public bool IsSpareOfSingleShard => IsSingleShard && !IsReplica && Slots.Count == 0 && Others.Any(static view => view.Slots.Count > 0);
 
@@ -200,7 +203,7 @@ public sealed class ClusterNode : IDisposable
         return hasReplied;
     }
 
-    /// <summary>A user without the right to ask has no cluster of machines, and only those record losses.</summary>
+    /// <summary>The losses that <c>recover</c> has recorded; none for a user without the right to ask.</summary>
     public IEnumerable<KeyLoss> LostKeys() => TryRequest(out Reply facts, out _, "CLUSTER", "FACTS", "COPY", KeyLoss.Entry)
         ? KeyLoss.AllIn(facts.Find(KeyLoss.Entry)?.Text) : [];
 
@@ -518,6 +521,9 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether it is a Hexad node: replicas of those vote where there are too few primaries.</summary>
     public bool IsHexad() => TryRequest(out Reply info, out _, "INFO", "server") && InfoText.Field(info.Text, "hexad_version") is not null;
 
+    /// <summary>A user without this right can still observe the node, and gets the error of the closed slots for a call on them.</summary>
+    internal void UseClosedSlots() => TryRequest(out _, out _, "CLIENT", "CAPA", "cluster");
+
     /// <summary><paramref name="behind"/>: the node of a sharded cluster whose <c>primary-port</c> this is, instead of an error.</summary>
     internal bool IsClusterNode(out NodeView? behind)
     {
@@ -528,6 +534,8 @@ public sealed class ClusterNode : IDisposable
             return false;
         }
 
+        HasClosedSlots = InfoText.Number(info.Text, "cluster_closed_slots") > 0;
+        if (HasClosedSlots) UseClosedSlots();
         if (InfoText.Number(info.Text, "cluster_enabled") == 1 || InfoText.Number(info.Text, "cluster_single_shard") == 1) return true;
         if (TryRequest(out Reply nodes, out _, "CLUSTER", "NODES") && NodeView.TryParse(nodes.Text, out List<NodeView> views))
             behind = views.Find(static view => view.IsMyself);

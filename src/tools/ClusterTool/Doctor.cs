@@ -15,6 +15,8 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
     {
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || Diagnose(map) is not var (cluster, all)) return 1;
+        if (map.Nodes[0] is { HasClosedSlots: true } closed)
+            all.AddRange(closed.LostKeys().Select(new LostKeyAdvice(log.Commands, closed.Address).FindingOf));
         List<Finding> findings = all.FindAll(static found => found.Severity > Severity.Note);
         log.Report.Findings = all;
         CopyingScripts.Show(map, log);

@@ -4,10 +4,12 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
-/// <summary>Slots that have lost their keys. Applications would take those for deleted, so only the management user may use them.</summary>
+/// <summary>Slots that have lost their keys. Applications would take those for deleted, so only tools may use them.</summary>
 public sealed class ClosedSlots(NodeState node, SessionTable sessions)
 {
     private SlotSet? _slots;
+
+    public int Count => _slots?.Count ?? 0;
 
     public void Set(SlotSet slots)
     {
@@ -19,6 +21,8 @@ public sealed class ClosedSlots(NodeState node, SessionTable sessions)
     public string? RefusalOf(Session session, CommandRow row, in Arguments call)
     {
         if (_slots is null || session.User is null || sessions.IsManagement(session)) return null;
+        // In a cluster that is configured by hand, tools have no user of their own.
+        if ((session.Flags & SessionFlags.SeesCluster) != 0) return null;
         bool namesKey = false;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
         {

@@ -60,7 +60,8 @@ public sealed class Refusals(NodeState node)
     public const string IsBelowFloor = "LOADING This shard has only one copy in sync, and accepts writes when a second has caught up";
 
     /// <summary>The error of <see cref="ClosedSlots"/>.</summary>
-    public const string IsLost = "LOADING This call needs keys that were lost, and have not been restored. See 'hexad status'";
+    public const string IsLost =
+        "LOADING This call needs keys that were lost, and have not been restored. See 'hexad status', or the cluster tool's doctor";
 
     private const string IsInheriting = "LOADING This shard has yet to take the role of its cluster. In a standby, it must be durable";
     private const string IsReturning = "LOADING This region has restarted, and is asking its standby whether that was promoted";

@@ -73,6 +73,6 @@ public enum SessionFlags : uint
     /// <summary>CLIENT DURABILITY OFF: its replies do not wait for the in-sync members of a durable shard.</summary>
     SkipsCommit = 1 << 30,
 
-    /// <summary>CLIENT CAPA CLUSTER: a tool, to which a single shard shows that it is a cluster.</summary>
+    /// <summary>CLIENT CAPA CLUSTER: a tool. A single shard shows it that it is a cluster, and it may use closed slots.</summary>
     SeesCluster = 1 << 29,
 }

@@ -282,8 +282,6 @@ internal sealed class DurableIncident
                 + $"the number of keys. To choose another, add {_commands.Option("from")} HOST:PORT.";
         }
 
-        if (heir.Place == DataPlace.Empty && _newest.ShardSlots.Count > 0 && !_commands.UsesVerbs)
-            yield return SlotIncidents.StopClientsFirst;
         if (heir.Durability!.TakenSlots is { Length: > 0 } taken)
             yield return $"{heir.Address} deletes its keys of slots {taken}, which others have got. Send it SAVE, and copy its dump first.";
         if (heir.Storage.HasFailedReplay)

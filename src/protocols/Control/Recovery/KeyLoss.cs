@@ -6,7 +6,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Control;
 
 /// <summary>
-/// Slots of one former shard that lack their keys. A managed cluster has a line for each in an entry of its shared document.
+/// Slots of one former shard that lack their keys. A durable cluster has a line for each in an entry of its shared document.
 /// </summary>
 /// <param name="Slots">Those that nobody has restored or given up.</param>
 /// <param name="UnixMs">The cluster's time just before they were emptied.</param>

@@ -14,10 +14,6 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     /// <summary>The refusal of a way out that must not meet an open move.</summary>
     public const string MovesFirst = "Slots are moving. That has to end first.";
 
-    /// <summary>The warning before slots serve without their keys. The verb closes them instead.</summary>
-    public const string StopClientsFirst =
-        "If you will restore the keys, stop the clients first: a key that they write anew, such as a counter, is not restored.";
-
     /// <summary>The command that brings back the keys of some slots, and overwrites none.</summary>
     public static string Restore(CommandText commands, string address, string source, string slots) =>
         commands.ForMissingKeys(address, source, slots).Text;
@@ -35,7 +31,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     /// <summary>One for each former owner, since each has its own files. A standby gets the keys from its source again.</summary>
     public KeyLoss[] LossesOf(SlotSet emptied)
     {
-        if (cluster.Manager is null || StandbyStatus.Of(cluster) is { IsStandby: true }) return [];
+        if (StandbyStatus.Of(cluster) is { IsStandby: true }) return [];
         long unixMs = cluster.Nodes.Max(static node => node.Info.Number("server_time_usec") ?? 0) / 1000;
         return [.. Enumerable.Range(0, Layout.SlotCount).Where(emptied.Has)
             .GroupBy(slot => cluster.Nodes[0].Views.FirstOrDefault(view => view.Slots.Has(slot))?.Id)
@@ -156,8 +152,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
                 : cluster.Nodes.Any(static node => node.Durability is { OpenMoves: > 0 }) ? MovesFirst : null),
             MustBeStopped = [.. absent.Select(cluster.Name)],
             Warnings = [.. cluster.Nodes.Where(node => node.Keys > 0 && node.Self.MasterId is { } id && absent.Contains(id)).Select(
-                static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump."),
-                .. commands.UsesVerbs ? [] : (string[])[StopClientsFirst]],
+                static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump.")],
             Losses = LossesOf(lost),
             RestoreAdvice = $"To get the keys back from a backup, or from one RDB file:\n{restore}",
             Afterwards = RestoreOfSetAside(slots),

@@ -1,4 +1,5 @@
 using System;
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Core;
@@ -20,18 +21,22 @@ internal sealed class RestoredLosses(ClusterRequest request, ClusterLog log, Key
     };
 
     /// <summary>After a complete restore of these slots. <paramref name="stamp"/> is the time of a continuous backup's data.</summary>
-    public void Settle(string address, SlotSet slots, long? stamp, bool hasAddedKeys)
+    public void Settle(ClusterNode node, SlotSet slots, long? stamp, bool hasAddedKeys)
     {
         if (request.OnlyRegrouped || request.Databases is not null) return;
-        if (ManagerGuard.ManagedMember([address], request.Credentials) is not { } member) return;
+        Endpoint? member = node.HasClosedSlots ? node.Endpoint : ManagerGuard.ManagedMember([node.Address], request.Credentials);
+        if (member is null) return;
         bool IsUndone(KeyLoss loss) => stamp is null ? hasAddedKeys && loss.Slots.Overlaps(_slotsWithKeys.Bits)
             : stamp <= loss.UnixMs || loss.BackupPosition == $"{stamp + 1}-0" || request.Until == KeyLoss.EndOf + loss.BackupPosition;
 
         var store = new GoalStore(member, request.Credentials, log.Commands);
         string? left = null;
         if (store.AmendLosses(entry => left = KeyLoss.Without(entry, slots, IsUndone)) is { } error)
-            log.Warn($"*** If 'hexad status' reports these slots as emptied, it goes on doing so: {error.Line}");
+            log.Warn($"*** If {log.Commands.Doctor} reports these slots as emptied, it goes on doing so: {error.Line}");
         foreach (KeyLoss loss in KeyLoss.AllIn(left))
-            log.Warn($"*** Slots {loss.Slots.Describe(',')} may still lack the keys that they had before 'recover'. See 'hexad status'.");
+        {
+            log.Warn($"*** Slots {loss.Slots.Describe(',')} may still lack the keys that they had before 'recover'. "
+                + $"See {log.Commands.Doctor}.");
+        }
     }
 }

@@ -189,7 +189,8 @@ public static class ClusterCommands
         new("recover", -1, AnyNode, "Explains why a shard does not serve and what each way out loses, and takes the best one.",
             ("from <arg>", "host:port of the member to go on with (default: the one with the most data)"),
             ("to <arg>", "host:port of an empty node that replaces a lost one"), Patience,
-            ("no-catch-up", "On a machine: goes on although 'hexad recover' could take newer data")),
+            ("no-catch-up", "On a machine: goes on although 'hexad recover' could take newer data"),
+            ("accept-loss", "Lets slots serve without the keys of a lost shard, also those that an earlier run has closed")),
         new("help", 0, "", "Prints this help."),
     ];
 

@@ -34,7 +34,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     public Action<RecoveryPlan, IReadOnlyList<ObservedNode>>? BeforeOrders { get; init; }
 
     /// <summary>Whether slots that lose their keys stay closed to applications, until a restore or the operator opens them.</summary>
-    public bool ClosesLostSlots { get; init; }
+    public bool ClosesLostSlots { get; init; } = true;
 
     /// <summary>Whether a catch-up will bring the lost keys back. A restore after that would also return those deleted since.</summary>
     public Func<bool>? CatchesUp { get; init; }
@@ -48,13 +48,23 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     private bool MayChange => _plan.IsUnsettled || _plan.MayStop;
 
+    // The record of a loss is in the shared document, which only a durable shard keeps.
+    private bool CanRecordLosses => _poll.Nodes.Exists(static node => ManagerStatus.In(node.Info) is not null)
+        || (_poll.Nodes.Exists(static node => node.IsMember) && _poll.Nodes.TrueForAll(static node => node.IsMember || !node.Serves));
+
+    private Endpoint? RecordOwner => _poll.Nodes.Find(static node => node.Durability is { State: "primary" } && node.Self.Slots.Has(0))
+        is { } owner ? _poll.EndpointOf(owner.Address) : null;
+
+    private IEnumerable<KeyLoss> PlannedLosses =>
+        _plan.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static incident => incident.Losses);
+
     /// <summary>Runs the command; returns the exit code, which is 1 while something needs the operator.</summary>
     public int Run()
     {
         int exitCode = Recover();
         RecordLosses(_first);
         foreach (KeyLoss loss in _unrecorded)
-            log.Warn($"[WARNING] The cluster has not stored that slots {loss.Slots.Describe(',')} lack their keys: status may say OK.");
+            log.Warn($"[WARNING] The cluster has not stored that slots {loss.Slots.Describe(',')} lack their keys, so they may be open.");
         return exitCode;
     }
 
@@ -83,6 +93,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             if (_plan.Orders.Count == 0) return End();
             if (Obstacle() is { } obstacle) return log.Fail(obstacle);
             if (round == 0 && !CatchUpGuard.Passes(MachineVerbs.Recover, request, log)) return 1;
+            if (!LossCheck.Passes(request, log, UnclosedLosses())) return 1;
             Review?.Invoke(_plan, _poll.Nodes);
             if (TakeWay() is { } exitCode) return exitCode;
         }
@@ -160,6 +171,14 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             : null;
     }
 
+    // Under the verbs, only a lone machine that starts anew keeps no record.
+    private Loss[] UnclosedLosses() => CanRecordLosses || log.Commands.UsesVerbs || !PlannedLosses.Any() ? [] :
+    [
+        new(LossCode.CopyIncomplete, "Only a durable cluster can keep slots closed. Applications would take the lost keys for deleted, "
+            + "and a key that they write anew, such as a counter, is not restored. If you will restore the keys, stop the clients first.",
+            log.Option("accept-loss"), request.AcceptLoss),
+    ];
+
     /// <summary>Asks, and sends the orders. Returns the exit code, or null if the cluster is to be looked at again.</summary>
     private int? TakeWay()
     {
@@ -183,10 +202,10 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
         RecoveryPlan taken = _plan;
         BeforeOrders?.Invoke(taken, _poll.Nodes);
-        _unrecorded.AddRange(taken.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Losses)
-            .Select(loss => loss with { IsClosed = ClosesLostSlots }));
+        if (CanRecordLosses && !request.AcceptLoss)
+            _unrecorded.AddRange(PlannedLosses.Select(loss => loss with { IsClosed = ClosesLostSlots }));
         CloseLostSlots();
-        RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));
+        RecordLosses(RecordOwner);
         if (run.Run(new Plan(taken.Steps(PatienceMs)) { IsShown = true }) != 0)
             return log.Fail("What has been done stays so. To go on, run the command again.");
         _sent.AddRange(taken.Orders);
@@ -202,7 +221,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
         log.Step(">>> Waiting for the nodes...");
         Polling.Until(() => !Observe() || _plan.ShowsEffectOf(taken, _sent), PatienceMs);
-        RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));
+        RecordLosses(RecordOwner);
         return null;
     }
 
@@ -214,7 +233,20 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         TellNodes("LOST", KeyLoss.With(null, _unrecorded)!);
         if (!AdvisesRestore) return;
         _afterwards.Add($"Applications get an error for slots {slots}, until their keys are back. To go on without those: "
-            + log.Commands.ForMachine("mend", "slots", "--accept-loss", slots).Text);
+            + new LostKeyAdvice(log.Commands, $"{_first}").Acceptance(slots).Text);
+    }
+
+    // False after an error, which is printed.
+    private bool OpenLostSlots()
+    {
+        if (!request.AcceptLoss || RecordOwner is not { } owner) return true;
+        using ClusterNode? node = ClusterNode.Load(owner, log, request.Credentials);
+        if (node is not { HasClosedSlots: true }) return node is not null;
+        log.Step(request.DryRun ? ">>> Without a dry run, the closed slots open without their keys."
+            : ">>> Opening the closed slots without their keys.");
+        ClusterError? error = request.DryRun ? null : new GoalStore(owner, request.Credentials, log.Commands).AmendLosses(static _ => null);
+        error?.PrintTo(log);
+        return error is null;
     }
 
     private void TellNodes(params string[] words)
@@ -245,6 +277,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         DoAllServe = _poll.Nodes.Where(static node => node is { Serves: true, IsDown: false, HasStopped: false })
             .Sum(static node => node.Self.Slots.Count) == Layout.SlotCount;
         foreach (string line in _afterwards) log.Line(line);
+        if (!OpenLostSlots()) return 1;
         if (_plan.Incidents.Any(static incident => incident.IsFault))
             return log.Fail("The cluster needs what is described above. Run this command again afterwards.");
         // Spares need a majority of the cluster's voters. Lost spares may be among those, and older nodes do not give them up.

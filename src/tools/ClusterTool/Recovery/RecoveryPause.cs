@@ -48,7 +48,7 @@ internal sealed class RecoveryPause(Credentials credentials, ClusterLog log)
     private static bool IsAt(NodeView[] views, string address) => views.Any(view => view.IsAt(address));
 
     /// <summary>The primary of slot 0, if it serves and the cluster is managed.</summary>
-    public static Endpoint? OwnerIn(IEnumerable<ObservedNode> nodes) => nodes
+    private static Endpoint? OwnerIn(IEnumerable<ObservedNode> nodes) => nodes
         .Where(static node => node is { Durability.State: "primary" } && node.Self.Slots.Has(0) && ManagerStatus.In(node.Info) is not null)
         .Select(static node => new Endpoint(node.Host, node.Port)).FirstOrDefault();
 }

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Wire.Bus;
 
@@ -12,23 +13,10 @@ internal static class LostKeys
 {
     public const string AcceptFlag = "--accept-loss";
 
-    public static IEnumerable<Finding> Findings(string? entry, bool isCache, CommandText commands)
-    {
-        foreach (KeyLoss loss in KeyLoss.AllIn(entry))
-        {
-            string slots = loss.Slots.Describe(',');
-            AdvisedCommand restore = loss.BackupPosition is { } position
-                ? commands.ForMachine("restore", "--only-slots", slots, "--merge", "--until", KeyLoss.EndOf + position)
-                : commands.ForMachine("restore", Placeholder.Backup, "--only-slots", slots, "--merge");
-            Finding found = Finding.Risk(FindingCode.KeysLost, slots,
-                $"Slots {slots} lack their former keys{(loss.IsClosed ? ", and are closed to applications" : "")}.",
-                $"'recover' has given them up at {TimeText.Of(loss.UnixMs)}, and no restore has brought them back.",
-                "To get them from a backup: " + restore.If(Precondition.Chosen) + "\n    To go on without them, which changes no data: "
-                + commands.ForMachine("mend", "slots", AcceptFlag, slots).If(Precondition.Chosen));
-            yield return isCache ? found with { Severity = Severity.Note }
-                : loss.IsClosed ? found with { Severity = Severity.Fault } : found;
-        }
-    }
+    public static IEnumerable<Finding> Findings(string? entry, bool isCache, CommandText commands) =>
+        from loss in KeyLoss.AllIn(entry)
+        let found = new LostKeyAdvice(commands with { IsOnMachine = true }).FindingOf(loss)
+        select isCache && !loss.IsClosed ? found with { Severity = Severity.Note } : found;
 
     public static int Accept(CommandLine line)
     {
