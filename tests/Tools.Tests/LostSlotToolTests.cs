@@ -30,7 +30,6 @@ public sealed class LostSlotToolTests
         Assert.Contains("closed to applications", Finish(scene.Start($"doctor {scene.Nodes[1]}"), exitCode: 1));
 
         Finish(scene.Start(Regex.Match(output, "restore .*").Value.Replace("BACKUP", $"{scene.Folder}/backup")));
-        Ambient.Sleep(2000);
         Assert.Equal("old old old", Ask(scene.Cluster, "MGET a b c"));
     });
 
@@ -44,7 +43,6 @@ public sealed class LostSlotToolTests
         Ambient.Sleep(2000);
         Assert.Contains(Closed, Ask(scene.Cluster, "SET a new"));
         Finish(scene.Start(opening));
-        Ambient.Sleep(2000);
         Assert.Equal("OK", Ask(scene.Cluster, "SET a new"));
     });
 

@@ -79,7 +79,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         }
 
         if (source.IsComplete && evicted == 0)
-            Losses.Settle(_map.Nodes[0], source.ChosenSlots, source.Replay?.Stamp, attempt.Progress.WrittenCount > 0);
+            Losses.Settle(_map, source.ChosenSlots, source.Replay?.Stamp, attempt.Progress.WrittenCount > 0);
         return report.OfAllSteps(evicted, Definitions.LacksLibrary, Conflicts);
     }
 

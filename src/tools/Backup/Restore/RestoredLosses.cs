@@ -21,9 +21,10 @@ internal sealed class RestoredLosses(ClusterRequest request, ClusterLog log, Key
     };
 
     /// <summary>After a complete restore of these slots. <paramref name="stamp"/> is the time of a continuous backup's data.</summary>
-    public void Settle(ClusterNode node, SlotSet slots, long? stamp, bool hasAddedKeys)
+    public void Settle(ClusterMap map, SlotSet slots, long? stamp, bool hasAddedKeys)
     {
         if (request.OnlyRegrouped || request.Databases is not null) return;
+        ClusterNode node = map.Nodes[0];
         Endpoint? member = node.HasClosedSlots ? node.Endpoint : ManagerGuard.ManagedMember([node.Address], request.Credentials);
         if (member is null) return;
         bool IsUndone(KeyLoss loss) => stamp is null ? hasAddedKeys && loss.Slots.Overlaps(_slotsWithKeys.Bits)
@@ -33,6 +34,13 @@ internal sealed class RestoredLosses(ClusterRequest request, ClusterLog log, Key
         string? left = null;
         if (store.AmendLosses(entry => left = KeyLoss.Without(entry, slots, IsUndone)) is { } error)
             log.Warn($"*** If {log.Commands.Doctor} reports these slots as emptied, it goes on doing so: {error.Line}");
+        // A read brings a node's copy up to date, so that its slots are open when the command ends.
+        foreach (ClusterNode each in node.HasClosedSlots ? map.Nodes : [])
+        {
+            if (!each.TryRequest(out _, out string fault, "CLUSTER", "FACTS", "GET", KeyLoss.Entry))
+                log.Warn($"*** {each.Address} may open the restored slots later: {fault}");
+        }
+
         foreach (KeyLoss loss in KeyLoss.AllIn(left))
         {
             log.Warn($"*** Slots {loss.Slots.Describe(',')} may still lack the keys that they had before 'recover'. "

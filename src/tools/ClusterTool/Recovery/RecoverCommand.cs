@@ -246,6 +246,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             : ">>> Opening the closed slots without their keys.");
         ClusterError? error = request.DryRun ? null : new GoalStore(owner, request.Credentials, log.Commands).AmendLosses(static _ => null);
         error?.PrintTo(log);
+        if (error is null && !request.DryRun) TellNodes("GET", KeyLoss.Entry);
         return error is null;
     }
 
@@ -255,7 +256,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         {
             using var client = new NodeClient([_poll.EndpointOf(node.Address)], request.Credentials, new CallTimeouts(SettleMs));
             if (client.Call(["CLUSTER", "FACTS", .. words]).Error is { } error)
-                log.Warn($"[WARNING] {node.Address} may not know which of the slots {UnrecordedSlots()} are closed: {error.Message}");
+                log.Warn($"[WARNING] {node.Address} may not know which slots are closed: {error.Message}");
         }
     }
 
