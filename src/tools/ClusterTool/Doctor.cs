@@ -15,6 +15,13 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
     {
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || Diagnose(map) is not var (cluster, all)) return 1;
+        if (map.Nodes[0] is { HasClosedSlots: true } closed)
+        {
+            if (!closed.TryAskFacts(KeyLoss.Entry, out Dictionary<string, string> entries)) return 1;
+            var advice = new LostKeyAdvice(log.Commands, closed.Address);
+            all.AddRange(KeyLoss.AllIn(entries.GetValueOrDefault(KeyLoss.Entry)).Select(advice.FindingOf));
+        }
+
         List<Finding> findings = all.FindAll(static found => found.Severity > Severity.Note);
         log.Report.Findings = all;
         CopyingScripts.Show(map, log);

@@ -17,6 +17,7 @@ public static class ReportDocument
         report.Results.AddRange(root.GetProperty("result").EnumerateArray().Select(FactsOf));
         report.Warnings.AddRange(TextsOf(root.GetProperty("warnings")));
         report.Errors.AddRange(TextsOf(root.GetProperty("errors")).Select(ClusterError.Of));
+        if (root.TryGetProperty("losses", out JsonElement losses)) report.Losses.AddRange(losses.EnumerateArray().SelectMany(LossOf));
         if (root.TryGetProperty("findings", out _)) report.Findings = FindingJson.Read(root, commands, machine: null);
     }
 
@@ -37,6 +38,11 @@ public static class ReportDocument
     // The action and the text come first.
     private static Step StepOf(JsonElement step) =>
         new($"{step.GetProperty("action")}", $"{step.GetProperty("text")}") { Facts = FactsOf(step)[2..] };
+
+    // A later release may have further codes.
+    private static Loss[] LossOf(JsonElement loss) => Codes.Parse<LossCode>(loss.GetProperty("code").GetString()) is { } code
+        ? [new(code, $"{loss.GetProperty("description")}", $"{loss.GetProperty("option")}", loss.GetProperty("accepted").GetBoolean())]
+        : [];
 
     private static string[] TextsOf(JsonElement array) => [.. array.EnumerateArray().Select(static text => $"{text}")];
 

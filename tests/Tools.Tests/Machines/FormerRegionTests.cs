@@ -25,7 +25,8 @@ public sealed class FormerRegionTests
         machines.Type(4, $"backup {url}-2");
         LoseBackup(machines, 1);
 
-        Assert.Matches("(?s)--accept-gap.*accepts writes.*run this command again", machines.Type(1, Switch, exitCode: 1));
+        string refusal = machines.Type(1, Switch, exitCode: 1);
+        Assert.Matches($"(?s)accepts writes.*run this command again.*\nhexad {Switch}.* --accept-gap", refusal);
         Assert.Equal("2", machines.Type(4, "cli incr count"));
         machines.Type(1, $"{Switch} --accept-gap");
         Ambient.Sleep(8000);

@@ -110,7 +110,7 @@ public static class ClusterCommands
             ("accept-gap", "Goes on although a backup lacks changes of the old source")),
         new("promote", -1, AnyNode, "Lets a standby accept writes after its source is lost.", Patience,
             ("fence", "Lets the old source refuse writes, as soon as it can be reached (default)"),
-            ("no-fence", "Leaves the old source writable, as for a drill"),
+            ("no-fence", "Leaves the other side writable, as for a drill; reopens a source although its successor may be"),
             ("no-catch-up", "Does not wait for the last writes of a source that still runs"),
             ("via <arg>", "host:port that the old source then names as its successor (default: the argument)"),
             ("accept-loss", "Goes on although slots lack their first copy")),
@@ -189,7 +189,8 @@ public static class ClusterCommands
         new("recover", -1, AnyNode, "Explains why a shard does not serve and what each way out loses, and takes the best one.",
             ("from <arg>", "host:port of the member to go on with (default: the one with the most data)"),
             ("to <arg>", "host:port of an empty node that replaces a lost one"), Patience,
-            ("no-catch-up", "On a machine: goes on although 'hexad recover' could take newer data")),
+            ("no-catch-up", "On a machine: goes on although 'hexad recover' could take newer data"),
+            ("accept-loss", "Lets slots serve without the keys of a lost shard, also those that an earlier run has closed")),
         new("help", 0, "", "Prints this help."),
     ];
 
@@ -331,7 +332,7 @@ public static class ClusterCommands
         "import" => new ClusterImport(request, log).Run(node),
         "copy-config" => new CopyConfigCommand(request, log).Run(node),
         "lag" => new LagCommand(request, log).Run(node),
-        "promote" => new PromoteCommand(request, log).Run(node),
+        "promote" => new ToolPromotion(request, log).Run(node),
         "conflicts" => new ConflictsCommand(request, log).Run(node),
         "doctor" => new Doctor(request, log).Run(node),
         "recover" => new RecoverCommand(request, log, node, TransferCommands.RestoreSlots).Run(),

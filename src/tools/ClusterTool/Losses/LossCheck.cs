@@ -31,6 +31,15 @@ public sealed class LossCheck(ClusterLog log, bool hasYes, bool isDryRun)
         return $"{description} {WayOn(log, [option])}";
     }
 
+    /// <summary>Prints the way on if a worker has declined one of these losses. Only the verb knows what was typed.</summary>
+    public static void AdviseAfterWorker(ClusterLog log, IEnumerable<Loss> losses)
+    {
+        if (losses.Where(static loss => !loss.IsAccepted).Select(static loss => loss.Option).Distinct().ToArray() is not [_, ..] missing)
+            return;
+        log.Report.WasDeclined = true;
+        log.Line(WayOn(log, missing));
+    }
+
     /// <summary>Returns null if the command may go on, and has printed the losses then.</summary>
     public string? RefusalOf(IReadOnlyList<Loss> losses)
     {

@@ -87,8 +87,8 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     }
 
     // The copy brings the keys of all slots, also of those that a recovery has emptied and closed.
-    private static bool EndLosses(Side side) =>
-        !side.Node!.LostKeys().Any() || side.Ask(out _, "CLUSTER", "FACTS", "AMEND", "DEL", KeyLoss.Entry);
+    private static bool EndLosses(Side side) => side.Node!.TryAskFacts(KeyLoss.Entry, out Dictionary<string, string> entries)
+        && (entries.Count == 0 || side.Ask(out _, "CLUSTER", "FACTS", "AMEND", "DEL", KeyLoss.Entry));
 
     /// <summary>The steps before the cluster can follow; null after a refusal, which is printed.</summary>
     private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source, Endpoint address)

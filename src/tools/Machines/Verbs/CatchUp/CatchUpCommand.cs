@@ -28,6 +28,9 @@ internal sealed class CatchUpCommand(CommandLine line, OperationKind kind)
     private readonly HashSet<string> _shown = [];
     private CatchUpOrder? _passedOver;
 
+    /// <summary>The losses of the verb that are still to be accepted. A comparison asks for them together with its own.</summary>
+    public List<Loss> OtherLosses { get; } = [];
+
     public bool IsSkipped { get; } = line.Has(Skip.Name);
 
     private bool IsDryRun => line.Has(ToolCall.DryRun.Name);
@@ -51,8 +54,9 @@ internal sealed class CatchUpCommand(CommandLine line, OperationKind kind)
         foreach (string text in comparison.Warnings()) ShowOnce($"*** {text}", _log.Warn);
         CatchUpOrder? order = comparison.OrderFor(kind);
         string option = (order is null || IsSkipped ? Skip : Partial).Name;
-        Consent.Require(line, [.. comparison.Doubts().Append(doubt).OfType<string>().Where(_shown.Add)
+        Consent.Require(line, [.. OtherLosses, .. comparison.Doubts().Append(doubt).OfType<string>().Where(_shown.Add)
             .Select(text => new Loss(LossCode.NewerDataUnreachable, text, option, GivesSourcesUp))]);
+        OtherLosses.Clear();
         _passedOver = IsSkipped ? order : null;
         if (order is null) return null;
         if (IsSkipped) ShowOnce($"*** With {Skip.Name}, the cluster goes on with the older keys and users.", _log.Warn);

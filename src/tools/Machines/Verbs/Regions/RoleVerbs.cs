@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
@@ -20,7 +21,8 @@ internal static class RoleVerbs
     private static readonly Flag AcceptGap = new("--accept-gap", "", "Continues even if a backup lacks changes of the former source");
     private static readonly Flag AcceptLoss = new("--accept-loss", "", "Continues even if the initial copy is incomplete");
     private static readonly Flag NoFence = new("--no-fence", "", "Leaves the former source writable, as for a drill");
-    private static readonly Flag Beside = new("--beside", "REGION", "Continues even if that region is still writable after a drill");
+    private static readonly Flag Beside =
+        new(MachineVerbs.Beside, "REGION", "Continues even if that region is silent, or writable after a drill");
     private static readonly Flag Replace = new("--replace", "", "Replaces all its keys by a new copy, after saving them as kept-* files");
     private static readonly Flag NoKeep = new("--no-keep", "", "With --replace: saves no keys");
     private static readonly Flag Of = new(MachineVerbs.Of, "REGION|HOST:PORT", "Its source (default: the region that takes the writes)");
@@ -58,7 +60,7 @@ internal static class RoleVerbs
         if (!roles.Answers(next) && Array.Find(roles.Others, it => roles.StatusOf(it) is { IsSealed: true }) is { } closed)
         {
             throw new MachineException($"The region {roles.Describe(next)} does not answer. If it is lost, and no client can write there, "
-                + $"open the former source: {line.Typed($"promote {roles.LabelOf(closed)}")}");
+                + $"open the former source: {line.Typed($"promote {roles.LabelOf(closed)} {Beside.Name} {roles.LabelOf(next)}")}");
         }
 
         Endpoint entrance = roles.ClientPortOf(next);
@@ -141,12 +143,7 @@ internal static class RoleVerbs
         KnownRegion region = roles.Subject;
         var tool = ToolCall.Of(line, [AcceptLoss], roles.Commands);
         tool = tool with { Request = tool.Request with { Fence = false } };
-        if (!line.Has(NoFence.Name))
-        {
-            foreach (KnownRegion rival in roles.Others.Where(other => roles.TakesWrites(other) && !roles.CanSeal(region, other)))
-                CheckRival(line, roles, rival);
-            WarnOfSilentRivals(line, roles);
-        }
+        Loss[] rivals = line.Has(NoFence.Name) ? [] : [.. LossesBeside(line, roles)];
 
         // A region that is open already seals only a former source that is not forgotten, and does not follow it.
         // An unknown address may be that of a silent region's load balancer.
@@ -168,33 +165,49 @@ internal static class RoleVerbs
         line.ShowProgress("Promoting");
         var switches = new SwitchOperation(line, roles);
         KnownRegion[] decided = line.Has(NoFence.Name) ? [region] : [region, .. roles.Others];
+        var catchUp = new PromotionCatchUp(line, roles, tool.Request);
+        catchUp.Review(rivals);
         // Such a region needs no opening, but a switch may be about to seal it.
         if (roles.TakesWrites(region) && !tool.Request.DryRun) switches.Supersede(decided);
-        var catchUp = new PromotionCatchUp(line, roles, tool.Request);
-        catchUp.Review();
         var promotion = new PromoteCommand(tool.Request, tool.Log) { BeforeOpening = PrepareOpening };
         return Conclude(line, roles, catchUp.Finish(promotion.Run(roles.ClientPortOf(region))));
 
-        void PrepareOpening()
+        bool PrepareOpening()
         {
             switches.Supersede(decided);
             if (!line.Has(NoFence.Name)) switches.RequireNoNewWriter();
             catchUp.BeforeOpening();
+            return true;
         }
     }
 
-    private static void WarnOfSilentRivals(CommandLine line, RegionRoles roles)
+    // Those that may have been promoted, and that the opening of the subject does not seal.
+    private static KnownRegion[] SilentRivals(RegionRoles roles)
     {
-        // The only other region is the source, also behind an unknown address.
-        if (roles.Others is [_]) return;
-        foreach (KnownRegion silent in roles.Others.Where(it => !roles.Answers(it) && it != roles.SourceOf(roles.Subject)))
-        {
-            line.Warn($"The region {roles.Describe(silent)} does not answer. Make sure that it has not been promoted too: "
-                + $"only the source of {roles.Subject.Name} is sealed.");
-        }
+        if (roles.TakesWrites(roles.Subject)) return [];
+        KnownRegion[] silent = Array.FindAll(roles.Others, it => !roles.Answers(it));
+        if (roles.StatusOf(roles.Subject) is { IsSealed: true } or { Successor.Length: > 0 }) return silent;
+        if (roles.SourceOf(roles.Subject) is { } source) return Array.FindAll(silent, it => it != source);
+        // The only silent region is the source behind an unknown address, unless the source may be a forgotten one.
+        return silent is [_] && !roles.ForgottenProfiles().Any() ? [] : silent;
     }
 
-    private static void CheckRival(CommandLine line, RegionRoles roles, KnownRegion rival)
+    private static IEnumerable<Loss> LossesBeside(CommandLine line, RegionRoles roles)
+    {
+        foreach (KnownRegion rival in roles.Others.Where(other => roles.TakesWrites(other) && !roles.CanSeal(roles.Subject, other)))
+            yield return LossBeside(rival, RiskBeside(line, roles, rival));
+        foreach (KnownRegion silent in SilentRivals(roles))
+        {
+            yield return LossBeside(silent, $"The region {roles.Describe(silent)} does not answer, and will not be sealed. If it has been "
+                + "promoted, two regions will take writes. That is safe only if it has not been, or if no client can write there.");
+        }
+
+        Loss LossBeside(KnownRegion other, string risk) => new(LossCode.TwoSidesWrite, risk,
+            $"{Beside.Name} {roles.LabelOf(other)}", line.Values(Beside.Name).Select(roles.Named).Contains(other));
+    }
+
+    // It throws if the operator has to choose between the two.
+    private static string RiskBeside(CommandLine line, RegionRoles roles, KnownRegion rival)
     {
         KnownRegion region = roles.Subject;
         if (roles.StatusOf(region) is not { } status) throw new MachineException(LackOfShard(roles, region));
@@ -205,16 +218,8 @@ internal static class RoleVerbs
         if (status is { IsSealed: false, State: not StandbyState.None } && !hasSourceRole
             && !(status.IsWritable && roles.SourceOf(rival) == region))
         {
-            string risk = $"The region {roles.Describe(rival)} takes writes too, and will not be sealed. {times}";
-            if (!line.Values(Beside.Name).Select(roles.Named).Contains(rival))
-            {
-                throw new MachineException(LossCheck.Decline(line.Log(roles.Commands), LossCode.TwoSidesWrite,
-                    $"{risk} That is safe only if no client uses {rival.Name}, as after a rehearsal.",
-                    $"{Beside.Name} {roles.LabelOf(rival)}"), ErrorCode.NotConfirmed);
-            }
-
-            line.Warn(risk);
-            return;
+            return $"The region {roles.Describe(rival)} takes writes too, and will not be sealed. {times} "
+                + $"That is safe only if no client uses {rival.Name}, as after a rehearsal.";
         }
 
         string wayOn = status.IsSealed ? $"To finish the change of roles: {line.Typed($"switch {roles.LabelOf(rival)}")}"

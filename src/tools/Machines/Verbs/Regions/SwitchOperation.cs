@@ -39,7 +39,9 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
             ReplaceFailed(node);
             var run = new OperationRun(line, node, tool.Log) { WorkHere = WorkHere };
             Operation operation = request.StoredIn(run.New(OperationKind.Switch, [standby.Label, .. flags])).SignedBy(line.Machine);
+            int knownLosses = line.Report.Losses.Count;
             int exitCode = run.Run(operation);
+            if (exitCode != 0) LossCheck.AdviseAfterWorker(tool.Log, line.Report.Losses.Skip(knownLosses));
             // A worker counts only its own steps, and may have taken over from another.
             if (exitCode == 0) line.Report.DoneSteps = line.Report.Steps.Count;
             return exitCode;
