@@ -94,6 +94,14 @@ public sealed class UserRights
     /// <summary>Whether everything is allowed, so that calls need no check.</summary>
     public bool IsUnrestricted => _isUnrestricted ??= _selectors.Exists(static selector => selector.IsUnrestricted);
 
+    /// <summary>Whether other rights certainly allow all that these do. Only rules for whole commands may differ.</summary>
+    public bool AreWithin(UserRights other) => other.IsUnrestricted
+        || (_selectors.Count == 1 && other._selectors.Count == 1 && OtherRules.SequenceEqual(other.OtherRules)
+            && _commands.All.All(row => !AllowsCommand(row) || other.AllowsCommand(row)));
+
+    private IEnumerable<string> OtherRules =>
+        Permissions.Split(' ').Where(static rule => rule is not ['+' or '-', ..] || rule.Contains('|'));
+
     /// <summary>Whether there is a rule about databases.</summary>
     public bool RestrictsDatabases => _selectors.Exists(static selector => !selector.AllowsAllDatabases);
 

@@ -49,6 +49,9 @@ public sealed class Rehearsal : IDisposable
     /// <summary>The error of a script that can run neither in place nor on copies, or null.</summary>
     internal string? ErrorEverywhere { get; set; }
 
+    /// <summary>Whether it has ended at a script that this node does not have, which the client may have to load.</summary>
+    internal bool LacksScript { get; private set; }
+
     /// <summary>Whether no real run follows. Its random numbers are then used up, or each further call would be refused too.</summary>
     internal bool IsRefused { get; set; }
 
@@ -88,7 +91,12 @@ public sealed class Rehearsal : IDisposable
 
     private bool ScriptStays(Session caller, CommandRow row, in Arguments call, int database, int? slot)
     {
-        if (_scripts.Resolve(row, call) is not var (sandbox, function, request, keyCount)) return false;
+        if (_scripts.Resolve(row, call) is not var (sandbox, function, request, keyCount))
+        {
+            LacksScript = true;
+            return false;
+        }
+
         if (CapturedState.Of(function, MaxCapturedValues) is not { } variables) return false;
         _undo.Push((variables, sandbox.State.Random, sandbox.State.Random.Position));
         if (_scripts.Guard.HasMisjudged(request.Name)) Weaken(Certainty.Possible);

@@ -75,8 +75,14 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
         }
 
         if (transaction.Stays(Certainty.WithTheseNumbers) || !Concerns(row, call)) return null;
-        if (hasOtherWrites && !node.KeySlots.Groups.Relates(call[3])) return Unproven;
         string name = CrossSlotScripts.NameOf(row, call);
+        if (hasOtherWrites && !transaction.LacksScript && !node.KeySlots.Groups.Relates(call[3]))
+        {
+            // As above.
+            remembered.Confirm(name, call[3]);
+            return Unproven;
+        }
+
         return _streaks.Refuse(name, call[3]) ?? _transactionStreaks.Refuse(name, call[3]);
     }
 

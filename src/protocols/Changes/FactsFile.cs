@@ -7,7 +7,7 @@ namespace Hexad.ChangeRules;
 
 /// <summary>
 /// The file in which a node stores its copy of the cluster's facts. <paramref name="Owner"/> is the id of that node.
-/// <paramref name="FiledGrants"/> is left out unless that node follows the users of a source by itself.
+/// <paramref name="FiledGrants"/> is left out unless the cluster is, or was, a manually configured standby.
 /// </summary>
 public sealed record FactsFile(string Owner, ShardFacts Facts, SharedDocument Document, string FiledGrants)
 {

@@ -268,6 +268,20 @@ public sealed class StandbyUsersTests
     }
 
     [Fact]
+    public void But_it_keeps_later_revocations_with_what_has_replaced_them()
+    {
+        const string Saved = "user app on >one ~* +@all\n";
+        Change(_both.Source, "SETUSER app on >one ~* +@all");
+        RestartWith(Saved);
+        Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
+        _both.Net.Run(4000);
+        Change(_both.Standby, "SAVE");
+        Change(_both.Standby, "SETUSER app resetpass >two -@all +get");
+        RestartWith(Saved);
+        AssertReplies(("AUTH app one", Refused), ("AUTH app two", Ok), ("ACL DRYRUN app set a 1", "$"));
+    }
+
+    [Fact]
     public void After_a_promotion_a_node_that_has_missed_a_revocation_does_not_spread_that_user()
     {
         _both = new TwoRegions(sourceShards: 1, shards: 1, replicas: 1, change: Scenes.Configure).Follow();

@@ -72,8 +72,7 @@ internal sealed class UserFollowing(
         _filed ??= Own;
         if (SourceUsers.Parse(copy.Document[SourceUsers.Entry]) is not { } source) return;
         FiledGrants known = FiledGrants.Parse(copy.FiledGrants).With(_filed, source);
-        // As in Redis, a start drops what was granted after the files were current.
-        if (_applied is null && known.AreCurrent) known = known.With(source.Present, source);
+        if (_applied is null && known.AreCurrent) known = known.With([.. source.Present.Select(it => DroppedAtStart(it, source))], source);
         copy.Remember(known);
         ListedUser[] before = _applied is { } last && (source.HasEnded || last.Pairing == source.Pairing) ? last.Present : source.First;
         HashSet<string> unstored = _applied is null ? [] : SourceUsers.Differing(Own, _settled);
@@ -90,6 +89,15 @@ internal sealed class UserFollowing(
     {
         _filed = SourceUsers.UsersIn(lines);
         if (_applied is { } source) copy.Remember((FiledGrants.Parse(copy.FiledGrants) with { AreCurrent = true }).With(_filed, source));
+    }
+
+    // As in Redis, a start drops what was granted after the files were current. What has replaced a revoked grant stays.
+    private ListedUser DroppedAtStart(ListedUser present, SourceUsers source)
+    {
+        if (Array.Find(_filed!, it => it.Name == present.Name) is not { } filed) return present;
+        bool isWider = users.Parse(present.Permissions) is { } rights && users.Parse(filed.Permissions)?.AreWithin(rights) == true;
+        bool isReplaced = filed.EachLogin.Any(login => source.Revoked.Contains($"{filed.Name} {login}"));
+        return present with { Logins = isReplaced ? "" : present.Logins, Permissions = isWider ? present.Permissions : filed.Permissions };
     }
 
     private void Follow(SourceUsers source, ListedUser[] before, HashSet<string> removed)
