@@ -28,6 +28,7 @@ public sealed class LostSlotToolTests
         Assert.Contains(Closed, Ask(scene.Cluster, $"SET {Keys[lost]} new"));
         Assert.Equal("old", Ask(scene.Cluster, "GET c"));
         Assert.Contains("closed to applications", Finish(scene.Start($"doctor {scene.Nodes[1]}"), exitCode: 1));
+        Assert.Contains("does not replace", Finish(scene.Start($"backup {scene.Nodes[1]} {scene.Folder}/backup"), exitCode: 1));
 
         Finish(scene.Start(Regex.Match(output, "restore .*").Value.Replace("BACKUP", $"{scene.Folder}/backup")));
         Assert.Equal("old old old", Ask(scene.Cluster, "MGET a b c"));
@@ -38,6 +39,7 @@ public sealed class LostSlotToolTests
     {
         string output = Lose(scene, 2);
         Assert.Contains(Closed, Ask(scene.Cluster, "SET a new"));
+        Assert.Contains("Slots are closed", Finish(scene.Start($"durability {scene.Nodes[1]} off"), exitCode: 1));
         string opening = Regex.Match(output, "recover .*accept-loss").Value;
         Finish(scene.Start($"{opening} --cluster-dry-run"));
         Ambient.Sleep(2000);

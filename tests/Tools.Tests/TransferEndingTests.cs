@@ -116,10 +116,41 @@ public sealed class TransferEndingTests
     {
         Ask(scene.Cluster, "FT.CREATE docs SCHEMA title TEXT");
         scene.Write("FT.CREATE docs TEMPORARY 9999 SCHEMA n NUMERIC", "HSET own n 1");
-        string refusal = Finish(Export(scene, " --cluster-replace --cluster-keep-other-keys"), exitCode: 1);
-        Assert.Contains("--cluster-accept-loss", refusal);
+        string refusal = Finish(Export(scene, " --cluster-replace"), exitCode: 1);
+        Assert.DoesNotContain("--cluster-accept-loss", refusal);
         Follow(scene, refusal);
         Assert.Equal("1", Ask(scene.Source.Endpoint, "HGET own n"));
+    });
+
+    [Fact]
+    public void An_export_does_not_begin_if_it_may_not_replace_an_index() => Play(static scene =>
+    {
+        Ask(scene.Cluster, "FT.CREATE docs SCHEMA title TEXT");
+        scene.Write("FT.CREATE docs SCHEMA n NUMERIC", "ACL SETUSER default -ft.dropindex");
+        Assert.Contains("refuses FT.DROPINDEX", Finish(Export(scene, " --cluster-replace --cluster-dry-run"), exitCode: 1));
+    });
+
+    [Fact]
+    public void A_replica_whose_address_leads_to_its_primary_is_not_left_open() => Play(static scene =>
+    {
+        scene.Add($"replicaof {scene.Source.Host} {Machine.Port}\nreplica-announce-ip {scene.Source.Host}");
+        scene.Write("SET a 1", "WAIT 1 0");
+        scene.Follow();
+        string refusal = Finish(scene.Import(CutOver), exitCode: 1);
+        Assert.Contains("lists more replicas", refusal);
+        Follow(scene, refusal);
+    });
+
+    [Fact]
+    public void A_replica_that_has_hung_since_a_pause_holds_up_no_later_cut_over() => Play(static scene =>
+    {
+        Machine replica = scene.Add($"replicaof {scene.Source.Host} {Machine.Port}");
+        scene.Write("SET a 1", "WAIT 1 0");
+        scene.Follow();
+        Finish(Before("closing", scene.Import(CutOver), () => replica.Send(NodeSignal.Pause)), exitCode: 1);
+        Ambient.Sleep(70_000);
+        Finish(scene.Import(CutOver));
+        Assert.Equal("2", Ask(scene.Cluster, "INCR a"));
     });
 
     [Fact]

@@ -71,8 +71,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
                 + $"{map.Nodes[0].Address} counts it as failed.");
         }
 
-        // The old dump of a primary that is missing now may be the last copy of its keys.
-        if (earlier is not null && map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount)
+        // The old dump of a primary that is missing now, or was lost, may be the last copy of its keys.
+        if (earlier is not null && (map.HasClosedSlots || map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount))
         {
             log.Bad($"[ERR] An incomplete backup does not replace the one in {folder}. Use another folder.");
             return 1;

@@ -23,6 +23,9 @@ public sealed class ClusterMap : IDisposable
     /// <summary>The primaries among them.</summary>
     public IEnumerable<ClusterNode> Masters => _nodes.Where(n => !n.IsReplica && !n.IsSpareOfSingleShard);
 
+    /// <summary>Whether slots await the restore of their lost keys.</summary>
+    public bool HasClosedSlots => Nodes.Any(static node => node.HasClosedSlots);
+
     /// <summary>The number of primaries that cannot be reached.</summary>
     public int UnreachableMasters { get; private set; }
 

@@ -15,7 +15,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
     {
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || Diagnose(map) is not var (cluster, all)) return 1;
-        if (map.Nodes[0] is { HasClosedSlots: true } closed)
+        if (map.Nodes.FirstOrDefault(static node => node.HasClosedSlots) is { } closed)
         {
             if (!closed.TryAskFacts(KeyLoss.Entry, out Dictionary<string, string> entries)) return 1;
             var advice = new LostKeyAdvice(log.Commands, closed.Address);

@@ -39,6 +39,9 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
 
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         bool isOn = mode.Equals("on", StringComparison.OrdinalIgnoreCase);
+        // Only a durable cluster can change the record of its losses.
+        if (!isOn && map is { HasClosedSlots: true })
+            return log.Fail($"Slots are closed until their lost keys are restored. Deal with that first: {log.Commands.Doctor}");
         if (map is null || (!isOn && !StandbyGuard.IsWritable(map, log)) || Steps(map, isOn) is not { } steps) return 1;
         int exitCode = new PlanRun(request, log) { Nodes = map.Nodes }.Run(new Plan(steps));
         if (exitCode != 0 || request.DryRun) return exitCode;

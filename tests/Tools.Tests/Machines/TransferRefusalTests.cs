@@ -77,9 +77,20 @@ public sealed class TransferRefusalTests
         }.RefuseAndFollow();
     });
 
+    [Fact]
+    public void Nor_does_a_running_one_go_on_without_them() => Play(static machines =>
+    {
+        OperationFaults.Form(machines, "create");
+        AddServer(machines).Call("ACL", "SETUSER", "default", "-acl|list");
+        machines.Type(1, $"import {Url}");
+        Assert.Contains("--force", machines.Type(1, $"import {Url} --with-settings", exitCode: 1));
+        machines.Type(1, $"import {Url} --with-settings --force");
+    });
+
     [Theory]
     [InlineData("ACL SETUSER default -config|set")]
     [InlineData("CONFIG SET requirepass other")]
+    [InlineData("CONFIG SET replica-read-only no")]
     public void A_cut_over_leaves_no_replica_of_the_source_open(string cause) => Play(machines =>
     {
         (OldServers old, OldServers replica) = ImportWithReplica(machines);
@@ -104,6 +115,8 @@ public sealed class TransferRefusalTests
         string output = machines.Type(2, "import --cut-over", exitCode: 1);
         Assert.Matches("(?s)CONFIG SET min-replicas-to-write 0.*Give the clients its address.*10.2.0.2:6379", output);
         Assert.Equal("2", machines.Type(1, "cli incr a"));
+        Assert.Contains("The cluster is open, but 10.2.0.2:6379", machines.Type(2, "import --cut-over", exitCode: 1));
+        machines.Type(2, "import --cut-over --accept-loss");
     });
 
     private static (OldServers Primary, OldServers Replica) ImportWithReplica(SimulatedMachines machines)

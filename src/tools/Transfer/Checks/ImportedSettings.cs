@@ -47,17 +47,21 @@ internal sealed class ImportedSettings
 
         if (AddsEvents && NodesOf(map).Any(node => EventsLackedBy(node).Length > 0))
             findings.Add("option-differs", ImportSeverity.Note, $"{Notifications} is \"{_options[1].Value}\" at the source. It is copied.");
-        if (unknown.Count > 0 && _request.WithSettings)
-        {
-            findings.Add("settings-not-copied", ImportSeverity.Obstacle, $"{log.Option("with-settings")} cannot copy these, since the "
-                + $"source refuses CONFIG GET or ACL LIST: {string.Join(", ", unknown.Distinct())}. Allow that, or set them here.");
-        }
-
+        if (_request.WithSettings && WhyIncomplete(map, log) is { } gap) findings.Add("settings-not-copied", ImportSeverity.Obstacle, gap);
         if (unknown.Count > 0)
         {
             findings.Add("settings-unknown", ImportSeverity.Unknown,
                 $"whether these differ, since CONFIG GET or ACL LIST is refused: {string.Join(", ", unknown.Distinct())}.");
         }
+    }
+
+    /// <summary>Why a copy of the settings would leave some out; null if it would not.</summary>
+    public string? WhyIncomplete(ClusterMap map, ClusterLog log)
+    {
+        List<string> unknown = [];
+        _ = DifferencesOf(map.Nodes[0], unknown).ToList();
+        return unknown.Count == 0 ? null : $"{log.Option("with-settings")} cannot copy these, since the source refuses CONFIG GET or "
+            + $"ACL LIST: {string.Join(", ", unknown.Distinct())}. Allow that, or set them here.";
     }
 
     /// <summary>Copies what differs and can be copied. It can be repeated.</summary>

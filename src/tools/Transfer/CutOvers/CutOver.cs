@@ -114,7 +114,7 @@ internal sealed class CutOver(
         if (rest?.Phase is CutOverPhase.Closing or CutOverPhase.Opening) throw CutOverLease.TakenOver();
         Endpoint[] members = [.. CutOverAttempt.MembersOf(view).Union(rest?.Members ?? [])];
         using var lease = new CutOverLease(store, rest, new CutOverRecord(CutOverPhase.Closing, source.Typed, members));
-        using var fence = new SourceFence(source, members);
+        using var fence = new SourceFence(source, members) { Former = [.. members.Except(CutOverAttempt.MembersOf(view))] };
         fence.Connect(lease);
         _pauses++;
         long run;

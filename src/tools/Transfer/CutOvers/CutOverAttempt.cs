@@ -43,7 +43,8 @@ internal sealed class CutOverAttempt(
     private long PatienceMs => request.PatienceSeconds * 1000L;
 
     private IEnumerable<FenceGap> GapsOutOfReach =>
-        _view.Shards.SelectMany(static shard => shard.OutOfReach).Select(member => GapOf(member.Address, member.Problem));
+        _view.Shards.SelectMany(static shard => shard.OutOfReach).Select(member => GapOf(member.Address, member.Problem))
+            .Concat(_view.Shards.Where(static shard => shard.HasHiddenReplica).Select(static shard => GapOfHidden(shard.Primary!)));
 
     // An idle follower writes marks too, so batches count only during a copy.
     private long Progress => target.Copy is { HasAllSlots: true } copy ? copy.Progress : target.Shards.Sum(static it => it.Mark.Batches);
@@ -107,7 +108,7 @@ internal sealed class CutOverAttempt(
         target.Waiting = CheckPause;
         SourceFence.Try(fence.Members, static member => member.Close(), TimeoutMs);
         RequireConnected(primaries);
-        foreach (MemberFence open in fence.Members.Where(static member => member.HasFailedAlive)) AcceptInPause(open);
+        foreach (MemberFence open in fence.Members.Where(fence.StaysOpen)) AcceptInPause(open);
         if (_isSourceLost) return Drain(ReadClosed(primaries));
         AwaitOffsets(ReadClosed(primaries));
         _comparison?.Repair(() => ReadClosed(primaries), LimitsPause ? ClosedAtMs + ComparesUntilMs : long.MaxValue);
@@ -135,6 +136,10 @@ internal sealed class CutOverAttempt(
             throw new ImportException($"The primary {lost.Address} does not answer: {lost.Failure!.Message}.", ImportFault.Stale);
     }
 
+    private static FenceGap GapOfHidden(SourceInfo primary) => new(primary.Address with { Port = 0 },
+        $"{primary.Address} lists more replicas than answer at their addresses. The others would accept writes after a failover. "
+        + "Stop them, and cut over when it no longer lists them in ROLE.");
+
     private FenceGap GapOf(MemberFence open) => GapOf(open.Address, open.Failure!.Message);
 
     private FenceGap GapOf(Endpoint server, string reason) => new(server, $"{server} cannot be made to refuse writes ({reason}). "
@@ -148,7 +153,7 @@ internal sealed class CutOverAttempt(
         fence.Check();
         MemberFence[] primaries = [.. _view.Primaries.Select(primary => fence.At(primary.Address)!)];
         RequireConnected(primaries);
-        FenceGap[] open = [.. fence.Members.Where(static member => member.HasFailedAlive).Select(GapOf), .. GapsOutOfReach];
+        FenceGap[] open = [.. fence.Members.Where(fence.StaysOpen).Select(GapOf), .. GapsOutOfReach];
         // The service of a machine closes a server again after its restart.
         consent.Require([.. open, .. log.Commands.IsOnMachine ? [] : fence.GapsAfterRestart(log)]);
         if (!request.DryRun) return;

@@ -29,9 +29,6 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
     /// <summary>Why the last step has failed, or null.</summary>
     public ConnectionException? Failure { get; private set; }
 
-    /// <summary>Whether the last step has failed on a server that may be running.</summary>
-    public bool HasFailedAlive => Failure is { IsAbsent: false };
-
     public bool IsConnected => _connection is not null;
 
     /// <summary>Whether the login may disconnect other runners, and so they this one.</summary>
@@ -137,7 +134,10 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
         Reply refusal = Ask("CONFIG", "SET", Count, "none");
         if (!refusal.Text.Contains("integer", StringComparison.Ordinal))
             throw new ConnectionException(ConnectionFault.Refused, refusal.Text);
-        if (Describe().LetsScriptsPassFence && !PermissionProbe.IsRefusal(Ask("EVAL", "return 1", "0")))
+        SourceInfo server = Describe();
+        if (InfoText.Field(server.Text, "slave_read_only") == "0")
+            throw new ConnectionException(ConnectionFault.Refused, "it has replica-read-only no");
+        if (server.LetsScriptsPassFence && !PermissionProbe.IsRefusal(Ask("EVAL", "return 1", "0")))
             throw new ConnectionException(ConnectionFault.Refused, ScriptsWrite);
     }
 

@@ -27,6 +27,13 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
     /// <summary>After <see cref="Finish"/>: the members that may take writes, and that no service watches.</summary>
     public List<FenceGap> Gaps { get; } = [];
 
+    /// <summary>Servers that only the record of an earlier attempt names. No member lists them, so a silent one has stopped.</summary>
+    public Endpoint[] Former { get; init; } = [];
+
+    /// <summary>Whether the last step has failed on a server that may be running.</summary>
+    public bool StaysOpen(MemberFence member) =>
+        member.Failure is { IsAbsent: false } && (member.IsConnected || !Former.Contains(member.Address));
+
     public MemberFence? At(Endpoint address) => Array.Find(Members, member => member.Address == address);
 
     public void Connect(CutOverLease lease)
@@ -87,7 +94,7 @@ internal sealed class SourceFence(SourceServer source, IEnumerable<Endpoint> add
             .Select(static member => $"*** {MemberFence.WithoutRights(member.Address)}")];
         // One may have restarted since it was closed.
         Step(Members, "Closing", static member => member.Close(), "may accept writes, at the latest after a failover. Stop it");
-        Gaps.AddRange(Members.Where(static member => member.HasFailedAlive).Select(static member =>
+        Gaps.AddRange(Members.Where(StaysOpen).Select(static member =>
             new FenceGap(member.Address, $"{member.Address} may still accept writes, which the cluster would lack. Stop it.")));
         MemberFence[] closed = Array.FindAll(Members, static member => member is { FormerCount: not null, IsConnected: true });
         Send("CLIENT KILL TYPE normal", "keeps its clients");

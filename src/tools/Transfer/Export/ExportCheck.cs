@@ -282,11 +282,14 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
                 {
                     Add("existing-index", text, Overwriting);
                     ReplacedIndexes.Add(creation[1]);
+                    if (server.Primaries[0].RefusalOf([SourceCommand.Word("FT.DROPINDEX"), creation[1]]) is { } reason)
+                        Obstacle("permission", $"The target refuses FT.DROPINDEX: {reason}.", isAccepted: false, OtherLogin);
                     continue;
                 }
 
-                Loss("existing-index", text, "It stays as it is, since dropping it could delete the target's other keys. "
-                    + "To get that of the cluster, drop it there first.");
+                Add("existing-index", text, log.Loss(LossCode.TargetKeepsKeys,
+                    "It stays, since dropping it could delete the target's other keys. To get that of the cluster, drop it there first.",
+                    "keep-other-keys", request.KeepsOtherKeys));
             }
 
             Definitions.RemoveAll(command => IndexOf(command) == index);

@@ -28,8 +28,8 @@ internal sealed class ImportPreparation(Endpoint cluster, ImportTarget target, I
         if (!HasFollowed) return address is null ? FromDump(new DumpSource(request.From!)) : FromServer(address);
         // Only the follower knows the members of a source that it has followed, and whether their copy may be dropped.
         if (address is null || WantsScan) return log.Fail($"This cluster follows a source already. To give that up: {advice.Cancel}");
+        if (request.WithSettings) CopySettingsLate(address);
         if (request.DryRun) new ImportFindings { Method = ImportMethod.Stream }.AddTo(log.Report);
-        else if (request.WithSettings) CopySettingsLate(address);
         return null;
     }
 
@@ -92,7 +92,10 @@ internal sealed class ImportPreparation(Endpoint cluster, ImportTarget target, I
             ?? throw new ImportException(ImportAdvice.ForSilentSource(view, request.FromCredentials, log));
         using var server = new ScannedServer(primary.Address, request.FromCredentials);
         using ClusterMap map = LoadMap();
-        CopySettings(map, server);
+        if (!IsOfService && new ImportedSettings(server, request).WhyIncomplete(map, log) is { } gap
+            && TransferLosses.RefusalOf(request, log, log.Loss(LossCode.ImportObstacle, gap, "force", request.Import.IsForced))
+                is { } refusal) throw new ImportException(refusal);
+        if (!request.DryRun) CopySettings(map, server);
     }
 
     private void CheckWriters(ScanSource source, string reason, ImportFindings findings)

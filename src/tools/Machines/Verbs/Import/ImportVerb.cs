@@ -107,7 +107,8 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
     {
         log.Line($"The import from {over.Source} is over, and this command changes nothing. It ended with:\n{over.Outcome}");
         log.Report.Results.Add(ImportStatus.ResultOf(over, null));
-        return 0;
+        if (over.RefusedLoss is not { } gap || _acceptsLoss) return 0;
+        return log.Fail(LossCheck.Decline(log, gap.Code, $"The cluster is open, but {gap.Description}", "--accept-loss"));
     }
 
     private int Retry(ImportObservation observation, ImportGoal goal)
