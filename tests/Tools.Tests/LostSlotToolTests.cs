@@ -29,6 +29,7 @@ public sealed class LostSlotToolTests
         Assert.Equal("old", Ask(scene.Cluster, "GET c"));
         Assert.Contains("closed to applications", Finish(scene.Start($"doctor {scene.Nodes[1]}"), exitCode: 1));
         Assert.Contains("does not replace", Finish(scene.Start($"backup {scene.Nodes[1]} {scene.Folder}/backup"), exitCode: 1));
+        Assert.Contains("lacks the keys", Finish(scene.Start($"backup {scene.Nodes[1]} {scene.Folder}/other"), exitCode: 1));
 
         Finish(scene.Start(Regex.Match(output, "restore .*").Value.Replace("BACKUP", $"{scene.Folder}/backup")));
         Assert.Equal("old old old", Ask(scene.Cluster, "MGET a b c"));

@@ -134,7 +134,9 @@ public sealed class TransferEndingTests
     public void A_replica_whose_address_leads_to_its_primary_is_not_left_open() => Play(static scene =>
     {
         scene.Add($"replicaof {scene.Source.Host} {Machine.Port}\nreplica-announce-ip {scene.Source.Host}");
-        scene.Write("SET a 1", "WAIT 1 0");
+        scene.Add($"replicaof {scene.Add($"replicaof {scene.Source.Host} {Machine.Port}").Host} {Machine.Port}");
+        scene.Write("SET a 1", "WAIT 2 0");
+        Ambient.Sleep(10_000);
         scene.Follow();
         string refusal = Finish(scene.Import(CutOver), exitCode: 1);
         Assert.Contains("lists more replicas", refusal);

@@ -94,13 +94,19 @@ public sealed class UserRights
     /// <summary>Whether everything is allowed, so that calls need no check.</summary>
     public bool IsUnrestricted => _isUnrestricted ??= _selectors.Exists(static selector => selector.IsUnrestricted);
 
-    /// <summary>Whether other rights certainly allow all that these do. Only rules for whole commands may differ.</summary>
-    public bool AreWithin(UserRights other) => other.IsUnrestricted
-        || (_selectors.Count == 1 && other._selectors.Count == 1 && OtherRules.SequenceEqual(other.OtherRules)
-            && _commands.All.All(row => !AllowsCommand(row) || other.AllowsCommand(row)));
+    /// <summary>Whether other rights certainly allow all that these do. Only whole commands, keys and channels may differ.</summary>
+    public bool AreWithin(UserRights other)
+    {
+        if (other.IsUnrestricted) return true;
+        (string[] own, string[] wider) = (Permissions.Split(' '), other.Permissions.Split(' '));
+        return _selectors.Count == 1 && other._selectors.Count == 1 && own.Where(IsOpaque).SequenceEqual(wider.Where(IsOpaque))
+            && own.Where(IsPattern).All(rule => wider.Contains(rule) || wider.Contains(rule[0] == '&' ? "&*" : "~*"))
+            && _commands.All.All(row => !AllowsCommand(row) || other.AllowsCommand(row));
 
-    private IEnumerable<string> OtherRules =>
-        Permissions.Split(' ').Where(static rule => rule is not ['+' or '-', ..] || rule.Contains('|'));
+        static bool IsPattern(string rule) => rule is ['~' or '%' or '&', ..];
+
+        static bool IsOpaque(string rule) => rule is ['+' or '-', ..] ? rule.Contains('|') : !IsPattern(rule) && rule != "resetchannels";
+    }
 
     /// <summary>Whether there is a rule about databases.</summary>
     public bool RestrictsDatabases => _selectors.Exists(static selector => !selector.AllowsAllDatabases);

@@ -36,6 +36,9 @@ public sealed class Rehearsal : IDisposable
     // A script has left its slot, or could not be followed.
     private bool _hasEnded;
 
+    // It has passed over a script that this node does not have. Another node may.
+    private bool _lacksScript;
+
     internal Rehearsal(NodeState node, ServingModule serving, Permissions permissions, Scripts scripts, IDataOverlay data)
     {
         (_node, _serving, _permissions, _scripts, Data) = (node, serving, permissions, scripts, data);
@@ -48,9 +51,6 @@ public sealed class Rehearsal : IDisposable
 
     /// <summary>The error of a script that can run neither in place nor on copies, or null.</summary>
     internal string? ErrorEverywhere { get; set; }
-
-    /// <summary>Whether it has ended at a script that this node does not have, which the client may have to load.</summary>
-    internal bool LacksScript { get; private set; }
 
     /// <summary>Whether no real run follows. Its random numbers are then used up, or each further call would be refused too.</summary>
     internal bool IsRefused { get; set; }
@@ -82,7 +82,10 @@ public sealed class Rehearsal : IDisposable
     }
 
     /// <summary>Whether all scripts have stayed in their slots, with at least this certainty.</summary>
-    internal bool Stays(Certainty weakest) => !_hasEnded && _certainty <= weakest && Data.Certainty <= weakest;
+    internal bool Stays(Certainty weakest) => !_lacksScript && KnownScriptsStay(weakest);
+
+    /// <summary>The same for those that this node has.</summary>
+    internal bool KnownScriptsStay(Certainty weakest) => !_hasEnded && _certainty <= weakest && Data.Certainty <= weakest;
 
     internal void Weaken(Certainty certainty) => _certainty = certainty > _certainty ? certainty : _certainty;
 
@@ -93,8 +96,8 @@ public sealed class Rehearsal : IDisposable
     {
         if (_scripts.Resolve(row, call) is not var (sandbox, function, request, keyCount))
         {
-            LacksScript = true;
-            return false;
+            _lacksScript = true;
+            return true;
         }
 
         if (CapturedState.Of(function, MaxCapturedValues) is not { } variables) return false;

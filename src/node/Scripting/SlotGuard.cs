@@ -74,9 +74,11 @@ public sealed class SlotGuard(NodeState node, ServingModule serving, Permissions
             return failure.SlotError;
         }
 
-        if (transaction.Stays(Certainty.WithTheseNumbers) || !Concerns(row, call)) return null;
+        if (transaction.KnownScriptsStay(Certainty.WithTheseNumbers) || !Concerns(row, call)) return null;
+        // Its client loads a script only after NOSCRIPT.
+        if (scripts.Resolve(row, call) is null) return null;
         string name = CrossSlotScripts.NameOf(row, call);
-        if (hasOtherWrites && !transaction.LacksScript && !node.KeySlots.Groups.Relates(call[3]))
+        if (hasOtherWrites && !node.KeySlots.Groups.Relates(call[3]))
         {
             // As above.
             remembered.Confirm(name, call[3]);

@@ -71,6 +71,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
                 + $"{map.Nodes[0].Address} counts it as failed.");
         }
 
+        if (map.HasClosedSlots) log.Bad($"[ERR] The backup lacks the keys of slots that await a restore. See: {log.Commands.Doctor}");
+
         // The old dump of a primary that is missing now, or was lost, may be the last copy of its keys.
         if (earlier is not null && (map.HasClosedSlots || map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount))
         {
@@ -104,7 +106,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return exitCode;
         }
 
-        if (missing.Count > 0) return 1;
+        if (missing.Count > 0 || map.HasClosedSlots) return 1;
         if (request.DryRun) return 0;
         if (!isHealthy) log.Warn("*** Cluster seems to have some problems, please be aware of it if you're going to restore this backup.");
         if (settings is null) log.Console.WriteError($"{SavedSettings.NoteOfAbsence(log)}\n");

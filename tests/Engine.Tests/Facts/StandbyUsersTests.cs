@@ -252,9 +252,9 @@ public sealed class StandbyUsersTests
     }
 
     [Theory]
-    [InlineData("SAVE")]
-    [InlineData("LOAD")]
-    public void Once_a_promoted_node_has_saved_or_loaded_its_files_a_start_grants_only_what_they_have(string verb)
+    [InlineData("SAVE", ">two +set")]
+    [InlineData("LOAD", "nopass allchannels +set")]
+    public void Once_a_promoted_node_has_saved_or_loaded_its_files_a_start_grants_only_what_they_have(string verb, string grants)
     {
         const string Saved = "user reader on >one ~* +get\n";
         Change(_both.Source, "SETUSER reader on >one ~* +get");
@@ -262,7 +262,7 @@ public sealed class StandbyUsersTests
         Assert.DoesNotMatch("^-", _both.Standby.Run("CLUSTER STANDBY PROMOTE"));
         _both.Net.Run(4000);
         Change(_both.Standby, verb);
-        Change(_both.Standby, "SETUSER reader >two +set");
+        Change(_both.Standby, $"SETUSER reader {grants}");
         RestartWith(Saved);
         AssertReplies(("AUTH reader one", Ok), ("AUTH reader two", Refused), ("ACL DRYRUN reader set a 1", "$"));
     }

@@ -122,6 +122,7 @@ public sealed class FirstCallTests
     [InlineData(1, "MULTI; LPOP c; ?; EXEC")]
     [InlineData(1, "MULTI; ?; LPOP c; EXEC")]
     [InlineData(0, "MULTI; INCR b; ?; EXEC")]
+    [InlineData(1, "MULTI; EVALSHA 0123456789012345678901234567890123456789 1 c; LPOP c; ?; EXEC")]
     [InlineData(1, "WATCH b; MULTI; LPOP c; ?; EXEC")]
     public void A_transaction_that_neither_a_dry_run_nor_copies_can_serve_writes_nothing(int node, string calls)
     {

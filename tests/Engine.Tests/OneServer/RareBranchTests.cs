@@ -146,7 +146,7 @@ public sealed class RareBranchTests
         foreach (string calls in new[] { Call, $"MULTI; {Call}; EXEC", $"MULTI; INCR b; {Call}; EXEC" })
         {
             Assert.EndsWith(":7", Talk(0, calls, "usual"));
-            Assert.Contains("keeps failing", Talk(0, calls, "rare"));
+            Assert.Contains(calls.Contains("INCR b") ? "no dry run can follow" : "keeps failing", Talk(0, calls, "rare"));
         }
     }
 

@@ -112,7 +112,10 @@ internal sealed record SourceUsers(string Pairing, ListedUser[] First, ListedUse
     private ListedUser? Without(HashSet<string> removed, ListedUser? own, ListedUser next)
     {
         if (own is null) return GrantsOf([next]).Any(removed.Contains) ? null : next;
-        return next.WithLogins(next.EachLogin.Where(login => own.EachLogin.Contains(login) || !IsRemoved(login))) with
+        // nopass has revoked all passwords, so without it they count again.
+        IEnumerable<string> logins = IsRemoved(ListedUser.NoPassword) ? own.EachLogin
+            : next.EachLogin.Where(login => own.EachLogin.Contains(login) || !IsRemoved(login));
+        return next.WithLogins(logins) with
         {
             IsOn = next.IsOn && (own.IsOn || !IsRemoved(On)),
             // The rules in the files may also be the wider ones, so those of a source count while there is one.

@@ -96,7 +96,8 @@ internal sealed class UserFollowing(
     {
         if (Array.Find(_filed!, it => it.Name == present.Name) is not { } filed) return present;
         bool isWider = users.Parse(present.Permissions) is { } rights && users.Parse(filed.Permissions)?.AreWithin(rights) == true;
-        bool isReplaced = filed.EachLogin.Any(login => source.Revoked.Contains($"{filed.Name} {login}"));
+        bool isReplaced = present.Logins != ListedUser.NoPassword
+            && filed.EachLogin.Any(login => source.Revoked.Contains($"{filed.Name} {login}"));
         return present with { Logins = isReplaced ? "" : present.Logins, Permissions = isWider ? present.Permissions : filed.Permissions };
     }
 

@@ -11,7 +11,7 @@ namespace Hexad.Control;
 /// <param name="Permissions">All other rules.</param>
 public sealed record ListedUser(string Name, bool IsOn, string Logins, string Permissions)
 {
-    private const string NoPassword = "nopass";
+    public const string NoPassword = "nopass";
 
     public string Line => $"user {Name} {Switch} {Logins} {Permissions}";
 

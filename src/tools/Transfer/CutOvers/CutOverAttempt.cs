@@ -137,8 +137,8 @@ internal sealed class CutOverAttempt(
     }
 
     private static FenceGap GapOfHidden(SourceInfo primary) => new(primary.Address with { Port = 0 },
-        $"{primary.Address} lists more replicas than answer at their addresses. The others would accept writes after a failover. "
-        + "Stop them, and cut over when it no longer lists them in ROLE.");
+        $"{primary.Address} or a replica of it lists more replicas than answer at their addresses. The others could accept writes "
+        + "after a failover. Stop them, and cut over when ROLE no longer lists them.");
 
     private FenceGap GapOf(MemberFence open) => GapOf(open.Address, open.Failure!.Message);
 

@@ -135,8 +135,9 @@ internal sealed class MemberFence(Endpoint address) : IDisposable
         if (!refusal.Text.Contains("integer", StringComparison.Ordinal))
             throw new ConnectionException(ConnectionFault.Refused, refusal.Text);
         SourceInfo server = Describe();
-        if (InfoText.Field(server.Text, "slave_read_only") == "0")
-            throw new ConnectionException(ConnectionFault.Refused, "it has replica-read-only no");
+        // In a cluster, such a replica redirects writes.
+        if (InfoText.Field(server.Text, "slave_read_only") == "0" && InfoText.Number(server.Text, "cluster_enabled") != 1)
+            throw new ConnectionException(ConnectionFault.Refused, "it is writable until you send it CONFIG SET replica-read-only yes");
         if (server.LetsScriptsPassFence && !PermissionProbe.IsRefusal(Ask("EVAL", "return 1", "0")))
             throw new ConnectionException(ConnectionFault.Refused, ScriptsWrite);
     }

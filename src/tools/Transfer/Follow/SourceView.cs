@@ -44,7 +44,7 @@ internal sealed record SourceShard(SlotRanges Slots, SourceInfo? Primary)
         : Absent.Where(absent => Replicas.Append(Primary).Any(member => member?.Replicas.Contains(absent.Address) == true));
 
     /// <summary>Whether the address of a replica leads to another member from here, as behind NAT or a tunnel.</summary>
-    public bool HasHiddenReplica => Absent.Count == 0 && Primary?.Replicas.Count() > Replicas.Count;
+    public bool HasHiddenReplica => Absent.Count == 0 && Replicas.Append(Primary).Sum(static it => it?.Replicas.Count()) > Replicas.Count;
 
     /// <summary>Why its primary is not known for sure, or does not have just these slots. Otherwise null.</summary>
     public string? Problem => Primary is null ? Absent.Count > 0 ? $"{Absent[0]}" : "its replicas have no primary"
