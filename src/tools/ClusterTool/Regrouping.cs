@@ -30,7 +30,6 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
             return Refuse("Keys can change their slots only in a cluster without these errors.");
         if (!map.Masters.All(master => master.InEachDatabase(_ => Observe(master, request.MoveKeys)))) return false;
         if (map.Observe(log) is not { } cluster) return false;
-        var memory = new ShardRoom(cluster, request.AllowEviction);
         if (_splitRules.Count > 0)
         {
             return Refuse($"The keys of {_splitRules.Count} compaction rules would be in two slots, which ends such a rule: "
@@ -38,10 +37,16 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
                 + "TS.DELETERULE.");
         }
 
-        string? lack = _addedBytes.Where(static added => added.Value > 0).Select(added => memory.Lack(added.Key.Id, added.Value))
+        if (Lack(request.AllowEviction) is not { } lack) return true;
+        string problem = $"The {KeyCount} keys that would get another slot do not fit there: {lack}. Raise maxmemory.";
+        if (Lack(allowsEviction: true) is not null) return Refuse(problem);
+        log.Fail(LossCheck.Decline(log, LossCode.TargetEvicts, $"{problem} Otherwise the cache would evict keys. Nothing was changed.",
+            log.Option("allow-eviction")));
+        return false;
+
+        string? Lack(bool allowsEviction) => _addedBytes.Where(static added => added.Value > 0)
+            .Select(added => new ShardRoom(cluster, allowsEviction).Lack(added.Key.Id, added.Value))
             .FirstOrDefault(static text => text is not null);
-        return lack is null || Refuse($"The {KeyCount} keys that would get another slot do not fit there: {lack}. Raise maxmemory. "
-            + $"For a cache that may evict keys, add {log.Option("allow-eviction")}.");
     }
 
     /// <summary>False after an error, which is printed.</summary>

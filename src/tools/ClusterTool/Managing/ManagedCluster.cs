@@ -36,7 +36,8 @@ public sealed class ManagedCluster(Endpoint member, Credentials login, ClusterLo
             : $"The cluster has no machine {name}. It has {string.Join(", ", goal.Machines.Select(static each => each.Name))}.";
         if (refusal is not null)
         {
-            log.Fail(refusal);
+            bool wouldEvict = machine is not null && (state with { Goal = goal }).WhyStays(machine, isLost, log.Commands, true) is null;
+            log.Fail(wouldEvict ? LossCheck.Decline(log, LossCode.TargetEvicts, refusal, log.Option("allow-eviction")) : refusal);
             return null;
         }
 

@@ -37,10 +37,16 @@ internal sealed class ResizeCommand(CommandLine line, ScaleObservation observati
 
     private int Carry(ScaleProposal proposal, Resize? change)
     {
+        if (proposal.Refusals is [{ Code: FindingCode.DataTooLarge }] && observation.CanEvict)
+        {
+            ScaleOutput.Print(line, proposal);
+            return _log.Fail(LossCheck.Decline(_log, LossCode.TargetEvicts, "The cache would evict keys.", ScaleVerb.AllowEviction));
+        }
+
         if (proposal.Refusals.Count > 0 || line.Has(ScaleVerb.DryRun)) return ScaleOutput.Show(line, proposal);
         ScaleOutput.Print(line, proposal with { Warnings = [] });
         Consent.Require(line, [.. proposal.Warnings.Select(warning => warning == ResizePlan.Eviction
-            ? new Loss(LossCode.RiskyResize, warning, ScaleVerb.AllowEviction, IsAccepted: true)
+            ? new Loss(LossCode.TargetEvicts, warning, ScaleVerb.AllowEviction, IsAccepted: true)
             : line.Outage(LossCode.RiskyResize, warning))]);
         line.ShowProgress("Changing the size");
         using NodeSession node = NodeSession.ToCluster(line.Machine);

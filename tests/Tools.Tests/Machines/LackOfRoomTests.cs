@@ -2,14 +2,15 @@ using System;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>The verbs that refuse a loss as an obstacle. They name its option, but have no code for a <see cref="LossTrial"/>.</summary>
+/// <summary>The verbs that move keys, and delete or evict none without an option.</summary>
 [Trait("length", "long")]
-public sealed class UncodedLossTests
+public sealed class LackOfRoomTests
 {
     [Fact]
     public void A_key_group_deletes_keys_only_with_its_option() => Play(static machines =>
@@ -44,6 +45,15 @@ public sealed class UncodedLossTests
         Evict(machines, "drain 10.1.0.4");
     });
 
+    [Fact, Trait("stage", "soak")]
+    public void A_key_group_evicts_keys_only_with_its_option() => Play(static machines =>
+    {
+        OperationFaults.Form(machines, "create --sharded --replicas 1 --nodes 2 --cache");
+        machines.Type(1, "cli -e config set maxmemory 16mb");
+        Fill(machines, count: 80, bytes: 250_000);
+        Evict(machines, "key-groups add all=key: --move-keys");
+    });
+
     private static void Fill(SimulatedMachines machines, int count, int bytes)
     {
         foreach (int key in Enumerable.Range(0, count)) machines.Type(1, $"cli -e setrange key:{key} {bytes} x");
@@ -52,10 +62,12 @@ public sealed class UncodedLossTests
 
     private static void Evict(SimulatedMachines machines, string command)
     {
-        const string Option = "--allow-eviction";
         int before = KeyCount();
-        Refuse(machines, command, Option, () => Assert.Equal(before, KeyCount()));
-        machines.Type(1, $"{command} --yes {Option}");
+        new LossTrial(machines, 1, command, LossCode.TargetEvicts, "--allow-eviction")
+        {
+            Asks = false,
+            IsUnchanged = () => Assert.Equal(before, KeyCount()),
+        }.RefuseAndFollow();
         Assert.InRange(KeyCount(), 1, before - 1);
 
         int KeyCount()
