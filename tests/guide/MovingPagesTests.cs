@@ -38,6 +38,8 @@ public sealed class MovingPagesTests : MachinesScene
         redis-server "$PWD/old.conf"
         old incr stock
         await sh -c 'hexad cli get stock | grep 7'
+        # The service reports a moment later that it follows again.
+        await sh -c '! hexad status --dir b | grep "does not go on"'
         """,
         On('b', Sessions(Read(ImportPage))[1]), On('a', Sessions(Read(ImportPage))[2]), """
         hexad cli lpop payments 3
