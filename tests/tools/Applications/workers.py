@@ -40,7 +40,18 @@ class Trial:
                 raise ChildProcessError(f"These workers have ended: {', '.join(ended)}")
             return is_so()
 
-        until(check, what)
+        try:
+            until(check, what)
+        except TimeoutError:
+            self.show_pops()
+            raise
+
+    def show_pops(self) -> None:
+        """A pop that stays blocked is our fault. A worker that sends none may have that of kombu 5.6 (celery/kombu#2492)."""
+        for node in self.group.nodes:
+            for client in node.client.client_list() if node.running.poll() is None else []:
+                if "pop" in client["cmd"]:
+                    print(node.port, *(f"{field}={client[field]}" for field in ("db", "cmd", "flags", "idle")))
 
     def see_working(self, applications: list[Application]) -> None:
         """Each worker runs a job that is enqueued from now on."""
