@@ -47,6 +47,17 @@ public sealed class MixedRegionTests
         Patience.Until(() => PortOf(older).Call("SET", "a", "1").StartsWith("READONLY"u8), "the older release is fenced");
     }
 
+    [Fact]
+    public void The_slots_of_a_lost_shard_go_to_nodes_of_the_last_release_only_by_consent()
+    {
+        using var older = new Region(ReleaseRows.ProgramOf(EarlierReleases.Last), shards: 3, replicas: 0, "--cluster-node-timeout", "2000");
+        older.Nodes[2].Kill();
+        string[] recover = ["cli", "--cluster", "recover", older.Address, "--cluster-yes"];
+        Outcome refusal = Shell.Run(SourceTree.Hexad, recover, limitMs: 120_000);
+        Assert.True(refusal.Code == 1 && $"{refusal}".Contains("cannot keep slots closed"), $"{refusal}");
+        Assert.Equal(0, Shell.Run(SourceTree.Hexad, [.. recover, "--cluster-accept-loss"], limitMs: 120_000).Code);
+    }
+
     private static Endpoint PortOf(Region region) => new("127.0.0.1", region.PrimaryPorts[0]);
 
     private static void AssertFollows(Region standby, Region source, string value)

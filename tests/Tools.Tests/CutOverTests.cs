@@ -91,6 +91,18 @@ public sealed class CutOverTests
     });
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_follower_that_finishes_a_cut_over_fails_if_it_cannot_close_the_source(bool isRestarted) => Play(scene =>
+    {
+        scene.Follow();
+        StopWhen(scene, () => IsOpen(scene)).Kill();
+        scene.Write("ACL SETUSER default -config|set");
+        if (isRestarted) scene.Follower.Kill();
+        Assert.Contains("may still accept writes", Finish(isRestarted ? scene.Import("--cluster-follow") : scene.Follower, exitCode: 1));
+    });
+
+    [Theory]
     [InlineData(CutOverPhase.Closing)]
     [InlineData(CutOverPhase.Opening)]
     public void A_cancel_reopens_the_source_and_the_paused_runner_reports_no_success(CutOverPhase phase) => Play(scene =>

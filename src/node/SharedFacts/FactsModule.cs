@@ -224,6 +224,7 @@ public sealed class FactsModule : IModule
         text.Line("facts_shared_settings", _node.SharesSettings);
         text.Line("facts_admits_clients", !Gate.IsClosed);
         text.Line(Control.OperationStatus.PauseField, Pauses.IsPaused);
+        text.Line(Control.KeyLoss.ClosingField, true);
         text.Line("facts_inheriting", (_node.Conditions & (uint)NodeConditions.Inheriting) != 0);
         if (_return.IsClosed) text.Line(Control.FactFindings.MayBeSupersededField, true);
         if (_return.WaitsInVain) text.Line(Control.FactFindings.AwaitsStandbyField, true);

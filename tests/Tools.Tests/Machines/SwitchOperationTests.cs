@@ -96,6 +96,28 @@ public sealed class SwitchOperationTests
         AssertEastWrites(machines);
     });
 
+    [Fact]
+    public void A_sealed_source_opens_only_by_consent_while_a_standby_could_take_writes_unnoticed() => Play(static machines =>
+    {
+        SimulatedRegionTests.FormPair(machines, SingleShard);
+        machines.Type(East, "cli -e cluster standby seal");
+        Assert.Contains("names no standby", machines.Type(East, OpenEast, exitCode: 1));
+        machines.Type(East, $"{OpenEast} --cluster-no-fence");
+
+        PausedWorker.Begin(machines, West, ToWest, "PROMOTE");
+        VirtualTool verb = machines.Begin(East, "promote --yes");
+        verb.BeforeSend = static (_, request) =>
+        {
+            if (Encoding.Latin1.GetString(request).Contains($"SET\r\n${SwitchFence.Entry.Length}\r\n{SwitchFence.Entry}"))
+                throw new ConnectionException(ConnectionFault.Broken, "cut");
+        };
+        Assert.Contains("has not stored the end of its switches", AssertExit(1, verb));
+        machines[West + 2].PowerFailure();
+        Assert.Contains("Not all nodes have confirmed", machines.Type(East, OpenEast, exitCode: 1));
+        Assert.False(IsOpen(machines, East));
+        machines.Type(East, $"{OpenEast} --cluster-no-fence");
+    });
+
     [Fact, Trait("stage", "soak")]
     public void The_cluster_tool_warns_of_a_silent_standby_before_it_asks() => Play(static machines =>
     {

@@ -1,4 +1,6 @@
 using System;
+using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -103,20 +105,72 @@ public sealed class TransferRefusalTests
     });
 
     [Fact]
-    public void A_cut_over_that_loses_a_replica_after_the_opening_fails_and_says_that_the_cluster_is_open() => Play(static machines =>
+    public void A_replica_that_becomes_unclosable_in_the_pause_gives_the_same_refusal() => Play(static machines =>
     {
-        Action? beforeOpening = null;
-        machines.World.HexadStarted += tool => tool.BeforeSend = tool.Arguments is not ["service", "import", ..] ? null : (_, request) =>
-        {
-            if (request.AsSpan().IndexOf("opening"u8) >= 0) beforeOpening?.Invoke();
-        };
+        var worker = new WorkerHooks(machines);
+        (OldServers old, OldServers replica) = ImportWithReplica(machines);
+        worker.Before("closing ", _ => replica.Call("ACL", "SETUSER", "default", "-config|set"));
+        Assert.EndsWith("\nhexad import --cut-over --accept-loss", machines.Type(2, "import --cut-over", exitCode: 1));
+        Assert.Null(old.Refusal());
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_replica_that_stays_open_after_the_opening_is_reported_until_that_is_accepted(bool killsWorker) => Play(machines =>
+    {
+        var worker = new WorkerHooks(machines);
         (_, OldServers replica) = ImportWithReplica(machines);
-        beforeOpening = () => replica.Call("CLIENT", "KILL", "TYPE", "normal");
+        worker.Before("opening ", _ => replica.Call("CLIENT", "KILL", "TYPE", "normal"));
+        if (killsWorker) worker.Before("stage done", static tool => tool.Kill());
         string output = machines.Type(2, "import --cut-over", exitCode: 1);
-        Assert.Matches("(?s)CONFIG SET min-replicas-to-write 0.*Give the clients its address.*10.2.0.2:6379", output);
+        Assert.Contains("10.2.0.2:6379 may still accept writes", output);
+        if (!killsWorker) Assert.Matches("(?s)CONFIG SET min-replicas-to-write 0.*Give the clients its address", output);
         Assert.Equal("2", machines.Type(1, "cli incr a"));
-        Assert.Contains("The cluster is open, but 10.2.0.2:6379", machines.Type(2, "import --cut-over", exitCode: 1));
-        machines.Type(2, "import --cut-over --accept-loss");
+        Assert.Contains("is open, but 10.2.0.2:6379", machines.Type(2, "import --cut-over", exitCode: 1));
+
+        machines.Type(3, "status --wait 60");
+        machines.Type(3, "import --accept-loss --dry-run");
+        Assert.Contains("hexad import --accept-loss", machines.Type(3, "status", exitCode: 1));
+        machines.Type(3, "import --accept-loss");
+        machines.Type(3, "status");
+        machines.Type(2, "import --cut-over");
+    });
+
+    [Theory]
+    [InlineData("subscribe __keyevent@0__:expired", true)]
+    [InlineData("psubscribe __key*", true)]
+    [InlineData("subscribe news", false)]
+    public void A_source_that_hides_its_notifications_is_refused_if_clients_may_wait_for_them(string call, bool waits) => Play(machines =>
+    {
+        OperationFaults.Form(machines, "create");
+        OldServers old = AddServer(machines);
+        old.Call("SET", "a", "1");
+        old.Call("ACL", "SETUSER", "default", "-config|get");
+        machines.Begin(2, $"cli -u {old.Url.Replace("//:", "//default:")} {call}");
+        OperationFaults.Until(() => old.Call("INFO", "clients").Text.Contains("pubsub_clients:1", StringComparison.Ordinal));
+        if (waits)
+        {
+            Assert.Contains("CONFIG SET notify-keyspace-events", machines.Type(1, $"import {Url} --scan", exitCode: 1));
+            machines.Type(1, "cli -e config set notify-keyspace-events Ex");
+        }
+
+        machines.Type(1, $"import {Url} --scan");
+    });
+
+    [Fact]
+    public void An_export_does_not_take_hidden_indexes_for_none() => Play(static machines =>
+    {
+        OperationFaults.Form(machines, "create");
+        OldServers old = AddServer(machines);
+        old.Call("ACL", "SETUSER", "default", "-ft._list");
+        machines.Type(1, $"export {Url}");
+        old.Call("FT.CREATE", "docs", "SCHEMA", "n", "NUMERIC");
+        machines.Type(1, "cli set a 1");
+        new LossTrial(machines, 1, $"export {Url}", LossCode.TargetKeepsKeys, "--keep-other-keys")
+        {
+            IsUnchanged = () => Assert.Equal(0, old.Call("DBSIZE").Integer),
+        }.RefuseAndFollow();
     });
 
     private static (OldServers Primary, OldServers Replica) ImportWithReplica(SimulatedMachines machines)
@@ -134,5 +188,23 @@ public sealed class TransferRefusalTests
     {
         machines[1].Disk.Place("/password", Encoding.ASCII.GetBytes(OldServers.Password));
         return new OldServers(machines.World, ["10.2.0.1"]);
+    }
+
+    // Acts once, before a worker of the import sends a request with a text.
+    private sealed class WorkerHooks
+    {
+        private readonly Dictionary<string, Action<VirtualTool>> _actions = [];
+
+        public WorkerHooks(SimulatedMachines machines) => machines.World.HexadStarted += tool =>
+        {
+            if (tool.Arguments is ["service", "import", ..]) tool.BeforeSend = (_, bytes) => Act(tool, Encoding.Latin1.GetString(bytes));
+        };
+
+        public void Before(string text, Action<VirtualTool> action) => _actions[text] = action;
+
+        private void Act(VirtualTool tool, string request)
+        {
+            if (_actions.Keys.FirstOrDefault(request.Contains) is { } text && _actions.Remove(text, out var action)) action(tool);
+        }
     }
 }

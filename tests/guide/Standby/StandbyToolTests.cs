@@ -134,7 +134,8 @@ public sealed class StandbyToolTests : RegionScene
         Call(standby, "CLUSTER", "STANDBY", "SEAL");
         Refuses(source, "in the other direction", Switch(source, standby));
         source.Kill();
-        Assert.Contains("run switch again instead", standby.Succeed("promote", standby.Address));
+        Refuses(standby, "names no standby", "promote", standby.Address);
+        Assert.Contains("run switch again instead", standby.Succeed("promote", standby.Address, "--cluster-no-fence"));
         Assert.Equal(3, Call(standby, "INCR", "key").Integer);
     }
 

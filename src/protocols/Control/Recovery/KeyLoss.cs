@@ -15,6 +15,9 @@ public sealed record KeyLoss(SlotSet Slots, long UnixMs, string? BackupPosition)
 {
     public const string Entry = "manager-lost-keys";
 
+    /// <summary>The field of INFO that a node has if it can keep slots closed.</summary>
+    public const string ClosingField = "facts_closes_slots";
+
     /// <summary>
     /// With this before a position, a restore goes to the end of the stream that has it. A backup can have more than it has reported, and
     /// its bucket less.

@@ -25,7 +25,7 @@ internal sealed class RestoredLosses(ClusterRequest request, ClusterLog log, Key
     {
         if (request.OnlyRegrouped || request.Databases is not null) return;
         ClusterNode node = map.Nodes[0];
-        Endpoint? member = node.HasClosedSlots ? node.Endpoint : ManagerGuard.ManagedMember([node.Address], request.Credentials);
+        Endpoint? member = map.HasClosedSlots ? node.Endpoint : ManagerGuard.ManagedMember([node.Address], request.Credentials);
         if (member is null) return;
         bool IsUndone(KeyLoss loss) => stamp is null ? hasAddedKeys && loss.Slots.Overlaps(_slotsWithKeys.Bits)
             : stamp <= loss.UnixMs || loss.BackupPosition == $"{stamp + 1}-0" || request.Until == KeyLoss.EndOf + loss.BackupPosition;
@@ -35,7 +35,7 @@ internal sealed class RestoredLosses(ClusterRequest request, ClusterLog log, Key
         if (store.AmendLosses(entry => left = KeyLoss.Without(entry, slots, IsUndone)) is { } error)
             log.Warn($"*** If {log.Commands.Doctor} reports these slots as emptied, it goes on doing so: {error.Line}");
         // A read brings a node's copy up to date, so that its slots are open when the command ends.
-        foreach (ClusterNode each in node.HasClosedSlots ? map.Nodes : [])
+        foreach (ClusterNode each in map.HasClosedSlots ? map.Nodes : [])
         {
             if (!each.TryRequest(out _, out string fault, "CLUSTER", "FACTS", "GET", KeyLoss.Entry))
                 log.Warn($"*** {each.Address} may open the restored slots later: {fault}");

@@ -172,9 +172,13 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     }
 
     // Under the verbs, only a lone machine that starts anew keeps no record.
-    private Loss[] UnclosedLosses() => CanRecordLosses || log.Commands.UsesVerbs || !PlannedLosses.Any() ? [] :
+    private string? WhyNoClosing() => !CanRecordLosses ? log.Commands.UsesVerbs ? null : "Only a durable cluster can keep slots closed."
+        : _poll.Nodes.Find(static node => node.Serves && node.Info[KeyLoss.ClosingField] is null) is { } older
+            ? $"{older.Address} runs the previous release, which cannot keep slots closed." : null;
+
+    private Loss[] UnclosedLosses() => !ClosesLostSlots || !PlannedLosses.Any() || WhyNoClosing() is not { } reason ? [] :
     [
-        new(LossCode.CopyIncomplete, "Only a durable cluster can keep slots closed. Applications would take the lost keys for deleted, "
+        new(LossCode.CopyIncomplete, $"{reason} Applications would take the lost keys for deleted, "
             + "and a key that they write anew, such as a counter, is not restored. If you will restore the keys, stop the clients first.",
             log.Option("accept-loss"), request.AcceptLoss),
     ];

@@ -16,6 +16,7 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
         && request.Credentials.Machine?.Covers([source.Endpoint, address]) != false ? address : null;
 
     private StandbyStatus? _shown;
+    private bool _acceptsTwoSides = request.Fence == false;
 
     /// <summary>
     /// Precedes the question. Nothing seals a successor that takes writes too, so those of one side would be lost. It prints a refusal,
@@ -23,9 +24,11 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
     /// </summary>
     public bool Passes()
     {
-        if (seal.Successor.Length == 0) return true;
         string? risk = (_shown = StandbyNow()) switch
         {
+            // No standby can be promoted by a seal that some shards lack.
+            _ when seal.Successor.Length == 0 => !seal.IsSealed ? null : $"The seal of {source} names no standby. If one has been "
+                + "promoted, both sides will accept writes. That is safe only if none has been, or if no client can write there.",
             null => $"{seal.Successor} does not answer. A switch may have promoted it, and then both sides will accept writes. "
                 + "That is safe only if no client can write there.",
             { IsWritable: true } => $"A command has promoted {seal.Successor}, so both sides will accept writes. {WayOn}",
@@ -33,13 +36,15 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
             _ => null,
         };
         return risk is null
-            || LossCheck.Passes(request, log, new Loss(LossCode.TwoSidesWrite, risk, log.Option("no-fence"), request.Fence == false));
+            || (_acceptsTwoSides = LossCheck.Passes(request, log, new Loss(LossCode.TwoSidesWrite, risk, NoFence, _acceptsTwoSides)));
     }
+
+    private string NoFence => log.Option("no-fence");
 
     private string WayOn =>
         $"To finish the switch instead: {log.Commands.Tool($"switch {source} {log.Commands.Word(seal.Successor)}")}";
 
-    /// <summary>Returns false, after printing an error, if the standby has come further than the operator has accepted.</summary>
+    /// <summary>Returns false, after printing an error, if the standby has come, or may come, further than is accepted.</summary>
     public bool EndSwitches()
     {
         bool areEnded = seal.IsSuperseded || !MayHaveToken() || RaiseFence();
@@ -51,17 +56,18 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
             return false;
         }
 
-        if (!areEnded)
-            log.Warn("[WARNING] Not all nodes have confirmed the end of the switch. Keep all clients away from the other side.");
-        return true;
+        if (areEnded || _acceptsTwoSides) return true;
+        log.Fail(LossCheck.Decline(log, LossCode.TwoSidesWrite, $"Not all nodes have confirmed the end of the switch, so {source} stays "
+            + $"sealed. A delayed order could still promote its standby, and then both sides would accept writes.", NoFence));
+        return false;
     }
 
-    // Whether all nodes of both sides have confirmed it.
+    // Whether no order can promote the standby any more. A late one for the source can only seal it again.
     private bool RaiseFence()
     {
         bool isRaised = Call(source.Endpoint, SwitchFence.RaiseCommand()).IsOk;
-        bool isSourceClosed = CloseConnections(source.Endpoint);
-        return _standby is not null && CloseConnections(_standby) && isRaised && isSourceClosed;
+        CloseConnections(source.Endpoint);
+        return _standby is not null && CloseConnections(_standby) && isRaised;
     }
 
     // A worker stores its token before its first order. A release without the shared document rejects the command.
@@ -73,13 +79,13 @@ internal sealed class ReopeningGuard(Side source, StandbyStatus seal, ClusterReq
         _standby is not null && Call(_standby, "CLUSTER", "STANDBY", "STATUS").Value is { } reply
         && StandbyStatus.Of(name => reply.Find(name)?.Text) is { } status && status.Id == seal.SuccessorId ? status : null;
 
-    // Whether all nodes of that side have confirmed it.
+    // Whether all nodes of that side have confirmed it, or do not run.
     private bool CloseConnections(Endpoint entrance)
     {
         using ClusterNode? first = NodeLoader.LoadAny(entrance, request.Credentials, out _);
         if (first is null) return false;
         var calls = first.AllEndpoints().Select(node => Ambient.Start(() => Call(node, SwitchFence.CloseCommand()))).ToList();
-        return calls.ConvertAll(Ambient.ResultOf).TrueForAll(static result => result.IsOk);
+        return calls.ConvertAll(Ambient.ResultOf).TrueForAll(static result => result.IsOk || result.Error.Cause is { IsAbsent: true });
     }
 
     private CallResult<Reply> Call(Endpoint node, params string[] command)

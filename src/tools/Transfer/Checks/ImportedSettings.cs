@@ -22,12 +22,14 @@ internal sealed class ImportedSettings
     // Null where the source does not show it.
     private readonly (string Name, string? Value)[] _options;
     private readonly Reply? _users;
+    private readonly bool _mayHaveListeners;
 
     public ImportedSettings(ScannedServer source, ClusterRequest request)
     {
         _request = request;
         _options = [(Policy, InfoText.Field(source.Info, "maxmemory_policy")), (Notifications, OptionOf(source.Node, Notifications))];
         _users = source.AskIfAllowed("ACL", "LIST");
+        _mayHaveListeners = _options[1].Value is null && MayHaveListeners(source);
     }
 
     // With only the flags of redis-cli, an import changes no option.
@@ -47,7 +49,7 @@ internal sealed class ImportedSettings
 
         if (AddsEvents && NodesOf(map).Any(node => EventsLackedBy(node).Length > 0))
             findings.Add("option-differs", ImportSeverity.Note, $"{Notifications} is \"{_options[1].Value}\" at the source. It is copied.");
-        if (_request.WithSettings && WhyIncomplete(map, log) is { } gap) findings.Add("settings-not-copied", ImportSeverity.Obstacle, gap);
+        if (WhyIncomplete(map, unknown, log) is { } gap) findings.Add("settings-not-copied", ImportSeverity.Obstacle, gap);
         if (unknown.Count > 0)
         {
             findings.Add("settings-unknown", ImportSeverity.Unknown,
@@ -59,9 +61,8 @@ internal sealed class ImportedSettings
     public string? WhyIncomplete(ClusterMap map, ClusterLog log)
     {
         List<string> unknown = [];
-        _ = DifferencesOf(map.Nodes[0], unknown).ToList();
-        return unknown.Count == 0 ? null : $"{log.Option("with-settings")} cannot copy these, since the source refuses CONFIG GET or "
-            + $"ACL LIST: {string.Join(", ", unknown.Distinct())}. Allow that, or set them here.";
+        DifferencesOf(map.Nodes[0], unknown);
+        return WhyIncomplete(map, unknown, log);
     }
 
     /// <summary>Copies what differs and can be copied. It can be repeated.</summary>
@@ -96,6 +97,25 @@ internal sealed class ImportedSettings
 
     private static string? OptionOf(ClusterNode node, string name) =>
         node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
+
+    // A server does not list its patterns.
+    private static bool MayHaveListeners(ScannedServer source) => InfoText.Number(source.Info, "pubsub_patterns") > 0
+        || (InfoText.Number(source.Info, "pubsub_channels") > 0
+            && source.AskIfAllowed("PUBSUB", "CHANNELS", "__key*") is not { Elements.Count: 0 });
+
+    private string? WhyIncomplete(ClusterMap map, List<string> unknown, ClusterLog log)
+    {
+        if (_request.WithSettings && unknown.Count > 0)
+        {
+            return $"{log.Option("with-settings")} cannot copy these, since the source refuses CONFIG GET or ACL LIST: "
+                + $"{string.Join(", ", unknown.Distinct())}. Allow that, or set them here.";
+        }
+
+        return AddsEvents && _mayHaveListeners && NodesOf(map).Any(static node => OptionOf(node, Notifications) is "")
+            ? $"The source hides {Notifications}, and has subscribers that may wait for its keyspace events. Here they would get none. "
+                + $"If the source has that option, first give the cluster its value: CONFIG SET {Notifications} VALUE"
+            : null;
+    }
 
     private string EventsLackedBy(ClusterNode node) => _options[1].Value is [_, ..] wanted && OptionOf(node, Notifications) is { } own
         ? string.Concat(wanted.Except(own.Contains('A') ? own + ClassesOfAll : own)) : "";

@@ -18,8 +18,7 @@ internal sealed class CutOver(
 {
     private const int MaxAttempts = 10, MaxPauses = 3, RetryMs = 1_000;
 
-    private readonly CutOverEnding _ending = new(target, store, source.Login, log);
-    private readonly FenceConsent _consent = new(request, log);
+    private readonly CutOverEnding _ending = new(target, store, request, log);
     private int _pauses;
 
     /// <summary>Returns false if the cluster has opened beside a server that may take writes, and nobody has accepted that.</summary>
@@ -46,7 +45,7 @@ internal sealed class CutOver(
 
     private bool Conclude(string result)
     {
-        bool isClosed = _consent.Covers(_ending.Gaps);
+        bool isClosed = !_ending.ReportOpenServers(log);
         if (isClosed) log.Good($"[OK] {result}");
         else log.Line($"The cut-over is done, so do not repeat it. {result}");
         return isClosed;
@@ -74,7 +73,7 @@ internal sealed class CutOver(
     {
         // An attempt may give up in the middle of a request, so it has its own connection.
         using var watched = new ImportTarget(entrance, request);
-        using var attempt = new CutOverAttempt(watched, source, _consent, advice, request, log);
+        using var attempt = new CutOverAttempt(watched, source, _ending.Consent, advice, request, log);
         SourceView view = attempt.Prepare();
         log.Step(">>> Closing the source");
         long pauseMs = Pause(attempt, view);
@@ -88,7 +87,7 @@ internal sealed class CutOver(
     private void Rehearse()
     {
         using var watched = new ImportTarget(entrance, request);
-        using var attempt = new CutOverAttempt(watched, source, _consent, advice, request, log);
+        using var attempt = new CutOverAttempt(watched, source, _ending.Consent, advice, request, log);
         SourceView view = attempt.Prepare();
         long pauseMs = attempt.EndRehearsal();
         WarnOfAbsentMembers(view);

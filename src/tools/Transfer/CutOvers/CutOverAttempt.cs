@@ -242,9 +242,10 @@ internal sealed class CutOverAttempt(
     {
         FenceGap gap = GapOf(open);
         if (consent.HasNamed(gap)) return;
-        ImportFault fault = open.IsConnected ? ImportFault.Fatal : ImportFault.Stale;
-        if (!request.AcceptLoss) throw new ImportException($"{gap.Text} To go on, add {log.Option("accept-loss")}.", fault);
-        _risks.Add(gap.Text);
+        string option = log.Option("accept-loss");
+        if (request.AcceptLoss) _risks.Add(gap.Text);
+        else if (open.IsConnected) throw new ImportException(LossCheck.Decline(log, LossCode.SourceStaysOpen, gap.Text, option));
+        else throw new ImportException($"{gap.Text} To go on, add {option}.", ImportFault.Stale);
     }
 
     // Asks all members.

@@ -19,17 +19,28 @@ internal enum CutOverOutcome
 }
 
 /// <summary>Finishes or undoes a cut-over, for the command that has begun it and for any other.</summary>
-internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Credentials login, ClusterLog log)
+internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, ClusterRequest request, ClusterLog log)
 {
     private const int CallOffPatienceMs = 400, PollMs = 200;
 
     private readonly HashSet<string> _warned = [];
+    private Loss[] _losses = [];
+
+    public FenceConsent Consent { get; } = new(request, log);
 
     /// <summary>When the last shard was opened.</summary>
     public long OpenedAtMs { get; private set; }
 
-    /// <summary>The <see cref="SourceFence.Gaps"/> of the cut-over that this has finished.</summary>
-    public IReadOnlyList<FenceGap> Gaps { get; private set; } = [];
+    /// <summary>The <see cref="SourceFence.Gaps"/> that nobody has accepted, of the cut-over that this has finished; or null.</summary>
+    public string? OpenServers => _losses.Length == 0 ? null : string.Join(' ', _losses.Select(static loss => loss.Description));
+
+    /// <summary>Prints an error for <see cref="OpenServers"/>, and returns whether there are any.</summary>
+    public bool ReportOpenServers(ClusterLog output)
+    {
+        output.Report.Losses.AddRange(_losses);
+        if (OpenServers is { } text) output.Fail(text);
+        return _losses.Length > 0;
+    }
 
     /// <summary>Takes an unfinished cut-over over, whether or not its runner lives.</summary>
     public CutOverOutcome Settle() => store.Read().Record is { } found ? TakeOver(found) : CutOverOutcome.None;
@@ -40,7 +51,7 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
         using var lease = new CutOverLease(store, found, isDecided ? found : found with { Phase = CutOverPhase.Reopening });
         if (isDecided)
         {
-            using var fence = new SourceFence(new SourceServer(found.Source, login), found.Members);
+            using var fence = new SourceFence(new SourceServer(found.Source, request.FromCredentials), found.Members);
             fence.Connect(lease);
             // A primary that has restarted, or was reopened by hand, may have writes that the cluster lacks.
             if (SourceFence.Ask(fence.Members, static member => !member.IsClosed() && member.Describe().IsPrimary).Values.Contains(true))
@@ -68,7 +79,8 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
         // A command that cancels the import opens the shards too, but takes the record first.
         lease.Confirm();
         if (fence.Finish(log) is [_, ..] unsaved && log.Commands.IsOnMachine) store.BeginWatch(lease.Record, unsaved);
-        Gaps = fence.Gaps;
+        _losses = Consent.Unaccepted(fence.Gaps);
+        if (OpenServers is { } text && log.Commands.IsOnMachine) store.NoteOpenServers(lease.Record, text);
         lease.End(stillClosed: []);
         return true;
     }
@@ -150,7 +162,7 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Cre
     private void Reopen(CutOverLease lease, Endpoint[] addresses)
     {
         Invariant.That(lease.Record.Phase == CutOverPhase.Reopening);
-        using var fence = new SourceFence(new SourceServer(lease.Record.Source, login), addresses);
+        using var fence = new SourceFence(new SourceServer(lease.Record.Source, request.FromCredentials), addresses);
         fence.Connect(lease);
         SourceFence.Try(fence.Members, static member => member.Reopen());
         MemberFence[] failed = Array.FindAll(fence.Members, static member => member.Failure is not null);

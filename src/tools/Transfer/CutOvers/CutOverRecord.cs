@@ -34,6 +34,9 @@ public sealed record CutOverRecord(CutOverPhase Phase, Endpoint Source, IReadOnl
     /// <summary>Its name in CLUSTER FACTS.</summary>
     public const string Entry = ClusterOperations.CutOverEntry;
 
+    /// <summary>The entry that names the servers which a finished one has left open, until the operator accepts that.</summary>
+    public const string OpenServersEntry = "manager-open-servers";
+
     internal const string NoRunner = "-";
 
     private static readonly string[] Words = ["closing", "opening", "reopening"];

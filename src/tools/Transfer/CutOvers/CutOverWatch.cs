@@ -21,7 +21,7 @@ public sealed class CutOverWatch : IDisposable
     {
         _target = new ImportTarget(entrance, request);
         _store = new CutOverStore(entrance, request);
-        _ending = new CutOverEnding(_target, _store, request.FromCredentials, log);
+        _ending = new CutOverEnding(_target, _store, request, log);
         _log = log;
     }
 
@@ -31,7 +31,7 @@ public sealed class CutOverWatch : IDisposable
         using ClusterNode? entrance = NodeLoader.LoadAny(cluster, request.Credentials, out ClusterError? error);
         if (entrance is null) return error;
         using var watch = new CutOverWatch(entrance, request, log);
-        return watch.TryRecover() is { } problem ? new ClusterError(problem) : null;
+        return (watch.TryRecover() ?? watch._ending.OpenServers) is { } problem ? new ClusterError(problem) : null;
     }
 
     public void Dispose()
@@ -49,15 +49,18 @@ public sealed class CutOverWatch : IDisposable
         using var watch = new CutOverWatch(entrance, request, new ClusterLog(console, log.Commands));
         using var end = new CancellationTokenSource();
         Task thread = Ambient.Spawn(() => watch.Run(end.Token));
+        int exitCode;
         try
         {
-            return follow();
+            exitCode = follow();
         }
         finally
         {
             end.Cancel();
             Ambient.Wait(thread);
         }
+
+        return watch._ending.ReportOpenServers(log) ? 1 : exitCode;
     }
 
     private void Run(CancellationToken end)

@@ -31,14 +31,9 @@ internal sealed class FenceConsent(ClusterRequest request, ClusterLog log)
         _named.AddRange(further);
     }
 
-    /// <summary>After the cluster has opened: prints an error for those that nobody has accepted, and returns false then.</summary>
-    public bool Covers(IEnumerable<FenceGap> gaps)
-    {
-        Loss[] losses = [.. LossesOf(gaps.Where(gap => !HasNamed(gap))).Where(static loss => !loss.IsAccepted)];
-        log.Report.Losses.AddRange(losses);
-        foreach (Loss loss in losses) log.Fail(loss.Description);
-        return losses.Length == 0;
-    }
+    /// <summary>After the cluster has opened: those that nobody has accepted.</summary>
+    public Loss[] Unaccepted(IEnumerable<FenceGap> gaps) =>
+        [.. LossesOf(gaps.Where(gap => !HasNamed(gap))).Where(static loss => !loss.IsAccepted)];
 
     // The service hands only one loss to the terminal, so that names all servers.
     private Loss[] LossesOf(IEnumerable<FenceGap> gaps) =>

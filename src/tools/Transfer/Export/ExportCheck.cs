@@ -215,6 +215,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
                     .Select(static name => QuotedText.Quote(name)),
             ];
             if (indexes.Length > 0) Add("other-indexes", $"Only the target has the indexes {string.Join(", ", indexes)}.", stale);
+            if (surplus.MayHideIndexes) Add("other-indexes", "The target may have other indexes, since it refuses FT._LIST.", stale);
             if (surplus.Gap is { } gap && target.Receiver!.KeyCount > contents.Existing.Count)
                 Add("other-keys-unknown", $"It is unknown which other keys the target has, since {gap}.", keeping);
             return;

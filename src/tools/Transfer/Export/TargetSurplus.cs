@@ -27,6 +27,9 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
     /// <summary>All search indexes of the target. An exact export replaces these.</summary>
     public List<byte[]> Indexes { get; } = [];
 
+    /// <summary>Whether it may have some that the login must not list.</summary>
+    public bool MayHideIndexes { get; private set; }
+
     public void Find(ExportContents contents)
     {
         foreach (TargetPrimary primary in server.Primaries)
@@ -45,8 +48,12 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
         Libraries.ExceptWith(contents.Libraries.Keys);
         TargetPrimary first = server.Primaries[0];
         if (!first.TrySelect(0)) return;
-        // Only an exact export needs the permission for that.
-        Indexes.AddRange((isToBeDeleted ? List(first, "FT._LIST") : first.Call("FT._LIST").Elements).Select(static name => name.Bytes));
+        Reply indexes = first.Call("FT._LIST");
+        Indexes.AddRange(indexes.Elements.Select(static name => name.Bytes));
+        // A server without the command has none.
+        MayHideIndexes = indexes.StartsWith("NOPERM "u8)
+            && InfoText.Field(first.Call("INFO search").Text, "search_number_of_indexes") != "0";
+        if (MayHideIndexes && isToBeDeleted) Gap ??= $"{first.Address} refuses FT._LIST";
     }
 
     /// <summary>The first command of the deletion that the target would refuse, with the reason; null if there is none.</summary>

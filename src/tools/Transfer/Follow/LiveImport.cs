@@ -134,7 +134,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         if (isOnlyCopy && !LossCheck.Passes(request, log, ClusterImport.LossOfOnlyCopy(log, request.AcceptLoss))) return 1;
         if (request.DryRun) return ShowPlan(plan);
         if (!request.Yes && !Question.IsAccepted(log, $"{plan}? (type 'yes' to accept): ")) return 1;
-        if (!new CutOverEnding(target, store, request.FromCredentials, log).TryCancel())
+        if (!new CutOverEnding(target, store, request, log).TryCancel())
             return log.Fail("A cut-over has opened the cluster meanwhile, so nothing is deleted.");
         log.Good("[OK] The import is cancelled, and the cluster accepts writes.");
         return 0;

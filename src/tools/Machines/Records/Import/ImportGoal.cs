@@ -68,7 +68,7 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
     /// <summary>The output of the work that has led to this stage.</summary>
     public string Outcome { get; init; } = "";
 
-    /// <summary>The loss that has ended the order to cut over, or has come after the opening, for the command that waits for it.</summary>
+    /// <summary>The loss that has ended the order to cut over, for the command that waits for it.</summary>
     public Loss? RefusedLoss { get; init; }
 
     public bool IsActive => Stage is not (ImportStage.Done or ImportStage.Cancelled or ImportStage.Ended);

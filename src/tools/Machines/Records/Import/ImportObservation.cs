@@ -25,6 +25,9 @@ internal sealed class ImportObservation(Dictionary<string, string> entries)
     /// <summary>Whether the machines keep the source of the last import closed.</summary>
     public bool WatchesSource => entries.ContainsKey(ClosedServers.Entry);
 
+    /// <summary>The servers that the last cut-over has left open without consent, as sentences; or null.</summary>
+    public string? OpenServers => entries.GetValueOrDefault(CutOverRecord.OpenServersEntry);
+
     /// <summary>The age of the report by the clock of a node; null if unknown.</summary>
     public long? MeasuredSilenceMs { get; private init; }
 
@@ -52,7 +55,7 @@ internal sealed class ImportObservation(Dictionary<string, string> entries)
         if (next.Worker != Goal?.Worker)
             values[WorkerReport.Entry] = new WorkerReport(next.Worker, Ambient.UnixMs, new ImportReading(ImportPhase.Starting)).Encode();
         // The login of another import must not reach those servers.
-        if (next.Id != Goal?.Id) values[ClosedServers.Entry] = null;
+        if (next.Id != Goal?.Id) values[ClosedServers.Entry] = values[CutOverRecord.OpenServersEntry] = null;
         if (!next.IsActive) values[WorkerReport.Entry] = null;
         return node.Facts.TryAmend(values, SameGoal.UnionBy(conditions ?? [], static entry => entry.Key).ToDictionary());
     }

@@ -64,10 +64,10 @@ internal sealed class ImportWork(MachineDirectory machine, Endpoint node, Import
         ClusterRequest request = ForCutOver(Request, goal);
         request = request with { Import = request.Import with { Progress = progress } };
         if (Transfer(request, log) is not { } error) return new(ImportStage.Done);
-        // Another try would only find the cluster open, and lose the report of the server that stays open.
-        bool leavesSourceOpen = log.Report.Losses.Exists(static loss => loss is { Code: LossCode.SourceStaysOpen, IsAccepted: false });
-        if (leavesSourceOpen && !Shards.IsImporting) return new(ImportStage.Done, error);
-        return new(Observe().IsOpening || Shards is not { IsImporting: true, IsOpening: false } ? null : ImportStage.Running, error);
+        ImportObservation observation = Observe();
+        // Another try would only find the cluster open, and replace this output.
+        if (observation is { OpenServers: not null, HasOpenCutOver: false }) return new(ImportStage.Done, error);
+        return new(observation.IsOpening || Shards is not { IsImporting: true, IsOpening: false } ? null : ImportStage.Running, error);
     }
 
     private ImportWorkResult Cancel(ClusterLog log)

@@ -49,6 +49,7 @@ internal sealed class ImportStatus(ImportObservation observation, CommandText co
     public IEnumerable<Finding> Findings(bool isImporting)
     {
         if (observation.HasOpenCutOver) yield return OfCutOver();
+        if (OfOpenServers() is { } open) yield return open;
         if (observation.Goal is { IsActive: true, Stage: not ImportStage.Watching } goal)
         {
             yield return Obstacle(goal) ?? OfProgress(goal);
@@ -102,6 +103,11 @@ internal sealed class ImportStatus(ImportObservation observation, CommandText co
         observation.Goal is { NeedsWorker: true } goal
             ? $"The service of {goal.Home ?? goal.Machine} finishes or undoes it. If that lasts, see its log, and check the source."
             : "If its command has ended, give the service the source's credentials, so that it can go on: " + Chosen(Placeholder.Url));
+
+    /// <summary>One of the <see cref="PendingDecisions"/>, or null.</summary>
+    public Finding? OfOpenServers() => observation.OpenServers is not { } text ? null
+        : Finding.Risk(FindingCode.SourceStaysOpen, "", "The cluster is open, but its cut-over has not closed the whole source.", text,
+            "When that is done, or no client can write there: " + Chosen("--accept-loss"));
 
     private static string LagOf(ImportReading reading) =>
         $"lag {(reading.LagMs is { } ms ? $"{ms} ms" : "unknown")}, {reading.LagBytes} bytes";

@@ -87,6 +87,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
             if (observation.HasOpenCutOver || Shards() is not { IsImporting: false } shards)
                 throw new MachineException($"A command in a terminal has begun this import. First run: {line.Typed("import URL")}");
             if (line.Has("--call-off")) throw new MachineException("The cluster is open, so no cut-over can be called off.");
+            if (observation.OpenServers is { } open) return AcceptOpenServers(open);
             // A cluster that has been emptied awaits another import, for whose success the former one must not be taken.
             if (observation.Goal is { Stage: ImportStage.Done } done && shards.KeyCount > 0 && !line.Has("--drop-copy"))
             {
@@ -107,8 +108,17 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
     {
         log.Line($"The import from {over.Source} is over, and this command changes nothing. It ended with:\n{over.Outcome}");
         log.Report.Results.Add(ImportStatus.ResultOf(over, null));
-        if (over.RefusedLoss is not { } gap || _acceptsLoss) return 0;
-        return log.Fail(LossCheck.Decline(log, gap.Code, $"The cluster is open, but {gap.Description}", "--accept-loss"));
+        return 0;
+    }
+
+    private int AcceptOpenServers(string text)
+    {
+        string description = $"The import is over and the cluster is open, but {text}";
+        if (!_acceptsLoss) return log.Fail(LossCheck.Decline(log, LossCode.SourceStaysOpen, description, "--accept-loss"));
+        if (line.Has("--dry-run")) return ShowPlan($"Stop reporting this: {text}");
+        node.Facts.Update(CutOverRecord.OpenServersEntry, present => present == text ? null : present);
+        log.Good($"[OK] This is no longer reported: {text}");
+        return 0;
     }
 
     private int Retry(ImportObservation observation, ImportGoal goal)

@@ -26,7 +26,8 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
             if (Observe(isPatient) is not { } observation) continue;
             if (observation.Goal is not { } goal || goal.Id != ordered.Id) return log.Fail("Another command has replaced this import.");
             var status = new ImportStatus(observation, line.Commands, Ambient.UnixMs);
-            if (ResultOf(ordered.Stage, goal, observation.HasOpenCutOver ? null : status.Reading) is { } exitCode) return exitCode;
+            if (ResultOf(ordered.Stage, goal, observation.HasOpenCutOver ? null : status.Reading) is { } exitCode)
+                return !goal.IsActive && status.OfOpenServers() is { } open ? FailFor(open) : exitCode;
 
             Finding? obstacle = status.Obstacle(goal) ?? (observation.HasOpenCutOver && !goal.IsEnding ? status.OfCutOver() : null);
             if (obstacle is null) wellAtMs = Ambient.NowMs;
@@ -65,10 +66,7 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
             log.Report.Results.Add(ImportStatus.ResultOf(goal, null));
             if (ordered == ImportStage.Cancelling)
                 return goal.Stage == ImportStage.Cancelled ? 0 : log.Fail("The cluster was open already, and keeps its keys.");
-            if (goal.Stage != ImportStage.Done) return log.Fail("Another command has ended the import. The cluster is open.");
-            if (goal.RefusedLoss is not { } gap) return 0;
-            log.Report.Losses.Add(gap);
-            return log.Fail($"The cluster is open, but {gap.Description}");
+            return goal.Stage == ImportStage.Done ? 0 : log.Fail("Another command has ended the import. The cluster is open.");
         }
 
         if (ordered == ImportStage.Cancelling || goal.Stage != ImportStage.Running || reading?.Phase != ImportPhase.Following) return null;
@@ -76,6 +74,12 @@ internal sealed class ImportWait(CommandLine line, NodeSession node, ClusterLog 
         log.Good($"[OK] The cluster has {reading.KeyCount} keys, and follows {goal.Source}. '{line.Typed("status")}' shows the lag.");
         log.Line($"It refuses writes until you run: {line.Typed("import --cut-over")}");
         return 0;
+    }
+
+    private int FailFor(Finding open)
+    {
+        log.Report.Losses.Add(new Loss(LossCode.SourceStaysOpen, open.Reason, "--accept-loss", IsAccepted: false));
+        return log.Fail($"{open.Problem} {open.Reason}\n{open.Remedy.Text}");
     }
 
     private int GiveUp(ImportGoal goal, Finding obstacle)

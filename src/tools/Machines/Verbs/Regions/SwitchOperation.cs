@@ -63,6 +63,9 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
         KnownRegion[] all = [roles.Subject, .. roles.Others], whole = Array.FindAll(all, it => roles.StatusOf(it) is not null);
         Endpoint[] members = [.. regions.Intersect(whole).Select(roles.NodeOf)];
         Endpoint[] failed = [.. members.Except(RoleFence.Raise(line.Machine, members))];
+        // Each switch that could open another region beside this one reads this one's token.
+        if (roles.StatusOf(roles.Subject) is { IsStandby: false } && failed.Contains(roles.NodeOf(roles.Subject)))
+            throw new MachineException($"{roles.Subject.Name} has not stored the end of its switches, and stays as it is. Run this again.");
         foreach (Endpoint member in failed)
             line.Warn($"{member} has not stored this promotion. Make sure that no switch is running: {line.Typed("status")}");
         RoleFence.CloseConnections(line.Machine, all.SelectMany(it => roles.NodesOf(it).Where(node => roles.Answers(it, node.Host))));

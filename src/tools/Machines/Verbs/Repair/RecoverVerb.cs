@@ -12,11 +12,13 @@ internal static class RecoverVerb
     public static readonly Flag From =
         new(AdvisedFlags.RecoverFrom, "HOST:PORT", "The node whose data to keep (default: the one with the most)");
 
+    private static readonly Flag AcceptLoss = new("--accept-loss", "", "Opens the slots of a lost shard without their keys");
+
     public static readonly MachineCommand Command = new(MachineVerbs.Recover, "", """
         Restarts shards that have lost their quorum, from the best surviving copy.
         It explains why each has stopped and which writes each option would lose, and asks before it changes anything.
         If the backup or a standby has newer data, it takes that.
-        """, [.. CatchUpCommand.Flags, From, ToolCall.Patience, .. ToolCall.Flags], Run)
+        """, [.. CatchUpCommand.Flags, From, AcceptLoss, ToolCall.Patience, .. ToolCall.Flags], Run)
     { Example = "--dry-run\n--no-catch-up\n--from 10.0.0.3:6381" };
 
     private static int Recover(CommandLine line, ToolCall tool)
@@ -37,7 +39,7 @@ internal static class RecoverVerb
 
     private static int Run(CommandLine line)
     {
-        var tool = ToolCall.Of(line, [From]);
+        var tool = ToolCall.Of(line, [From, AcceptLoss]);
         line.ShowProgress("Recovering");
         int exitCode = Recover(line, tool);
         if (exitCode != 0 || line.Has(ToolCall.DryRun.Name)) return exitCode;
