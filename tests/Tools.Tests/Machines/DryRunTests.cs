@@ -107,7 +107,7 @@ public sealed class DryRunTests
             ("SET own 1;ACL SETUSER default -unlink -multi", "ACL SETUSER default +@all", Exact, "refuses UNLINK"),
             ("ACL SETUSER default -scan", "ACL SETUSER default +scan", Exact, "refuses SCAN"),
             ("ACL SETUSER default resetkeys ~a", "ACL SETUSER default allkeys", Exact, "refuses the key \"own\""),
-            ("ACL SETUSER default -ft._list", "ACL SETUSER default +@all", Exact, "refuses FT._LIST"),
+            ("FT.CREATE own SCHEMA n NUMERIC;ACL SETUSER default -ft._list", "ACL SETUSER default +@all", Exact, "refuses FT._LIST"),
         ];
         foreach ((string cause, string remedy, string flags, string text) in ofTarget)
         {

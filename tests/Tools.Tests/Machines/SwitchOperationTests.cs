@@ -114,6 +114,7 @@ public sealed class SwitchOperationTests
         Assert.Contains("has not stored the end of its switches", AssertExit(1, verb));
         machines[West + 2].PowerFailure();
         Assert.Contains("Not all nodes have confirmed", machines.Type(East, OpenEast, exitCode: 1));
+        Assert.EndsWith("hexad promote --yes --beside west", machines.Type(East, "promote --yes", exitCode: 1));
         Assert.False(IsOpen(machines, East));
         machines.Type(East, $"{OpenEast} --cluster-no-fence");
     });

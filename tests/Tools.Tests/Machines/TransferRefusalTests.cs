@@ -138,34 +138,42 @@ public sealed class TransferRefusalTests
     });
 
     [Theory]
-    [InlineData("subscribe __keyevent@0__:expired", true)]
-    [InlineData("psubscribe __key*", true)]
-    [InlineData("subscribe news", false)]
-    public void A_source_that_hides_its_notifications_is_refused_if_clients_may_wait_for_them(string call, bool waits) => Play(machines =>
+    [InlineData("SUBSCRIBE")]
+    [InlineData("PSUBSCRIBE")]
+    public void A_source_that_hides_its_notifications_is_refused_if_it_has_had_subscribers(string command) => Play(machines =>
     {
         OperationFaults.Form(machines, "create");
         OldServers old = AddServer(machines);
         old.Call("SET", "a", "1");
         old.Call("ACL", "SETUSER", "default", "-config|get");
-        machines.Begin(2, $"cli -u {old.Url.Replace("//:", "//default:")} {call}");
-        OperationFaults.Until(() => old.Call("INFO", "clients").Text.Contains("pubsub_clients:1", StringComparison.Ordinal));
-        if (waits)
-        {
-            Assert.Contains("CONFIG SET notify-keyspace-events", machines.Type(1, $"import {Url} --scan", exitCode: 1));
-            machines.Type(1, "cli -e config set notify-keyspace-events Ex");
-        }
-
+        machines.Type(1, $"import {Url} --scan --dry-run");
+        old.Call(command, "__keyevent@0__:expired");
+        Assert.Contains("CONFIG SET notify-keyspace-events", machines.Type(1, $"import {Url} --scan", exitCode: 1));
+        machines.Type(1, "cli -e config set notify-keyspace-events Ex");
         machines.Type(1, $"import {Url} --scan");
     });
 
     [Fact]
-    public void An_export_does_not_take_hidden_indexes_for_none() => Play(static machines =>
+    public void A_scan_does_not_take_hidden_indexes_for_none() => Play(static machines =>
     {
         OperationFaults.Form(machines, "create");
         OldServers old = AddServer(machines);
-        old.Call("ACL", "SETUSER", "default", "-ft._list");
-        machines.Type(1, $"export {Url}");
+        old.Call("ACL", "SETUSER", "default", "-ft._list", "-ft._definitions");
+        machines.Type(1, $"import {Url} --scan --dry-run");
         old.Call("FT.CREATE", "docs", "SCHEMA", "n", "NUMERIC");
+        Assert.Matches("(?s)No search index is copied.*--force", machines.Type(1, $"import {Url} --scan", exitCode: 1));
+    });
+
+    [Theory]
+    [InlineData("-ft._list", "FT.CREATE", "docs", "SCHEMA", "n", "NUMERIC")]
+    [InlineData("-function|list", "FUNCTION", "LOAD", "#!lua name=one\nredis.register_function('f', function() return 1 end)")]
+    public void An_export_does_not_take_hidden_definitions_for_none(string rule, params string[] definition) => Play(machines =>
+    {
+        OperationFaults.Form(machines, "create");
+        OldServers old = AddServer(machines);
+        old.Call("ACL", "SETUSER", "default", rule);
+        machines.Type(1, $"export {Url}");
+        Assert.False(old.Call(definition).IsError);
         machines.Type(1, "cli set a 1");
         new LossTrial(machines, 1, $"export {Url}", LossCode.TargetKeepsKeys, "--keep-other-keys")
         {

@@ -52,6 +52,12 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private bool CanRecordLosses => _poll.Nodes.Exists(static node => ManagerStatus.In(node.Info) is not null)
         || (_poll.Nodes.Exists(static node => node.IsMember) && _poll.Nodes.TrueForAll(static node => node.IsMember || !node.Serves));
 
+    private ObservedNode? OlderNode =>
+        _poll.Nodes.Find(static node => !node.IsDamaged && node.Info[KeyLoss.ClosingField] is null);
+
+    // Beside an older node, the option accepts only that the slots are open. The loss is still reported until a restore.
+    private bool GivesKeysUp => request.AcceptLoss && (OlderNode is null || (_sent.Count == 0 && !PlannedLosses.Any()));
+
     private Endpoint? RecordOwner => _poll.Nodes.Find(static node => node.Durability is { State: "primary" } && node.Self.Slots.Has(0))
         is { } owner ? _poll.EndpointOf(owner.Address) : null;
 
@@ -173,8 +179,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     // Under the verbs, only a lone machine that starts anew keeps no record.
     private string? WhyNoClosing() => !CanRecordLosses ? log.Commands.UsesVerbs ? null : "Only a durable cluster can keep slots closed."
-        : _poll.Nodes.Find(static node => node.Serves && node.Info[KeyLoss.ClosingField] is null) is { } older
-            ? $"{older.Address} runs the previous release, which cannot keep slots closed." : null;
+        : OlderNode is { } older ? $"{older.Address} runs the previous release, which cannot keep slots closed." : null;
 
     private Loss[] UnclosedLosses() => !ClosesLostSlots || !PlannedLosses.Any() || WhyNoClosing() is not { } reason ? [] :
     [
@@ -206,8 +211,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
         RecoveryPlan taken = _plan;
         BeforeOrders?.Invoke(taken, _poll.Nodes);
-        if (CanRecordLosses && !request.AcceptLoss)
-            _unrecorded.AddRange(PlannedLosses.Select(loss => loss with { IsClosed = ClosesLostSlots }));
+        if (CanRecordLosses && !GivesKeysUp)
+            _unrecorded.AddRange(PlannedLosses.Select(loss => loss with { IsClosed = ClosesLostSlots && OlderNode is null }));
         CloseLostSlots();
         RecordLosses(RecordOwner);
         if (run.Run(new Plan(taken.Steps(PatienceMs)) { IsShown = true }) != 0)
@@ -232,7 +237,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     // The nodes learn of the record too late, or only when they have the slots.
     private void CloseLostSlots()
     {
-        if (!ClosesLostSlots || _unrecorded.Count == 0) return;
+        if (!_unrecorded.Exists(static loss => loss.IsClosed)) return;
         string slots = UnrecordedSlots();
         TellNodes("LOST", KeyLoss.With(null, _unrecorded)!);
         if (!AdvisesRestore) return;
@@ -243,7 +248,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     // False after an error, which is printed.
     private bool OpenLostSlots()
     {
-        if (!request.AcceptLoss || RecordOwner is not { } owner) return true;
+        if (!GivesKeysUp || RecordOwner is not { } owner) return true;
         using ClusterNode? node = ClusterNode.Load(owner, log, request.Credentials);
         if (node is not { HasClosedSlots: true }) return node is not null;
         log.Step(request.DryRun ? ">>> Without a dry run, the closed slots open without their keys."

@@ -136,7 +136,10 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
         source.Libraries(text => _findings.Add("library-stays", ImportSeverity.Obstacle, text));
         ClusterNode first = source.Primaries[0].Node;
         if (first.TryRequest(out _, out _, "FT._DEFINITIONS")) return;
-        if (!first.TryRequest(out Reply names, out string fault, "FT._LIST") && ForeignText.ErrorOf(fault) != KnownError.UnknownCommand)
+        bool isListed = first.TryRequest(out Reply names, out string fault, "FT._LIST");
+        if (!isListed && HiddenIndexes.MayExist(fault, () => source.Primaries[0].AskIfAllowed("INFO", "search")))
+            _findings.Add("index-stays", ImportSeverity.Obstacle, $"No search index is copied, unless the login gets FT._LIST: {fault}");
+        else if (!isListed && ForeignText.ErrorOf(fault) != KnownError.UnknownCommand)
             _findings.Add("definitions-unknown", ImportSeverity.Unknown, $"whether there are search indexes, so none is copied: {fault}");
         if (names.Elements.Count == 0 || source.Primaries[0].WhyNoStream() is null) return;
         _findings.Add("definitions-unknown", ImportSeverity.Unknown, $"parts of the search indexes. {DescribedIndexes.Limits}");

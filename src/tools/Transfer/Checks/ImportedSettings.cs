@@ -29,7 +29,7 @@ internal sealed class ImportedSettings
         _request = request;
         _options = [(Policy, InfoText.Field(source.Info, "maxmemory_policy")), (Notifications, OptionOf(source.Node, Notifications))];
         _users = source.AskIfAllowed("ACL", "LIST");
-        _mayHaveListeners = _options[1].Value is null && MayHaveListeners(source);
+        _mayHaveListeners = _options[1].Value is null && HasHadSubscribers(source);
     }
 
     // With only the flags of redis-cli, an import changes no option.
@@ -98,10 +98,13 @@ internal sealed class ImportedSettings
     private static string? OptionOf(ClusterNode node, string name) =>
         node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
 
-    // A server does not list its patterns.
-    private static bool MayHaveListeners(ScannedServer source) => InfoText.Number(source.Info, "pubsub_patterns") > 0
-        || (InfoText.Number(source.Info, "pubsub_channels") > 0
-            && source.AskIfAllowed("PUBSUB", "CHANNELS", "__key*") is not { Elements.Count: 0 });
+    // Applications are stopped for a scan, so their past calls count too.
+    private static bool HasHadSubscribers(ScannedServer source)
+    {
+        string calls = source.AskIfAllowed("INFO", "commandstats")?.Text ?? "";
+        return (InfoText.Field(calls, "cmdstat_subscribe") ?? InfoText.Field(calls, "cmdstat_psubscribe")) is not null
+            || InfoText.Number(source.Info, "pubsub_channels") + InfoText.Number(source.Info, "pubsub_patterns") > 0;
+    }
 
     private string? WhyIncomplete(ClusterMap map, List<string> unknown, ClusterLog log)
     {
@@ -112,7 +115,7 @@ internal sealed class ImportedSettings
         }
 
         return AddsEvents && _mayHaveListeners && NodesOf(map).Any(static node => OptionOf(node, Notifications) is "")
-            ? $"The source hides {Notifications}, and has subscribers that may wait for its keyspace events. Here they would get none. "
+            ? $"The source hides {Notifications}, and has had subscribers, which may wait for its keyspace events. Here they get none. "
                 + $"If the source has that option, first give the cluster its value: CONFIG SET {Notifications} VALUE"
             : null;
     }

@@ -80,7 +80,7 @@ internal sealed class CutOverEnding(ImportTarget target, CutOverStore store, Clu
         lease.Confirm();
         if (fence.Finish(log) is [_, ..] unsaved && log.Commands.IsOnMachine) store.BeginWatch(lease.Record, unsaved);
         _losses = Consent.Unaccepted(fence.Gaps);
-        if (OpenServers is { } text && log.Commands.IsOnMachine) store.NoteOpenServers(lease.Record, text);
+        if (log.Commands.IsOnMachine) store.NoteOpenServers(lease.Record, OpenServers);
         lease.End(stillClosed: []);
         return true;
     }

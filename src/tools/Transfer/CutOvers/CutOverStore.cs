@@ -49,13 +49,13 @@ internal sealed class CutOverStore(ClusterNode entrance, ClusterRequest request)
     public void BeginWatch(CutOverRecord held, SourceInfo[] servers) => Leave(held, ClosedServers.Entry, ClosedServers.Encode(servers));
 
     /// <summary>The same for <see cref="CutOverRecord.OpenServersEntry"/>.</summary>
-    public void NoteOpenServers(CutOverRecord held, string text) => Leave(held, CutOverRecord.OpenServersEntry, text);
+    public void NoteOpenServers(CutOverRecord held, string? text) => Leave(held, CutOverRecord.OpenServersEntry, text);
 
     public void Dispose() => _client.Dispose();
 
     private static Dictionary<string, string?> Condition(CutOverRecord? record) => new() { [Entry] = record?.ToString() };
 
-    private void Leave(CutOverRecord held, string entry, string text) =>
+    private void Leave(CutOverRecord held, string entry, string? text) =>
         Facts(patienceMs: null).TryAmend(new Dictionary<string, string?> { [entry] = text }, Condition(held));
 
     // Every change is conditional on the record, so it can be repeated.

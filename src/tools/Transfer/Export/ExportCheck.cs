@@ -198,6 +198,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
             .. surplus.Keys.Count > 0 ? [$"{surplus.Keys}"] : (string[])[],
             .. surplus.Libraries.Select(static name => $"the library {name}"),
         ];
+        string? hiding = surplus.RefusedLists.Count == 0 ? null : $"the target refuses {string.Join(" and ", surplus.RefusedLists)}";
         if (!request.Exact)
         {
             Loss keeping = log.Loss(LossCode.TargetKeepsKeys, "Such keys stay, even if clients have deleted them in the cluster, "
@@ -215,7 +216,12 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
                     .Select(static name => QuotedText.Quote(name)),
             ];
             if (indexes.Length > 0) Add("other-indexes", $"Only the target has the indexes {string.Join(", ", indexes)}.", stale);
-            if (surplus.MayHideIndexes) Add("other-indexes", "The target may have other indexes, since it refuses FT._LIST.", stale);
+            if (hiding is not null)
+            {
+                Add("other-definitions-unknown", $"It is unknown which libraries or indexes would stay, since {hiding}.",
+                    keeping with { Description = "The cluster may have dropped them. Give the user that permission." });
+            }
+
             if (surplus.Gap is { } gap && target.Receiver!.KeyCount > contents.Existing.Count)
                 Add("other-keys-unknown", $"It is unknown which other keys the target has, since {gap}.", keeping);
             return;
@@ -229,7 +235,7 @@ internal sealed class ExportCheck(ExportTarget target, ExportContents contents, 
                 + (Definitions.Count > 0 ? ", and creates those of the cluster." : "."));
         }
 
-        if ((surplus.Gap ?? surplus.FindRefusal()) is { } reason)
+        if ((surplus.Gap ?? hiding ?? surplus.FindRefusal()) is { } reason)
             Obstacle("not-exact", $"The export cannot be exact, since {reason}.", isAccepted: false, "Change that first.");
     }
 

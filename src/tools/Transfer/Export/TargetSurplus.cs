@@ -19,7 +19,7 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
     /// <summary>A scan can count a key twice.</summary>
     public KeyTally Keys { get; } = new();
 
-    /// <summary>Why it may have missed something; null if it has not.</summary>
+    /// <summary>Why it may have missed keys; null if it has not.</summary>
     public string? Gap { get; private set; }
 
     public SortedSet<string> Libraries { get; } = new(StringComparer.Ordinal);
@@ -27,8 +27,8 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
     /// <summary>All search indexes of the target. An exact export replaces these.</summary>
     public List<byte[]> Indexes { get; } = [];
 
-    /// <summary>Whether it may have some that the login must not list.</summary>
-    public bool MayHideIndexes { get; private set; }
+    /// <summary>The commands that the target refuses, although it may have libraries or indexes for them to list.</summary>
+    public SortedSet<string> RefusedLists { get; } = new(StringComparer.Ordinal);
 
     public void Find(ExportContents contents)
     {
@@ -37,8 +37,7 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
             string info = primary.ReadInfo();
             foreach (int database in InfoText.Databases(info)) Gap ??= Scan(primary, database, contents);
             primary.Flush();
-            if (InfoText.Number(info, "number_of_libraries") > 0)
-                Libraries.UnionWith(List(primary, "FUNCTION LIST").Select(static library => library.Find("library_name")!.Text));
+            if (InfoText.Number(info, "number_of_libraries") > 0) FindLibraries(primary);
             if (!server.IsCluster) continue;
             Reply nodes = primary.Call("CLUSTER NODES");
             if (nodes.IsError) Gap ??= $"{primary.Address} refuses CLUSTER NODES";
@@ -50,10 +49,7 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
         if (!first.TrySelect(0)) return;
         Reply indexes = first.Call("FT._LIST");
         Indexes.AddRange(indexes.Elements.Select(static name => name.Bytes));
-        // A server without the command has none.
-        MayHideIndexes = indexes.StartsWith("NOPERM "u8)
-            && InfoText.Field(first.Call("INFO search").Text, "search_number_of_indexes") != "0";
-        if (MayHideIndexes && isToBeDeleted) Gap ??= $"{first.Address} refuses FT._LIST";
+        if (indexes.IsError && HiddenIndexes.MayExist(indexes.Text, () => first.Call("INFO search"))) RefusedLists.Add("FT._LIST");
     }
 
     /// <summary>The first command of the deletion that the target would refuse, with the reason; null if there is none.</summary>
@@ -102,12 +98,11 @@ internal sealed class TargetSurplus(TargetServer server, bool isToBeDeleted) : I
         if (reply.IsError) throw new ImportException($"{primary.Address} refuses a deletion: {reply.Text.TrimEnd('.')}.");
     }
 
-    // A server without the command has nothing of that kind.
-    private IReadOnlyList<Reply> List(TargetPrimary primary, string command)
+    private void FindLibraries(TargetPrimary primary)
     {
-        Reply list = primary.Call(command);
-        if (list.StartsWith("NOPERM "u8)) Gap ??= $"{primary.Address} refuses {command}";
-        return list.Elements;
+        Reply list = primary.Call("FUNCTION LIST");
+        if (list.IsError) RefusedLists.Add("FUNCTION LIST");
+        Libraries.UnionWith(list.Elements.Select(static library => library.Find("library_name")!.Text));
     }
 
     private IEnumerable<byte[][]> CommandsFor(TargetPrimary primary)

@@ -202,6 +202,14 @@ internal static class RoleVerbs
                 + "promoted, two regions will take writes. That is safe only if it has not been, or if no client can write there.");
         }
 
+        foreach (KnownRegion standby in roles.StatusOf(roles.Subject) is { IsSealed: true } ? roles.Others : [])
+        {
+            if (roles.TakesWrites(standby) || Array.Find(roles.NodesOf(standby), it => !roles.Answers(standby, it.Host)) is not { } node)
+                continue;
+            yield return LossBeside(standby, $"{node.Host} does not answer. A delayed order of the switch could still promote "
+                + $"{standby.Name} through it, and then two regions would take writes. That is safe if that machine is down.");
+        }
+
         Loss LossBeside(KnownRegion other, string risk) => new(LossCode.TwoSidesWrite, risk,
             $"{Beside.Name} {roles.LabelOf(other)}", line.Values(Beside.Name).Select(roles.Named).Contains(other));
     }
