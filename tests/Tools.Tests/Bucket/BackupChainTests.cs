@@ -57,6 +57,15 @@ public sealed class BackupChainTests : IDisposable
     }
 
     [Fact]
+    public void A_successor_whose_first_snapshot_is_not_in_its_first_segment_continues_too()
+    {
+        Write(1, from: 10, until: 13);
+        Write(2, from: 12, until: 16, readsFirst: true);
+        Write(3, from: 15, until: 17, readsFirst: true);
+        Assert.Equal("11 12 13 14 15 16 17; latest 17", Read());
+    }
+
+    [Fact]
     public void A_successor_that_is_outlived_does_not_part_its_predecessors()
     {
         Write(1, from: 10, until: 12);
@@ -99,11 +108,12 @@ public sealed class BackupChainTests : IDisposable
     }
 
     // A snapshot, and a change at each later stamp. Returns the id of the copy.
-    private string Write(long number, long from, long until, string chain = "shop", long era = 1, long? snapshot = null)
+    private string Write(long number, long from, long until, string chain = "shop", long era = 1, long? snapshot = null, bool readsFirst = false)
     {
         var folder = new HistoryFolder(Path.Combine(_root, $"{chain}-{number}"));
         using var writer = new HistoryWriter(folder);
-        writer.BeginSpan(era, ChangePosition.EndOf(from));
+        writer.BeginSpan(era, ChangePosition.EndOf(readsFirst ? from - 1 : from));
+        if (readsFirst) writer.Append([], ChangePosition.EndOf(from));
         writer.BeginSnapshot();
         string draft = Directory.CreateDirectory(Path.Combine(folder.Root, "snapshot.new")).FullName;
         File.WriteAllText(Path.Combine(draft, "nodes.json"), "[]");
@@ -121,8 +131,15 @@ public sealed class BackupChainTests : IDisposable
     {
         var chain = BackupChain.Find(Objects, id, name, _warnings.Add);
         string downloads = Directory.CreateDirectory(Path.Combine(_root, $"download-{_store.Requests}")).FullName;
-        var history = new HistoryFolder(chain.Last.Address, new BucketFiles(chain, downloads));
+        var files = new BucketFiles(chain, downloads);
+        var history = new HistoryFolder(chain.Last.Address, files);
         HistoryIndex index = history.ReadIndex();
+        foreach (HistorySpan span in index.Spans)
+        {
+            for (long number = span.Snapshots[0].Start.Segment; number <= span.End.Segment; number++)
+                Assert.NotNull(files.LengthOf($"{chain.Last.Address}/changes-{number:d8}.bin"));
+        }
+
         IEnumerable<string> spans =
             index.Spans.Select(span => string.Join(' ', history.Read(span, span.Snapshots[0].Start, span.Last).Select(it => it.Stamp)));
         return $"{string.Join(", ", spans)}; latest {string.Join(" or ", index.Ends().Select(end => end.Span.Last))}";

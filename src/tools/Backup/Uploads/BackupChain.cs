@@ -19,7 +19,8 @@ namespace Hexad.Backup;
 /// <summary>A backup in a bucket, with its predecessors.</summary>
 public sealed partial class BackupChain
 {
-    private readonly List<(BucketCopy Copy, long Offset)> _copies = [];
+    // The chain's number of each copy's first file, and what it adds to the copy's own numbers.
+    private readonly List<(BucketCopy Copy, long First, long Offset)> _copies = [];
 
     private BackupChain(BucketCopy[] copies, Action<string> warn)
     {
@@ -98,7 +99,7 @@ public sealed partial class BackupChain
     {
         if (_copies.Count == 0 || FileNumber().Match(name) is not { Success: true } digits) return (Last, name);
         long number = CNumber.Integer(digits.Value);
-        (BucketCopy copy, long offset) = _copies.LastOrDefault(it => it.Offset < number, _copies[0]);
+        (BucketCopy copy, _, long offset) = _copies.LastOrDefault(it => it.First <= number, _copies[0]);
         return (copy, FileNumber().Replace(name, $"{number - offset:d8}"));
     }
 
@@ -164,15 +165,17 @@ public sealed partial class BackupChain
         var joined = new HistoryIndex([]);
         foreach ((int number, BucketCopy copy) in copies.Index())
         {
-            long offset = joined.Spans is [.., var last] ? last.End.Segment : 0;
-            HistorySpan[] spans = [.. HistoryIndex.Parse(copy.Summary.Manifest).Spans.Select(span => Renumbered(span, offset))];
+            IReadOnlyList<HistorySpan> own = HistoryIndex.Parse(copy.Summary.Manifest).Spans;
+            // A copy has no segments from before its first snapshot, and a span must lack no number.
+            long first = own[0].Snapshots[0].Start.Segment, offset = joined.Spans is [.., var last] ? last.End.Segment + 1 - first : 0;
+            HistorySpan[] spans = [.. own.Select(span => Renumbered(span, offset))];
             HistorySpan? spliced = joined.Spans is [.., var earlier] ? SpanSplice.Of(earlier, spans[0]) : null;
             if (spliced is null && joined.Spans is [.., var before] && copies.Skip(number + 1).Any(it => Bridges(before, it, spans)))
                 continue;
             // WithNext also finds a shard that was lost while no backup ran.
             joined = spliced is null ? joined.WithNext(spans[0]) : joined.WithLast(spliced);
             joined = new HistoryIndex([.. joined.Spans, .. spans[1..]]);
-            _copies.Add((copy, offset));
+            _copies.Add((copy, first + offset, offset));
         }
 
         long? covered = null;
