@@ -206,7 +206,7 @@ public sealed class DamagedCopyTests
         var scene = new TroubleScene(machines);
         foreach (PrintedCommand command in DamageBoth(machines, scene, Data, 16383)[..2]) scene.Follow(command);
         AwaitLossAlone(machines);
-        machines.Type(1, "cli --cluster backup 10.1.0.1:6380 /later");
+        Assert.Contains("await a restore", machines.Type(1, "cli --cluster backup 10.1.0.1:6380 /later", exitCode: 1));
         Assert.Contains("still lack", machines.Type(1, "restore /later --only-missing"));
         machines.Type(1, "mend slots --accept-loss 0", exitCode: 1);
         machines.Type(1, "mend slots --accept-loss 16383");

@@ -112,7 +112,7 @@ public sealed class SimulatedRegionTests
             machines.Type(East, $"regions {refused}", exitCode: 1);
 
         for (int number = 4; number <= 6; number++) machines.Reboot(number);
-        Assert.Matches("west .* has not been promoted too", north.Type("promote --dry-run"));
+        Assert.Matches("(?s)west .* does not answer, and will not be sealed.*--beside west", north.Type("promote --dry-run"));
         Assert.Contains("regions --forget west", machines.Type(East, "rotate password", exitCode: 1));
         machines.Type(East, "regions --forget west");
         Assert.Contains("already", machines.Type(East, "regions --forget west"));

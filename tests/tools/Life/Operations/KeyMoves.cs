@@ -70,7 +70,8 @@ internal static partial class KeyMoves
         DataChecks.Eventually(life, () => life.Call(heir.Balancer, "GET", "last").Text == name ? null : "the standby does not follow");
         KillAt(life, $"add {name}={name}:", life.Dice.Of(Steps));
         Ambient.Sleep(life.Dice.Between(1, 1000));
-        Finish(life, life.Operator.Achieve(heir, () => $"promote {heir}"));
+        // The source runs, but takes no seal in the middle of a move.
+        Finish(life, life.Operator.Achieve(heir, () => $"promote {heir} --cluster-no-catch-up"));
         Compare(life, heir.Balancer, name);
         life.ExchangeRoles();
         life.Episode.Note(Events.HistoryEnded);
