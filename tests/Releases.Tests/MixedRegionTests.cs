@@ -56,7 +56,6 @@ public sealed class MixedRegionTests
         Outcome refusal = Shell.Run(SourceTree.Hexad, recover, limitMs: 120_000);
         Assert.True(refusal.Code == 1 && $"{refusal}".Contains("cannot keep slots closed"), $"{refusal}");
         Assert.Equal(0, Shell.Run(SourceTree.Hexad, [.. recover, "--cluster-accept-loss"], limitMs: 120_000).Code);
-        Assert.NotEmpty(older.Nodes[0].Endpoint.Require("CLUSTER", "FACTS", "GET", "manager-lost-keys").Elements);
     }
 
     private static Endpoint PortOf(Region region) => new("127.0.0.1", region.PrimaryPorts[0]);

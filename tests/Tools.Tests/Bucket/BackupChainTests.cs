@@ -108,7 +108,8 @@ public sealed class BackupChainTests : IDisposable
     }
 
     // A snapshot, and a change at each later stamp. Returns the id of the copy.
-    private string Write(long number, long from, long until, string chain = "shop", long era = 1, long? snapshot = null, bool readsFirst = false)
+    private string Write(
+        long number, long from, long until, string chain = "shop", long era = 1, long? snapshot = null, bool readsFirst = false)
     {
         var folder = new HistoryFolder(Path.Combine(_root, $"{chain}-{number}"));
         using var writer = new HistoryWriter(folder);

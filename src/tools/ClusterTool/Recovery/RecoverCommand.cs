@@ -49,14 +49,16 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private bool MayChange => _plan.IsUnsettled || _plan.MayStop;
 
     // The record of a loss is in the shared document, which only a durable shard keeps.
-    private bool CanRecordLosses => _poll.Nodes.Exists(static node => ManagerStatus.In(node.Info) is not null)
+    private bool CanRecordLosses => IsManaged
         || (_poll.Nodes.Exists(static node => node.IsMember) && _poll.Nodes.TrueForAll(static node => node.IsMember || !node.Serves));
+
+    private bool IsManaged => _poll.Nodes.Exists(static node => ManagerStatus.In(node.Info) is not null);
 
     private ObservedNode? OlderNode =>
         _poll.Nodes.Find(static node => !node.IsDamaged && node.Info[KeyLoss.ClosingField] is null);
 
-    // Beside an older node, the option accepts only that the slots are open. The loss is still reported until a restore.
-    private bool GivesKeysUp => request.AcceptLoss && (OlderNode is null || (_sent.Count == 0 && !PlannedLosses.Any()));
+    // Beside an older node, the option accepts only that the slots are open. Machines still report the loss until a restore.
+    private bool GivesKeysUp => request.AcceptLoss && (!IsManaged || OlderNode is null || (_sent.Count == 0 && !PlannedLosses.Any()));
 
     private Endpoint? RecordOwner => _poll.Nodes.Find(static node => node.Durability is { State: "primary" } && node.Self.Slots.Has(0))
         is { } owner ? _poll.EndpointOf(owner.Address) : null;
@@ -192,6 +194,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private int? TakeWay()
     {
         RecoveryPlan confirmed = _plan;
+        int confirmedLosses = UnclosedLosses().Length;
         var orders = new OrderRun(request, log, PatienceMs, restore);
         var run = new PlanRun(request, log) { Perform = order => orders.Run(order, _poll.EndpointOf(order.Address)) };
         if (request.DryRun) return run.Run(new Plan(_plan.Steps(PatienceMs)));
@@ -203,7 +206,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
         _pause.Begin(_poll.Nodes);
         // While the operator was thinking, a node may have come back with more data, or the empty one may have joined.
-        if (!Observe() || !_plan.IsCoveredBy(confirmed) || Obstacle() is not null)
+        if (!Observe() || !_plan.IsCoveredBy(confirmed) || Obstacle() is not null || UnclosedLosses().Length > confirmedLosses)
         {
             log.Step(">>> The cluster has changed meanwhile, so nothing was sent.");
             return null;

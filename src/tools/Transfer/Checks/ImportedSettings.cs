@@ -116,7 +116,7 @@ internal sealed class ImportedSettings
 
         return AddsEvents && _mayHaveListeners && NodesOf(map).Any(static node => OptionOf(node, Notifications) is "")
             ? $"The source hides {Notifications}, and has had subscribers, which may wait for its keyspace events. Here they get none. "
-                + $"If the source has that option, first give the cluster its value: CONFIG SET {Notifications} VALUE"
+                + $"If that option is empty there, nothing is lost. Otherwise first run this here: CONFIG SET {Notifications} VALUE"
             : null;
     }
 

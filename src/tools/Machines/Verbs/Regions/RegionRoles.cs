@@ -146,8 +146,8 @@ internal sealed class RegionRoles
         : MachineVerbs.HostOf(status.Successor) == host ? SuccessorOf(region, status)
         : MachineVerbs.HostOf(status.Source) == host ? SourceOf(region) : null;
 
-    // A new region has not published its registration yet.
-    private KnownRegion? SuccessorOf(KnownRegion region, StandbyStatus status) =>
+    /// <summary>The region for which one is sealed, or null. A new region has not published its registration yet.</summary>
+    public KnownRegion? SuccessorOf(KnownRegion region, StandbyStatus status) =>
         _observation.All.Except([region]).ToArray() is [var only] ? only
         : _observation.All.FirstOrDefault(it => (ViewOf(it)?.Profile.Reader ?? it.Reader) == RegionProfile.ReaderOf(status.SuccessorId));
 }

@@ -202,7 +202,9 @@ internal static class RoleVerbs
                 + "promoted, two regions will take writes. That is safe only if it has not been, or if no client can write there.");
         }
 
-        foreach (KnownRegion standby in roles.StatusOf(roles.Subject) is { IsSealed: true } ? roles.Others : [])
+        KnownRegion[] successors = roles.StatusOf(roles.Subject) is not { IsSealed: true } seal ? []
+            : roles.SuccessorOf(roles.Subject, seal) is { } known ? [known] : roles.Others;
+        foreach (KnownRegion standby in successors)
         {
             if (roles.TakesWrites(standby) || Array.Find(roles.NodesOf(standby), it => !roles.Answers(standby, it.Host)) is not { } node)
                 continue;
