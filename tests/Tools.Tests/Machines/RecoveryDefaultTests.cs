@@ -251,7 +251,9 @@ public sealed class RecoveryDefaultTests
         Assert.Matches("(?s)Writes: NOT accepted.*closed to applications", output);
         string opening = Regex.Match(output, "hexad (mend slots .*)").Groups[1].Value;
 
-        string[] lost = [.. keys.Where(key => machines.Type(survivor, $"cli -e exists {key}") == "0")];
+        string[] lost = [.. keys.Where(key => machines.Type(survivor, $"cli exists {key}") != "1")];
+        foreach (string call in (string[])[.. lost.Select(static key => $"incr {key}"), "dbsize"])
+            Assert.Contains("have not been restored", machines.Type(survivor, $"cli {call}"));
         string kept = keys.Except(lost).First();
         Assert.Equal("old", AsApplication($"get {kept}"));
         foreach (string call in (string[])[$"get {lost[0]}", $"set {lost[0]} new", $"mget {kept} {lost[0]}", $"mset {kept} a {lost[0]} b",

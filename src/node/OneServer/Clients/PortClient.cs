@@ -185,7 +185,7 @@ internal sealed class PortClient : IPortClient
         Route.None or Route.Refused => PortErrors.NeedsOrdinaryPort(row),
         Route.Hidden => _session.SeesCluster ? null : PortErrors.ClusterHidden,
         not (Route.Here or Route.Channels) when _port.Calls.IsAlone && (row.Flags & DataFlags.Uses) != 0 => CallErrors.NoCluster,
-        _ => CommandRouting.RefusalOf(row, route, call, slot, _session.Db.KeySlots)
+        _ => CommandRouting.RefusalOf(row, route, call, slot, _session.Db.KeySlots) ?? _serving.ClosedSlots.RefusalOf(_session, row, call)
             ?? (slot == CommandRouting.SeveralSlots ? ExceededLimit(row, route, call) : null),
     };
 

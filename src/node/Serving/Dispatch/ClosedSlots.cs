@@ -20,7 +20,9 @@ public sealed class ClosedSlots(NodeState node, SessionTable sessions)
     /// <summary>The error for a call that names a key in one of them, or that reads keys without naming any; otherwise null.</summary>
     public string? RefusalOf(Session session, CommandRow row, in Arguments call)
     {
-        if (_slots is null || session.User is null || sessions.IsManagement(session)) return null;
+        if (_slots is null || session.User is null) return null;
+        // On the port for clients, "hexad cli" has that user too.
+        if (session.Port is null && sessions.IsManagement(session)) return null;
         // In a cluster that is configured by hand, tools have no user of their own.
         if ((session.Flags & SessionFlags.SeesCluster) != 0) return null;
         bool namesKey = false;

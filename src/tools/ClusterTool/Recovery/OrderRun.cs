@@ -65,7 +65,8 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
         if (node is null) return false;
         node.SetTimeout(Math.Max(RecoveryPlan.LeastReplyMs, patienceMs));
         // Members that have just been started elect a primary, and send no snapshot meanwhile.
-        var stream = new ReplicationStream(node.Connection, log.Console) { Patience = TimeSpan.FromMilliseconds(patienceMs) };
+        var patience = TimeSpan.FromMilliseconds(patienceMs);
+        var stream = new ReplicationStream(node.Connection, log.Console) { Patience = patience, IsPrivate = true };
         if (stream.SaveDump(file) == 0) return true;
         log.Bad($"[ERR] The data of {node.Address} has not been saved as {file}. If its release sends no snapshot while it has no "
             + "primary, upgrade it.");
