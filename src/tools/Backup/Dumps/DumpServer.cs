@@ -110,7 +110,7 @@ internal sealed class DumpServer : IDisposable
     {
         if (ManifestIn(path) is not { } manifest)
         {
-            Files.CreateLink(Path.Combine(_folder, "dump.rdb"), Path.GetFullPath(path));
+            Files.CreateLink(Path.Combine(_folder, "dump.rdb"), Files.Resolve(path));
             return ["--appendonly", "no"];
         }
 
@@ -123,7 +123,7 @@ internal sealed class DumpServer : IDisposable
     private string[] Provide(BackupDump dump)
     {
         string folder = Files.CreateFolder(Path.Combine(_folder, "appendonlydir"));
-        Files.CreateLink(Path.Combine(folder, "replay.1.base.rdb"), Path.GetFullPath(dump.Fetch()));
+        Files.CreateLink(Path.Combine(folder, "replay.1.base.rdb"), Files.Resolve(dump.Fetch()));
         string others = dump.MayHaveOtherKeys ? Slots.Where(slot => !dump.Slots.Has(slot)).Describe(',') : "";
         Files.WriteAllBytes(Increment(1), others.Length == 0 ? [] : ShardReplay.Command("CLUSTER", "SYNCSLOTS", "DROPPED", others));
         if (dump.Changes is null) Files.WriteAllText(Increment(2), "");
