@@ -44,15 +44,15 @@ public sealed class GateTests : IDisposable
     {
         Assert.EndsWith("The gate is not green.\n", Require(0, "scripts/gate ci"), StringComparison.Ordinal);
         Assert.Equal(".ci/run\n", Calls);
-        Assert.EndsWith("The gate is green.\n", Require(0, "HEXAD_BINARY=other LISTED=skip scripts/gate"), StringComparison.Ordinal);
+        Assert.EndsWith("The gate is green.\n", Require(0, "HEXAD_BINARY=other LISTED=each scripts/gate"), StringComparison.Ordinal);
         Assert.Equal("""
             scripts/run-tests --soak
             scripts/run-tests DebianTests
-            tests/upstream/run out/redis-7.2.6
-            tests/upstream/run out/redis-7.0.15
-            tests/upstream/run out/valkey-8.0.1
-            tests/upstream/one-server out/redis-7.2.6 out/hexad
-            tests/upstream/single-shard out/redis-7.2.6 out/hexad
+            tests/upstream/run out/redis-7.2.6 skip
+            tests/upstream/run out/redis-7.0.15 skip
+            tests/upstream/run out/valkey-8.0.1 skip
+            tests/upstream/one-server out/redis-7.2.6 out/hexad skip
+            tests/upstream/single-shard out/redis-7.2.6 out/hexad skip
             scripts/test-kubernetes
 
             """, Calls);
