@@ -77,6 +77,7 @@ internal sealed class DurableIncident
             orders.Add(new Order(other, [.. leaving.Skip(index).Select(static node => node.Id)]) { Kind = OrderKind.Remove });
         }
 
+        string members = string.Join(", ", _members.Select(static member => member.Address));
         // A member that has been removed from the cluster must not be started again.
         string[] awaited = [.. _status.InSync.Intersect(_cluster.Absent)];
         List<WayOut> first = awaited.Length == 0 || (ranking.IsComplete(best) && IsRecordCurrent) ? [] :
@@ -98,8 +99,11 @@ internal sealed class DurableIncident
             Afterwards =
             [
                 .. best.Keys == 0 ? (string[])[] : [$"Keep {file} if keys with other values are named above: it may have the newer ones."],
-                $"Do not start {string.Join(", ", _members.Select(static member => member.Address))} from their directories again: they "
-                + "may serve their old slots. With empty directories, they can be added as new nodes.",
+                _commands.UsesVerbs
+                    ? $"Run this on the machines of {members}, which then sets their files aside, and adds them as new nodes: "
+                        + _commands.ForMachine("service", "start").Text
+                    : $"Do not start {members} from their directories again: they may serve their old slots. With empty directories, they "
+                        + "can be added as new nodes.",
             ],
         };
     }

@@ -16,7 +16,7 @@ internal enum Mending
     LoadAnyway,
 }
 
-/// <summary>Whether and how the files of one node are replaced when they are damaged.</summary>
+/// <summary>Whether and how the files of one node are replaced when they are damaged, or of no use to the cluster.</summary>
 internal sealed class CopyRepair(MachineDirectory machine, int index)
 {
     // The directory of a move that has failed halfway.
@@ -38,27 +38,37 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
     }
 
     /// <summary>For a node that has ended. Its configuration and its log stay, and so do its id and its votes if they are intact.</summary>
-    public AsideFolder MoveAside(NodeTrouble damage, NodeOptions options)
-    {
-        string folder = Path.TrimEndingDirectorySeparator(options.Directory), view = options.ClusterConfigFile, dump = options.DumpFileName;
-        List<string> names = [options.AppendDirName, dump, $"{dump}.backlog", $"{view}.life", $"{view}.committed", $"{view}.torn"];
-        if (damage.Kind == TroubleKind.DamagedIdentity) names.AddRange([view, $"{view}.records", $"{view}.facts"]);
-        // A file that is replaced keeps its former content in a spare.
-        names.AddRange(names.ConvertAll(static name => $"{name}.spare"));
-        if (names.Find(static name => name != Path.GetFileName(name)) is { } elsewhere)
-            throw new MachineException($"{damage.Error} The service cannot set its files aside, since {elsewhere} is not in {folder}.");
+    public AsideFolder MoveAside(NodeTrouble damage, NodeOptions options) =>
+        MoveAside(options, withIdentity: damage.Kind == TroubleKind.DamagedIdentity, damage.Error,
+            $"They are the {(damage.HasUnfitData ? "intact" : "damaged")} files of {machine.Nodes[index]}: {damage.Error.TrimEnd('.')}."
+            + WhyKeep(damage));
 
-        _movingFolder = folder;
-        string state = damage.HasUnfitData ? "intact" : "damaged";
-        return new SetAside(machine).Move(folder, names,
-            $"They are the {state} files of {machine.Nodes[index]}: {damage.Error.TrimEnd('.')}.{WhyKeep(damage)}");
+    /// <summary>The same for one that the cluster has removed after the loss of its shard.</summary>
+    public AsideFolder MoveRemovedAside(NodeOptions options) => MoveAside(options, withIdentity: true, "The cluster has removed it.",
+        $"They are the files of {machine.Nodes[index]}, whose slots were given to others. Unless their keys have moved along, "
+        + "or 'recover' has copied them, they may be the ONLY COPY.");
+
+    /// <summary>Whether the node runs, and knows that all slots of its shard belong to others now.</summary>
+    public bool HasLostAllSlots()
+    {
+        using var nodes = new LocalNodes(machine);
+        return nodes.TryCall(machine.Nodes[index], "INFO", "durability") is { } reply
+            && DurabilityStatus.Of(new InfoFields(reply.Text)) is { HasLostAllSlots: true };
+    }
+
+    /// <summary>Whether the node runs, and all shards serve without knowing its id or its address.</summary>
+    public bool IsForgotten()
+    {
+        using var nodes = new LocalNodes(machine);
+        return nodes.TryCall(machine.Nodes[index], "CLUSTER", "MYID") is { } id && DoAllShardsServeWithout(forgottenId: id.Text);
     }
 
     /// <summary>
     /// Whether each slot has a primary that serves, and does not count the node as in sync. Damaged records do not show reliably to which
     /// shard their node belongs, so this asks all shards, and knows the node only by its address.
     /// </summary>
-    public bool DoAllShardsServeWithout()
+    /// <param name="forgottenId">If it is given, no primary may list that id or that address at all.</param>
+    public bool DoAllShardsServeWithout(string? forgottenId = null)
     {
         using var nodes = new LocalNodes(machine);
         var served = new HashSet<int>();
@@ -66,15 +76,29 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
             .FirstOrDefault(static known => known.Exists(static view => view.Slots.Count > 0)) ?? [];
         foreach (NodeView primary in views.Where(static view => view.Slots.Count > 0))
         {
-            if (ServingWithout(nodes, new Endpoint(primary.Host, primary.Port)) is not { } own) return false;
+            if (ServingWithout(nodes, new Endpoint(primary.Host, primary.Port), forgottenId) is not { } own) return false;
             served.UnionWith(Enumerable.Range(0, Layout.SlotCount).Where(own.Slots.Has));
         }
 
         return served.Count == Layout.SlotCount;
     }
 
-    // The primary's view of itself; null unless it serves without the damaged node.
-    private NodeView? ServingWithout(LocalNodes nodes, Endpoint primary)
+    private AsideFolder MoveAside(NodeOptions options, bool withIdentity, string problem, string reason)
+    {
+        string folder = Path.TrimEndingDirectorySeparator(options.Directory), view = options.ClusterConfigFile, dump = options.DumpFileName;
+        List<string> names = [options.AppendDirName, dump, $"{dump}.backlog", $"{view}.life", $"{view}.committed", $"{view}.torn"];
+        if (withIdentity) names.AddRange([view, $"{view}.records", $"{view}.facts"]);
+        // A file that is replaced keeps its former content in a spare.
+        names.AddRange(names.ConvertAll(static name => $"{name}.spare"));
+        if (names.Find(static name => name != Path.GetFileName(name)) is { } elsewhere)
+            throw new MachineException($"{problem} The service cannot set its files aside, since {elsewhere} is not in {folder}.");
+
+        _movingFolder = folder;
+        return new SetAside(machine).Move(folder, names, reason);
+    }
+
+    // The primary's view of itself; null unless it serves without this node.
+    private NodeView? ServingWithout(LocalNodes nodes, Endpoint primary, string? forgottenId)
     {
         if (nodes.TryCall(primary, "INFO", "persistence", "durability") is not { } reply) return null;
         var info = new InfoFields(reply.Text);
@@ -82,7 +106,8 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
 
         List<NodeView> views = nodes.ViewsOf(primary);
         bool IsOther(string id) => views.Exists(view => view.Id == id && new Endpoint(view.Host, view.Port) != machine.Nodes[index]);
-        return durability.InSync.All(IsOther) ? views.Find(static view => view.Has("myself")) : null;
+        IEnumerable<string> others = forgottenId is null ? durability.InSync : views.Select(static view => view.Id);
+        return others.All(id => id != forgottenId && IsOther(id)) ? views.Find(static view => view.Has("myself")) : null;
     }
 
     private string WhyKeep(NodeTrouble damage)

@@ -6,6 +6,7 @@
 //   ShutDown          ─ "service start"                                               ─▶ the next run
 //   DamagedData       ─ its shard serves without it: the data is set aside            ─▶ the next run, as an empty member
 //   DamagedIdentity   ─ all shards serve without it: data and records are set aside   ─▶ the next run, as a new node
+//   its shard's slots were given away, and the cluster has forgotten it: the same     ─▶ the next run, as a new node
 //
 // A damaged last copy waits for "hexad mend". Nothing else replaces intact files that the node cannot load.
 // While its node serves, the thread sleeps, and allocates nothing.
@@ -91,8 +92,10 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         _damagedFiles = DamagedFiles.Wait;
 
         Mending? mending = AwaitLoad(node);
-        if (mending is not null) node.RequestStop();
-        else if (node.HasBeenReady) Accompany(node, isClientPortClosed);
+        bool isRunning = mending is null && node.HasBeenReady;
+        if (isRunning) Accompany(node, isClientPortClosed);
+        bool isRemoved = isRunning && AwaitRemoval(node);
+        if (mending is not null || isRemoved) node.RequestStop();
         NodeExit exit = node.WaitForExit(Timeout.Infinite)!;
         _running = null;
         _hasFailedWhileServing = node.HasBeenReady && exit.Code != 0;
@@ -101,6 +104,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
 
         if (launcher.WaitForStop(0)) End(exit);
         else if (mending is { } chosen) Mend(chosen, exit);
+        else if (isRemoved) Log($"was removed, and starts as a new node. Its files are in {_copy.MoveRemovedAside(exit.Options).Path}.");
         else if (exit.Code == 0 && node == _outdated) _outdated = null;
         else if (exit.Code == 0) RestAfterShutdown();
         else if (exit.Code == ExitCodes.DamagedIdentity) AwaitNewIdentity(exit);
@@ -154,6 +158,24 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         // The machine may become a member between two runs of the node.
         while (isClientPortClosed && node.WaitForExit(AskEveryMs) is null) isClientPortClosed = !TryOpenClientPort();
         if (_failureCount > 0 && node.WaitForExit(ProbationMs) is null) ForgetFailures();
+    }
+
+    // A node without slots may have the only copy of their keys. So it stays as long as the cluster knows it, for "recover" to take them.
+    private bool AwaitRemoval(ILaunchedNode node)
+    {
+        for (int waitMs = 0; node.WaitForExit(waitMs) is null && _copy.HasLostAllSlots(); waitMs = AskEveryMs)
+        {
+            try
+            {
+                if (_copy.IsForgotten()) return true;
+            }
+            catch (Exception e) when (MachineException.IsExpected(e))
+            {
+                Log($"has lost its slots, and it is unknown whether the cluster has removed it: {e.Message}");
+            }
+        }
+
+        return false;
     }
 
     private bool TryOpenClientPort()
