@@ -99,6 +99,7 @@ public sealed class ShapeStories
             tenant.Kubectl("scale statefulset hexad --replicas=6");
             tenant.Await(() => story.Pods.Count == 6, "all pods are placed");
         });
+        story.AwaitAgreement();
         story.AssertShape(3, 1);
     });
 

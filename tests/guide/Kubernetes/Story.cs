@@ -137,20 +137,27 @@ internal sealed class Story
         Assert.Equal((shards * (replicas + 1)) + spares, pods.Count);
         Dictionary<string, string> machines =
             pods.ToDictionary(pod => Ask(pod.Key, "CLUSTER", "MYID").Text, static pod => pod.Value.Definition.Spec.NodeName);
+        // A shrink keeps the first pods, which the scheduler may have put on one machine.
+        int spread = Math.Min(replicas + 1, machines.Values.Distinct().Count());
         foreach (int pod in pods.Keys)
         {
-            string[][] nodes = [.. Ask(pod, "CLUSTER", "NODES").Text.TrimEnd().Split('\n').Select(static line => line.Split(' '))];
+            string[][] nodes = NodesKnownTo(pod);
             Assert.Equal(machines.Keys.Order(), nodes.Select(static node => node[0]).Order());
             Assert.Equal(shards, nodes.Count(static node => node.Length > 8));
             Assert.All(nodes.GroupBy(static node => node[3] == "-" ? node[0] : node[3])
                     .Where(static shard => shard.Any(static node => node.Length > 8)),
-                shard => Assert.Equal(replicas + 1, shard.Select(node => machines[node[0]]).Distinct().Count()));
+                shard => Assert.Equal(spread, shard.Select(node => machines[node[0]]).Distinct().Count()));
             if (nodes.Any(static node => node is [_, _, "myself,master", _, _, _, _, _])) continue;
             string info = Ask(pod, "INFO", "durability").Text;
             Assert.Equal(_values.Contains("durable=true") ? "on" : "off", InfoText.Field(info, "durability_mode"));
             Assert.Empty((InfoText.Field(info, "durability_voters")?.Split(',') ?? []).Except(machines.Keys));
         }
     }
+
+    /// <summary>After elections, waits until each node has heard which primary each other one has.</summary>
+    public void AwaitAgreement() => Tenant.Await(() => Pods.Keys
+        .Select(pod => string.Join(' ', NodesKnownTo(pod).Select(static node => $"{node[0]}:{node[3]}").Order())).Distinct().Count() == 1,
+        "all nodes agree on their roles");
 
     /// <summary>The pods are in all zones, each node knows its own, and no shard has two members in one.</summary>
     public void AssertZones()
@@ -178,4 +185,7 @@ internal sealed class Story
         $"pod {ordinal} is an outsider");
 
     private void Print(string line) => Console.WriteLine($"{Tenant.Site.Version} {Tenant.Name,-10} {line}");
+
+    private string[][] NodesKnownTo(int pod) =>
+        [.. Ask(pod, "CLUSTER", "NODES").Text.TrimEnd().Split('\n').Select(static line => line.Split(' '))];
 }
