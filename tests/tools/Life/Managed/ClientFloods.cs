@@ -33,7 +33,16 @@ internal static class ClientFloods
     private static Connection Leak(ManagedLife life, Endpoint node)
     {
         var connection = Connection.Open(node, new ConnectOptions { Tls = life.LoginFor(Role.Application, node).Tls });
-        connection.Call("AUTH", "leaky", "leaky");
+        try
+        {
+            connection.Call("AUTH", "leaky", "leaky");
+        }
+        catch (ConnectionException e) when (e.Fault is ConnectionFault.Closed or ConnectionFault.Broken)
+        {
+            // A full node closes the connection with the request unread, and that reset can overtake its error.
+            life.Tell($"{node} has refused a connection: {e.Message}");
+        }
+
         return connection;
     }
 }
