@@ -48,6 +48,8 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
     public void In_an_outage_the_nodes_come_first_and_a_gap_is_reported(string logSize, bool hasGap) => Play(machines =>
     {
         VirtualBucket bucket = BackUp(machines);
+        // With majority commits, a node needs 5 MB ahead of each file, which is more than this disk will have.
+        machines.Type(1, "cli -e config set cluster-durable-commit all");
         machines.Type(1, $"cli --cluster changes 10.1.0.1:6380 on --cluster-max-size {logSize} --cluster-yes");
         bucket.Fault = BucketFault.Unavailable;
         Write(machines, count: 5);
