@@ -34,9 +34,9 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             runner.Prepare(session, work, i);
             if (session.User is null && work.Caller.UserOf(call) is { } name)
                 return Response.Refused($"NOPERM A shard does not know the user {name}");
-            // The client's node may have admitted the transaction before the pause, and has repeated it since.
-            if (serving.ApplicationPause.KeepsFromData(session)) return Response.Later("applications are paused");
             if (runner.WhyUnfit(call, out CommandRow row) is { } unfit) return Response.Refused(unfit);
+            // The client's node may have admitted the transaction before the pause, and has repeated it since.
+            if (serving.ApplicationPause.KeepsFromData(session, row, call.Arguments)) return Response.Later("applications are paused");
             if (CheckKeys(part, call, rows[i] = row, time) is { } refusal) return refusal;
             if ((NoPermission(session, row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call.Arguments)) is { } error)
                 return Response.Refused(error);

@@ -54,7 +54,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Queues = new KeyQueues(serving, calls);
         DrainingSessions = new DrainingSessions(_node, serving);
         Attempts = new PopAttempts(serving, calls);
-        serving.ApplicationPause.Ended += Attempts.RetryDeferred;
+        serving.ApplicationPause.Narrowed += Attempts.RetryDeferred;
         Redelivery = new PortRedelivery(serving, cluster, calls, crossShard);
         serving.Sessions.Accepted += session =>
         {

@@ -191,8 +191,8 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override void PopsFrom(int database, ReadOnlySpan<byte> key) => serving.Redelivery!.AskedFor(database, key);
 
     /// <inheritdoc/>
-    public override bool DefersPop() => serving.PlannedStops?.DefersPop(serving.Dispatcher.Running!) == true
-        || serving.ApplicationPause.AppliesTo(serving.Dispatcher.Running!);
+    public override bool DefersPop(in CommandContext call) => serving.PlannedStops?.DefersPop(serving.Dispatcher.Running!) == true
+        || serving.ApplicationPause.Defers(serving.Dispatcher.Running!, call.Row, call.Arguments);
 
     /// <inheritdoc/>
     public override void Popped(in PoppedElement popped) => serving.Redelivery!.Taken(serving.Dispatcher.Running!, popped);

@@ -4,13 +4,17 @@ using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using PauseScope = Hexad.Control.PauseScope;
 
 namespace Hexad.SharedFacts;
 
 /// <summary>Sets the node's <see cref="ApplicationPause"/> from the records of operations, and from CLUSTER FACTS PAUSE.</summary>
 internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
 {
-    private PauseStage _recorded;
+    private const string Resumed = "Applications are no longer paused.";
+
+    private Operation[] _pausing = [];
+    private string _notice = Resumed;
     private MonotonicMs? _localUntil;
 
     public bool IsPaused => pause.IsOn;
@@ -19,8 +23,12 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
 
     public void Follow(SharedDocument document)
     {
-        _recorded = document.Under(SharedDocument.ToolPrefix + Operation.EntryPrefix)
-            .Select(static entry => Operation.PauseIn(entry.Value)).DefaultIfEmpty().Max();
+        _pausing =
+        [
+            .. document.Under(SharedDocument.ToolPrefix + Operation.EntryPrefix)
+                .Where(static entry => Operation.PauseIn(entry.Value) != PauseStage.None)
+                .Select(static entry => Operation.Parse(entry.Name, entry.Value)),
+        ];
         Apply();
     }
 
@@ -38,14 +46,14 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
 
     private void Apply()
     {
-        (ApplicationAccess access, string notice) = (_localUntil is null ? _recorded : PauseStage.All) switch
-        {
-            PauseStage.None => (ApplicationAccess.Full, "Applications are no longer paused."),
-            PauseStage.Pops => (ApplicationAccess.NoPops, "Applications are about to be paused, and their workers get no further jobs."),
-            _ => (ApplicationAccess.NoData, "Applications are paused until an operation has ended. See 'hexad status'."),
-        };
-        if (access == pause.Access) return;
-        node.Host.Log(LogLevel.Notice, notice);
-        pause.Set(access);
+        (PauseScope pops, PauseScope data) = (ScopeFrom(PauseStage.Pops), ScopeFrom(PauseStage.All));
+        string notice = data.Patterns.Count > 0 ? $"Applications are paused{data.Suffix} until an operation has ended. See 'hexad status'."
+            : pops.Patterns.Count > 0 ? $"Applications are about to be paused{pops.Suffix}, and their workers get no further jobs."
+            : Resumed;
+        if (notice != _notice) node.Host.Log(LogLevel.Notice, _notice = notice);
+        pause.Set(new PausedKeys(pops.Patterns), new PausedKeys(data.Patterns));
     }
+
+    private PauseScope ScopeFrom(PauseStage stage) =>
+        IsPausedLocally ? PauseScope.All : PauseScope.Of(_pausing.Where(operation => operation.Pause >= stage));
 }

@@ -122,6 +122,88 @@ public sealed class ApplicationPauseTests
         Assert.Equal(":0\r\n", _region.Ask(_region[0], "CLUSTER FACTS PAUSE"));
     }
 
+    [Theory, InlineData(0), InlineData(3)]
+    public void With_patterns_only_the_calls_that_can_reach_their_keys_wait(int shards)
+    {
+        Form(shards);
+        Assert.Equal(Ok, Tool("TS.CREATE series"));
+        string[] free =
+        [
+            "SET b 1", "MSET a 1 b 1 c 1", "SUNIONSTORE set1 set2 set3", "SORT none", "TS.GET series", "COPY series copy REPLACE",
+            "MULTI;SET a 1;SPUBLISH job:1 hi;SET b 1;EXEC", "RPUSH list 1;BLPOP none list 0",
+        ];
+        string[] held =
+        [
+            "GET job:1", "GET q1", "MGET a b job:1", "SUNIONSTORE job:set set2", "EVAL return(1) 1 b", "KEYS *", "SCAN 0", "RANDOMKEY",
+            "DBSIZE", "FLUSHDB", "SWAPDB 0 1", "SORT {b}list BY {b}*", "FT._LIST", "TS.MGET FILTER a=b", "TS.ADD series 1 1",
+            "TS.GET series LATEST",
+        ];
+        NetClient[] transactions = [Begin(1, "MULTI", "SET a 1", "GET job:1"), Begin(1, "MULTI", "SET a 1", "EVAL return(1) 0")];
+        Assert.All(transactions, static client => Assert.Equal("+OK\r\n+QUEUED\r\n+QUEUED\r\n", client.ReadAll()));
+        Store(PauseStage.All, "job:*", "q[0-9]");
+        Assert.All(transactions, static client => Assert.Equal("", client.Run("EXEC")));
+        NetClient[] waiting = [.. transactions, .. Enumerable.Range(0, 3).SelectMany(node => held.Select(line => Begin(node, line)))];
+        for (int node = 0; node < 3; node++)
+            foreach (string lines in free) AssertDone(Begin(node, [.. lines.Split(';'), "ECHO done"]));
+        AssertWaiting(waiting);
+
+        Store(PauseStage.None);
+        Assert.All(waiting, client => Assert.NotEqual("", _region.Read(client)));
+    }
+
+    [Theory]
+    [InlineData(0, PauseStage.Pops), InlineData(0, PauseStage.All), InlineData(3, PauseStage.Pops), InlineData(3, PauseStage.All)]
+    public void With_patterns_the_workers_of_other_keys_get_their_jobs(int shards, PauseStage stage)
+    {
+        Form(shards);
+        string[] waits = ["BLPOP job:a 0", "BRPOP b job:a 0", "BLMOVE b job:c LEFT LEFT 0"];
+        NetClient[] paused = [.. Enumerable.Range(0, 3).SelectMany(node => waits.Select(wait => Begin(node, wait)))];
+        NetClient[] others = [.. Enumerable.Range(0, 3).Select(node => Begin(node, "BLPOP b c 0", "ECHO done"))];
+        Store(stage, "job:*");
+        Assert.Equal(":9\r\n", Tool("RPUSH job:a" + string.Concat(Enumerable.Repeat(" restored", 9))));
+        Assert.Equal(":3\r\n", Tool("RPUSH b 1 2 3"));
+        Assert.All(others, AssertDone);
+        paused = [.. paused, Begin(1, "BLPOP job:a 0")];
+        AssertWaiting(paused);
+
+        Store(PauseStage.None);
+        Assert.StartsWith(":", Tool("RPUSH b restored restored restored restored restored restored"));
+        Assert.All(paused, worker => Assert.Contains("restored", _region.Read(worker)));
+    }
+
+    [Fact]
+    public void Each_operation_pauses_its_own_keys_in_its_own_stage()
+    {
+        Form(shards: 0);
+        Record("2", PauseStage.All, "b*");
+        Record("3", PauseStage.Pops);
+        Store(PauseStage.All, "a*");
+        (NetClient first, NetClient second, NetClient worker) = (Begin(1, "GET a"), Begin(1, "GET b"), Begin(1, "BLPOP c 0", "ECHO done"));
+        AssertDone(Begin(1, "RPUSH c job", "ECHO done"));
+        AssertWaiting(first, second, worker);
+
+        Record("2", PauseStage.None);
+        Assert.Equal("$-1\r\n", second.ReadAll());
+        AssertWaiting(first, worker);
+        Record("3", PauseStage.None);
+        AssertDone(worker);
+        AssertWaiting(first);
+    }
+
+    [Fact]
+    public void A_record_keeps_any_pattern_and_pauses_all_keys_if_its_scope_is_damaged()
+    {
+        (string Name, string? Value)[] arguments = PauseScope.ArgumentsOf(["a b-*", "\udcff\n"]);
+        Operation restore = new Operation("1", OperationKind.Restore).Pausing(PauseStage.All).With(arguments);
+        restore = Operation.Parse("1", restore.Encode());
+        Assert.Equal(["a b-*", "\u00ff\n"], PauseScope.Of(restore).Patterns.Select(static it => Encoding.Latin1.GetString(it)));
+        var status = new OperationStatus(restore, 0);
+        Assert.All([status.Summary, status.ToPauseFinding(CommandText.Verbs)!.Problem],
+            static text => Assert.Contains("are paused for the keys that match \"a b-*\" or \"\\xff\\x0a\"", text));
+        Assert.True(PauseScope.Of(restore.With(PauseScope.ArgumentsOf([]))).HasAllKeys);
+        Assert.True(PauseScope.Of(restore.With((arguments[0].Name, "61-6"))).HasAllKeys);
+    }
+
     private void Form(int shards) => _region = new Region(new NodeNet(), 7001, shards, change: static options =>
     {
         Scenes.Configure(options);
@@ -129,11 +211,16 @@ public sealed class ApplicationPauseTests
         options.Users.Add(["tool", "on", ">secret", "~*", "&*", "+@all"]);
     });
 
-    private void Store(PauseStage stage)
+    private void Record(string id, PauseStage stage, params string[] patterns)
     {
-        var restore = new Operation("1", OperationKind.Restore) { Pause = stage };
+        Operation restore = new Operation(id, OperationKind.Restore).Pausing(stage).With(PauseScope.ArgumentsOf(patterns));
         Assert.Equal(":1\r\n", _region.Call(_region[1].Connect(), "CLUSTER", "FACTS", "AMEND", "SET", restore.Entry, restore.Encode()));
         _region.Net.Run(2000);
+    }
+
+    private void Store(PauseStage stage, params string[] patterns)
+    {
+        Record("1", stage, patterns);
         string expected = stage == PauseStage.None ? "0" : "1";
         Assert.All(_region.Hosts, host => Assert.Equal(expected, _region.Info(host, "clients_paused", "facts")));
         Assert.All(_region.Hosts, host => Assert.Contains($"\nhexad_facts_clients_paused {expected}\n", host.Node.Web.Metrics()));
@@ -153,6 +240,14 @@ public sealed class ApplicationPauseTests
         NetClient client = _region.Port();
         Assert.Equal(Ok, _region.Call(client, "AUTH", "tool", "secret"));
         return _region.Call(client, line.Split(' '));
+    }
+
+    private void AssertDone(NetClient client)
+    {
+        _region.Net.Run(300);
+        string replies = client.ReadAll();
+        Assert.EndsWith("done\r\n", replies);
+        Assert.DoesNotContain("\n-", $"\n{replies}");
     }
 
     private void AssertWaiting(params NetClient[] clients)

@@ -197,8 +197,8 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>That call names a list, if <see cref="BeginsPop"/> has returned true.</summary>
     public virtual void PopsFrom(int database, ReadOnlySpan<byte> key) { }
 
-    /// <summary>Whether that call is to block although a list may have an element, since its client is about to lose this node.</summary>
-    public virtual bool DefersPop() => false;
+    /// <summary>Whether that call is to block although a list may have an element, for a planned stop or a paused key.</summary>
+    public virtual bool DefersPop(in CommandContext call) => false;
 
     /// <summary>That call has replied with an element, and is about to remove it.</summary>
     public virtual void Popped(in PoppedElement popped)

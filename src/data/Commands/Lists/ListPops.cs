@@ -163,7 +163,7 @@ internal static class ListPops
             EntryRef entry = call.FindForWrite(call[i]);
             if (!call.Holds(entry, ObjectType.List)) return;
             if (!entry.Found) continue;
-            if (call.MayBlock && call.Services.DefersPop()) break;
+            if (call.MayBlock && call.Services.DefersPop(call)) break;
             call.Reply.Array(2);
             call.Reply.Bulk(call[i]);
             ListView list = ListView.Of(call, entry);

@@ -78,7 +78,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
         port.Attempts.End(this);
         foreach (long id in _places) port.Queues.Leave(id);
         ReturnUsedSigns(stays: false);
-        while (_signs.TryDequeue(out IncomingRpc? sign, out _)) KeyQueues.Return(sign, stays: false);
+        ReturnUnusedSigns();
     }
 
     private static BlockedCall? Of(OneServerModule port, Pipeline pipeline, ClientCall request) =>
@@ -95,8 +95,11 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
 
     private void Try(int keyCount)
     {
-        if (port.Attempts.DefersForPause(this) || (request.Row.MayWrite && !port.Attempts.TryBegin(this)))
+        bool isPaused = port.Attempts.DefersForPause(this, request);
+        if (isPaused || (request.Row.MayWrite && !port.Attempts.TryBegin(this)))
         {
+            // A sign holds up the other clients of its key, which may not be paused.
+            if (isPaused) ReturnUnusedSigns();
             _hasLostPlace = true;
             pipeline.NoteBlocked();
             return;
@@ -154,6 +157,11 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
     {
         foreach (IncomingRpc sign in _usedSigns) KeyQueues.Return(sign, stays);
         _usedSigns.Clear();
+    }
+
+    private void ReturnUnusedSigns()
+    {
+        while (_signs.TryDequeue(out IncomingRpc? sign, out _)) KeyQueues.Return(sign, stays: false);
     }
 
     // One server would not have given a job to a worker that has left.

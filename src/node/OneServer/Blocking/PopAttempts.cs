@@ -36,9 +36,9 @@ internal sealed class PopAttempts(ServingModule serving, CallsModule calls)
     }
 
     /// <summary>Whether a call, also one that only reads, has to wait because applications are paused. It is continued later.</summary>
-    public bool DefersForPause(BlockedCall call)
+    public bool DefersForPause(BlockedCall call, ClientCall request)
     {
-        bool waits = serving.ApplicationPause.AppliesTo(call.Session);
+        bool waits = serving.ApplicationPause.Defers(call.Session, request.Row, request.Whole.Arguments);
         if (waits) _deferred.Add(call);
         return waits;
     }

@@ -292,7 +292,8 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
             if (member < 0 && _others[member].Waiter.TakesTurn()) break;
             if (member < 0) continue;
             Waiter waiter = _waiters[member];
-            if (_serving.PlannedStops?.IsLeaving(waiter.Session) == true || _serving.ApplicationPause.AppliesTo(waiter.Session)) continue;
+            if (_serving.PlannedStops?.IsLeaving(waiter.Session) == true) continue;
+            if (_serving.ApplicationPause.IsOn && _serving.ApplicationPause.Defers(waiter.Session, waiter.Row, waiter.Call.Words)) continue;
             if (waiter.AlsoWithoutKey || (isThere && entry.Type == waiter.Type)) RunAgain(waiter);
         }
 

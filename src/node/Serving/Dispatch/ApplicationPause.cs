@@ -4,29 +4,22 @@
 //   BLPOP and BRPOP          block as if their lists were empty, so that an idle worker notices nothing
 //   calls that are blocked   are not served, and keep their places and timeouts
 //   other calls on data      wait at the client's node, and are dropped if the client leaves
+//
+// All of that concerns only the calls that can reach the paused keys, which may be all keys.
 using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Commands;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
-
-/// <summary>What applications may do.</summary>
-public enum ApplicationAccess
-{
-    Full,
-
-    /// <summary>Workers get no further jobs, but can record those that they have taken.</summary>
-    NoPops,
-
-    NoData,
-}
 
 /// <summary>Pauses all clients but those of <see cref="SessionTable.ManagementUser"/>.</summary>
 public sealed class ApplicationPause
 {
     private readonly ServingModule _serving;
     private readonly HashSet<Session> _held = [];
+    private PausedKeys _pops = new([]), _data = new([]);
 
     internal ApplicationPause(ServingModule serving)
     {
@@ -34,45 +27,61 @@ public sealed class ApplicationPause
         serving.Sessions.Ended += session => _held.Remove(session);
     }
 
-    public event Action? Ended;
+    /// <summary>Blocked calls may be served on keys that were paused.</summary>
+    public event Action? Narrowed;
 
-    public ApplicationAccess Access { get; private set; }
+    public bool IsOn { get; private set; }
 
-    public bool IsOn => Access != ApplicationAccess.Full;
-
-    public void Set(ApplicationAccess access)
+    /// <summary>Replaces the paused keys. Calls that have waited are checked again.</summary>
+    /// <param name="pops">Workers get no further jobs from these, but can record those that they have taken.</param>
+    /// <param name="data">Those of them that applications may not use at all.</param>
+    public void Set(PausedKeys pops, PausedKeys data)
     {
-        Access = access;
-        _serving.State.Set(NodeConditions.ApplicationsPaused, access == ApplicationAccess.NoData);
-        if (access == ApplicationAccess.NoData) return;
-        foreach (Session session in _held.OrderBy(static it => it.Id)) session.EndWait();
-        _held.Clear();
-        if (IsOn) return;
+        (bool freesPops, bool freesData) = (!pops.Includes(_pops), !data.Includes(_data));
+        (_pops, _data, IsOn) = (pops, data, !pops.IsEmpty);
+        _serving.State.Set(NodeConditions.ApplicationsPaused, !data.IsEmpty);
+        if (freesData)
+        {
+            foreach (Session session in _held.OrderBy(static it => it.Id)) session.EndWait();
+            _held.Clear();
+        }
+
+        if (!freesPops) return;
         _serving.KeyWaits.DatabaseChanged(null);
-        Ended?.Invoke();
+        Narrowed?.Invoke();
     }
 
-    /// <summary>Whether the pause is on, and the session is that of an application. Its blocked calls must not be served then.</summary>
-    public bool AppliesTo(Session session) => IsOn && session is { IsClient: true, User: not null, Link: not null }
-        && (session.Flags & SessionFlags.Unauthenticated) == 0 && !_serving.Sessions.IsManagement(session);
+    /// <summary>Whether a blocking call must not be served now.</summary>
+    public bool Defers(Session session, CommandRow row, in Arguments call) =>
+        IsOn && IsApplication(session) && _pops.AreReachedBy(row, call, _serving.State.KeySlots);
 
-    /// <summary>Whether the user of a session may use no data now. It also holds for one that runs the calls of another node.</summary>
-    public bool KeepsFromData(Session session) =>
-        Access == ApplicationAccess.NoData && session.User is not null && !_serving.Sessions.IsManagement(session);
+    /// <summary>Whether the user of a session may not make a call now. It also holds for one that runs the calls of another node.</summary>
+    public bool KeepsFromData(Session session, CommandRow row, in Arguments call) =>
+        IsOn && session.User is not null && !_serving.Sessions.IsManagement(session) && ReachesData(row, call);
 
     internal bool IsHolding(Session session) => IsOn && _held.Contains(session);
 
     /// <summary>Whether a request has to wait; if so, its session is blocked.</summary>
-    internal bool Holds(Session session, CommandRow row)
+    internal bool Holds(Session session, CommandRow row, in Arguments call)
     {
         // During a long script, the request gets BUSY.
-        if (Access != ApplicationAccess.NoData || _serving.Dispatcher.Depth > 0 || !UsesData(row) || !AppliesTo(session)) return false;
+        if (_data.IsEmpty || _serving.Dispatcher.Depth > 0 || !IsApplication(session)) return false;
+        bool waits = _serving.Transactions.IsExec(row) ? ReachesData(session.Transaction) : UsesData(row) && ReachesData(row, call);
+        if (!waits) return false;
         if (session.Port?.WaitsForEarlier() == true) return true;
         session.Wait();
         _held.Add(session);
         return true;
     }
 
-    private bool UsesData(CommandRow row) => _serving.Transactions.IsExec(row)
-        || ((row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0 && !row.Has(Traits.TakesFirstJob | Traits.TakesLastJob));
+    private static bool UsesData(CommandRow row) =>
+        (row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0 && !row.Has(Traits.TakesFirstJob | Traits.TakesLastJob);
+
+    private bool IsApplication(Session session) => session is { IsClient: true, User: not null, Link: not null }
+        && (session.Flags & SessionFlags.Unauthenticated) == 0 && !_serving.Sessions.IsManagement(session);
+
+    private bool ReachesData(CommandRow row, in Arguments call) => _data.AreReachedBy(row, call, _serving.State.KeySlots);
+
+    private bool ReachesData(Transaction? transaction) =>
+        _data.IsAll || transaction?.Calls.Exists(queued => ReachesData(queued.Row, queued.Call.Words)) == true;
 }

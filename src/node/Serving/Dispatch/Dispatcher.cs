@@ -361,7 +361,7 @@ public sealed class Dispatcher
         // In cluster mode the router needs the slot of the key and the command needs its hash: they are computed together.
         if (key.IsNone) key = HashForRouter(session, row, call);
         if (_serving.Refusals.BeforeWrite is not null && _gatekeeper.SendsAway(session, row, call)) return true;
-        if (_serving.ApplicationPause.IsOn && _serving.ApplicationPause.Holds(session, row)) return false;
+        if (_serving.ApplicationPause.IsOn && _serving.ApplicationPause.Holds(session, row, call)) return false;
         if (session.Port?.Take(row, call, key) is { } verdict and not PortVerdict.RunsHere)
         {
             if (verdict == PortVerdict.Taken) EndRequest(session, row);

@@ -22,7 +22,7 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
 
     /// <summary>Such as <c>restore 5f3a9c01 on 10.0.0.1: running, 1200 keys</c>.</summary>
     public string Summary => $"{Operation.Title}: {State}{(Detail == "" ? "" : $", {Detail}")}"
-        + (Operation.Pause == PauseStage.None ? "" : "; applications are paused");
+        + (Operation.Pause == PauseStage.None ? "" : $"; applications are paused{PauseScope.Of(Operation).Suffix}");
 
     /// <summary>For a command that conflicts with it.</summary>
     public string Warning => Operation.NeedsOperator(UnixMs)
@@ -84,10 +84,15 @@ public sealed record OperationStatus(Operation Operation, long UnixMs)
     }
 
     /// <summary>Null unless it pauses applications.</summary>
-    public Finding? ToPauseFinding(CommandText commands) => Operation.Pause == PauseStage.None ? null
-        : Finding.Fault(FindingCode.ClientsPaused, Operation.Id, $"Applications are paused until the {Operation.Title} is complete.",
-            "Their reads and writes wait.",
+    public Finding? ToPauseFinding(CommandText commands)
+    {
+        if (Operation.Pause == PauseStage.None) return null;
+        var scope = PauseScope.Of(Operation);
+        return Finding.Fault(FindingCode.ClientsPaused, Operation.Id,
+            $"Applications are paused{scope.Suffix} until the {Operation.Title} is complete.",
+            scope.HasAllKeys ? "Their reads and writes wait." : "Calls on those keys wait, and so do scripts, searches and scans.",
             "To call it off, and resume them with the data as it is: " + CancelOf(Operation, commands).If(Precondition.Chosen));
+    }
 
     /// <summary>The command that resumes it, and a line break; empty if there is none.</summary>
     public Remedy WayOn(CommandText commands)
