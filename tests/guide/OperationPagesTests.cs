@@ -143,6 +143,7 @@ public sealed class OperationPagesTests : MachinesScene
         hexad cli get k1     # prints newer
         hexad cli get user:1     # prints Ada
         kill $visitor
+        hexad conflicts --delete --yes
         grep -c ^span history/history.txt     # prints 1
         """,
     ];

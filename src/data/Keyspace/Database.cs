@@ -69,6 +69,9 @@ public sealed class Database
     /// <summary>Number of keys with an expiration time.</summary>
     public long VolatileCount => Set.VolatileCount;
 
+    /// <summary>Number of keys with a <see cref="ConflictName"/>.</summary>
+    public long ConflictCount => Set.ConflictCount;
+
     /// <summary>Whether one of its keys or fields may have an expiration.</summary>
     public bool MayExpire => Set.VolatileCount > 0 || Set.Parts.HasFields;
 

@@ -29,6 +29,7 @@ internal sealed class TableSet
     private readonly long[] _groupKeys;
     private readonly bool _isIndexed;
     private long[] _slotBytes = [];
+    private int[]? _slotConflicts;
     private readonly SortedSet<int> _slotsToIndex = [];
     private Dictionary<int, SnapshotWalk>? _slotWalks;
     private int _indexSlot;
@@ -76,6 +77,7 @@ internal sealed class TableSet
 
     public long KeyCount { get; private set; }
     public long VolatileCount { get; private set; }
+    public long ConflictCount { get; private set; }
 
     /// <summary>
     /// Bytes of the entries and their values, without tables and index. Those of detached slots are included until they are freed.
@@ -115,6 +117,7 @@ internal sealed class TableSet
         KeyCount++;
         Resized(slot, entry.Charge);
         _groupKeys[slot / GroupSlots]++;
+        if (ConflictName.IsCopy(entry.Key)) CountConflicts(slot, 1);
         if (entry.HasExpiry) Index(slot, entry);
         if (_observers.Watch(entry)) _observers.Changed(new EntryRef(address, slot));
         return address;
@@ -132,6 +135,7 @@ internal sealed class TableSet
         Tables.Remove(First.At(slot), hash, address);
         KeyCount--;
         _groupKeys[slot / GroupSlots]--;
+        if (ConflictName.IsCopy(entry.Key)) CountConflicts(slot, -1);
     }
 
     /// <summary>Reports that the value or the expiration time of an entry has changed.</summary>
@@ -207,6 +211,7 @@ internal sealed class TableSet
         KeyCount -= table.Count;
         _groupKeys[slot / GroupSlots] -= table.Count;
         VolatileCount -= table.VolatileCount;
+        CountConflicts(slot, -ConflictsOf(slot));
         NativeTable detached = Tables.CreateArray(1, jitter: false);
         BucketTables<Entry>.Detach(table, detached);
         return detached;
@@ -230,6 +235,8 @@ internal sealed class TableSet
         source.Count(slot, -table.Count, -table.VolatileCount, -source._slotBytes[slot]);
         Count(slot, table.Count, table.VolatileCount, source._slotBytes[slot]);
         (_slotBytes[slot], source._slotBytes[slot]) = (source._slotBytes[slot], 0);
+        CountConflicts(slot, source.ConflictsOf(slot));
+        source.CountConflicts(slot, -source.ConflictsOf(slot));
         BucketTables<Entry>.Detach(table, First.At(slot));
         _observers.Adopted(source, slot);
         source.Parts.HasUnindexed &= source.KeyCount > 0;
@@ -268,6 +275,16 @@ internal sealed class TableSet
         EntryBytes += bytes;
     }
 
+    private int ConflictsOf(int slot) => _slotConflicts?[slot] ?? 0;
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void CountConflicts(int slot, int change)
+    {
+        if (change == 0) return;
+        (_slotConflicts ??= new int[TableCount])[slot] += change;
+        ConflictCount += change;
+    }
+
     /// <summary>An entry of a detached slot is about to be freed.</summary>
     public void Forget(nint address, Entry entry)
     {
@@ -302,7 +319,7 @@ internal sealed class TableSet
 
     public void Validate()
     {
-        long keys = 0, volatiles = 0, bytes = 0;
+        long keys = 0, volatiles = 0, bytes = 0, conflicts = 0;
         for (int slot = 0; slot < TableCount; slot++)
         {
             NativeTable table = First.At(slot);
@@ -310,9 +327,11 @@ internal sealed class TableSet
             Tables.Validate(table);
             keys += table.Count;
             volatiles += table.VolatileCount;
-            long inSlot = EntryBytesOf(table);
-            Invariant.That(inSlot == _slotBytes[slot]);
-            bytes += inSlot;
+            Summer inSlot = SumsOf(table);
+            Invariant.That(inSlot.Bytes == _slotBytes[slot]);
+            Invariant.That(inSlot.Conflicts == ConflictsOf(slot));
+            bytes += inSlot.Bytes;
+            conflicts += inSlot.Conflicts;
         }
 
         long grouped = 0;
@@ -322,6 +341,7 @@ internal sealed class TableSet
         Invariant.That(keys == KeyCount);
         Invariant.That(grouped == KeyCount);
         Invariant.That(volatiles == VolatileCount);
+        Invariant.That(conflicts == ConflictCount);
         Invariant.That(bytes == EntryBytes || (DetachedSlots > 0 && bytes < EntryBytes));
         Invariant.That(Expiries.Count >= VolatileCount || HasUnindexed);
         Expiries.Validate();
@@ -329,12 +349,12 @@ internal sealed class TableSet
 
     private bool HasUnindexed => !_isIndexed || _slotsToIndex.Count > 0;
 
-    private long EntryBytesOf(NativeTable table)
+    private Summer SumsOf(NativeTable table)
     {
         var summer = new Summer(this);
         ulong cursor = 0;
         do cursor = Tables.Scan(table, cursor, ref summer); while (cursor != 0);
-        return summer.Bytes;
+        return summer;
     }
 
     private readonly struct Indexer(TableSet set) : IBlockVisitor
@@ -349,11 +369,13 @@ internal sealed class TableSet
     private struct Summer(TableSet set) : IBlockVisitor
     {
         public long Bytes;
+        public int Conflicts;
 
         public void Visit(nint address)
         {
             var entry = new Entry(NativeTable.BlockAt(address));
             Bytes += entry.Charge;
+            if (ConflictName.IsCopy(entry.Key)) Conflicts++;
             set.Parts.Validate(entry);
         }
     }

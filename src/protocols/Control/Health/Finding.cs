@@ -48,7 +48,7 @@ public enum FindingCode
     OfLaterRelease, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
     AllListsRedelivered, SecretDiffers, SettingDiffers,
     ListsAdded, ListsNotRedelivered,
-    BackupKeyUnsaved, BackupNotContinued, AwaitsStandby, SourceStaysOpen,
+    BackupKeyUnsaved, BackupNotContinued, AwaitsStandby, SourceStaysOpen, Conflicts,
 }
 
 /// <summary>Something that is wrong.</summary>

@@ -86,7 +86,10 @@ internal sealed partial class ManagedOperator(ManagedLife life)
         for (int pauseMs = 1000; ; pauseMs = Math.Min(pauseMs * 3 / 2, LongestPauseMs))
         {
             bool followsAdvice = Ambient.NowMs - startMs > AdviceAfterMs;
-            if (Examine(region, followsAdvice) is not [var first, ..]) break;
+            if (Examine(region, followsAdvice) is not [var first, ..] problems) break;
+            // The writers use the same keys before and after an accident, and nobody needs their old versions.
+            if ((followsAdvice || problems.Length == 1) && Array.Exists(problems, static found => found.Code == FindingCode.Conflicts))
+                Type(region.Any, "conflicts --delete --yes");
             // Such a machine "catches up when it runs". Only the status of its own region says how to start it.
             if (followsAdvice && first.Code == FindingCode.SecretsUnconfirmed)
                 foreach (Region other in life.Regions.Except([region])) Examine(other, followsAdvice);

@@ -11,5 +11,5 @@ internal static class PendingDecisions
 {
     public static Finding WhileWaiting(Finding found) =>
         found.Code is FindingCode.BackupKeyUnsaved or FindingCode.BackupNotContinued or FindingCode.KeysLost or FindingCode.KeptData
-            or FindingCode.SourceStaysOpen ? found with { Severity = Severity.Note } : found;
+            or FindingCode.SourceStaysOpen or FindingCode.Conflicts ? found with { Severity = Severity.Note } : found;
 }

@@ -97,6 +97,7 @@ internal static class StatusCommand
             operations = operations.ConvertAll(it => it with { PrintedOn = address });
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToFinding(commands)).OfType<Finding>());
             ofCluster = ofCluster.Concat(operations.Select(it => it.ToPauseFinding(commands)).OfType<Finding>());
+            ofCluster = ofCluster.Concat(ConflictFinding.Of(report, operations));
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             ofCluster = ofCluster.Concat(ContainerFindings.Of(line, node, goal));
             List<Finding> findings = [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. Beside(operations, ofSecrets, commands)];
