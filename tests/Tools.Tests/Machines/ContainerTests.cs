@@ -255,11 +255,11 @@ public sealed class ContainerTests
     public void A_backup_that_is_named_for_a_restore_is_never_passed_over(string otherOption) => Play(1, pods =>
     {
         BackUpAKeyAndLoseTheVolume(pods);
-        pods.Deployment.Options.AddRange([.. otherOption.Split(' '), "--restore-from", Bucket]);
+        ChangeOptions(pods, [.. otherOption.Split(' '), "--restore-from", Bucket]);
         pods.Start(0);
         pods.AwaitLog(0, "--existing-backup restore");
         pods.Stop(0);
-        pods.Deployment.Options.AddRange(["--existing-backup", "restore"]);
+        ChangeOptions(pods, "--existing-backup", "restore");
         pods.StartAll();
         Assert.Equal("1", pods.Type(0, "cli get key"));
     });
@@ -271,7 +271,7 @@ public sealed class ContainerTests
         pods.Deployment.Options.AddRange(["--user", "shop", "--node-memory", "1gb"]);
         pods.StartAll();
         OperationFaults.Until(() => pods.Type(2, "cli acl users").Contains("shop"));
-        pods.Deployment.Options.AddRange(["--node-memory", "2gb", "--plain-port", "on"]);
+        ChangeOptions(pods, "--node-memory", "2gb", "--plain-port", "on");
         pods.Stop(1);
         pods.StartAll();
         Assert.Matches("(?s)maxmemory is 1.*not 2.*hexad apply.*without TLS is not on", pods.Type(1, "status --wait"));
@@ -508,6 +508,16 @@ public sealed class ContainerTests
         pods.Deployment.Secrets["AWS_SECRET_ACCESS_KEY"] = "secret";
         pods.Deployment.Secrets["backup.key"] = new string('a', 64);
         pods.Deployment.Options.AddRange(["--backup", Bucket]);
+    }
+
+    private static void ChangeOptions(SimulatedContainers pods, params string[] namesAndValues)
+    {
+        List<string> options = pods.Deployment.Options;
+        foreach (string[] option in namesAndValues.Chunk(2))
+        {
+            if (options.IndexOf(option[0]) is >= 0 and var at) options[at + 1] = option[1];
+            else options.AddRange(option);
+        }
     }
 
     private static void ChangeSecrets(SimulatedContainers pods, string password, string joinKey)

@@ -42,9 +42,8 @@ public abstract class SetupScene : IDisposable
 
     private protected MachineDirectory Machine(int machine) => new(PathOf($"machine {machine}"));
 
-    private protected void Init(int machine, params string[] flags) => NewMachine.Attempt(() =>
-        new InitCommand(Line(InitCommand.CreateFlags, machine, ["--port", $"{Port}", "--node-memory", "32mb", "--sharded", .. flags]))
-            .SetUp());
+    private protected void Init(int machine, params string[] flags) => NewMachine.Attempt(() => new InitCommand(
+        Line(InitCommand.CreateFlags, machine, ["--sharded", .. flags], ["--port", $"{Port}"], ["--node-memory", "32mb"])).SetUp());
 
     private protected void Join(int machine, params string[] arguments) =>
         NewMachine.Attempt(() => new JoinCommand(Line(JoinCommand.Flags, machine, arguments)).SetUp());
@@ -81,8 +80,12 @@ public abstract class SetupScene : IDisposable
         .Where(static path => Path.GetFileName(path) != AuditLog.FileName)
         .Order(StringComparer.Ordinal).Select(static path => File.Exists(path) ? path + File.ReadAllText(path) : path)];
 
-    private CommandLine Line(Flag[] flags, int machine, string[] arguments) => new(
-        new MachineCommand("test", "TOKEN", "", flags, static _ => 0) { Example = "TOKEN" },
-        ["--dir", Machine(machine).Root, "--address", Address(machine), .. arguments],
-        new ToolConsole(Stream.Null, Stream.Null, Stream.Null));
+    private CommandLine Line(Flag[] flags, int machine, string[] arguments, params string[][] defaults)
+    {
+        defaults = [["--dir", Machine(machine).Root], ["--address", Address(machine)], .. defaults];
+        return new CommandLine(
+            new MachineCommand("test", "TOKEN", "", flags, static _ => 0) { Example = "TOKEN" },
+            [.. defaults.Where(option => !arguments.Contains(option[0])).SelectMany(static option => option), .. arguments],
+            new ToolConsole(Stream.Null, Stream.Null, Stream.Null));
+    }
 }

@@ -6,6 +6,7 @@ using System.Text;
 using Hexad.Client;
 using Hexad.Life;
 using Hexad.Machines;
+using Hexad.Up;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -20,9 +21,14 @@ public sealed class VerbParserTests
     internal static MachineCommand[] Verbs => new MachinePrograms(static _ => new VirtualNodeLauncher()).Commands;
 
     [Theory]
-    [InlineData("create --port 1 --cache --port=2 --cache", "", "--port=1 --cache= --port=2 --cache=")]
+    [InlineData("create --port 1 --cache --port=1 --cache", "", "--port=1 --cache= --port=1 --cache=")]
+    [InlineData("create --host-name a --host-name b", "", "--host-name=a --host-name=b")]
+    [InlineData("restore --pattern a --database 1 --pattern b --database 2", "", "--pattern=a --database=1 --pattern=b --database=2")]
+    [InlineData("conflicts --pattern a --database 1 --pattern b --database 2", "", "--pattern=a --database=1 --pattern=b --database=2")]
+    [InlineData("rotate --stolen a --stolen b", "", "--stolen=a --stolen=b")]
+    [InlineData("promote --beside a --beside b", "", "--beside=a --beside=b")]
     [InlineData("status --wait", "", "--wait=600")]
-    [InlineData("status --wait 5 --wait --all", "", "--wait=5 --wait=600 --all=")]
+    [InlineData("status --wait 600 --wait --all", "", "--wait=600 --wait=600 --all=")]
     [InlineData("status --wait --dir=a", "", "--wait=600 --dir=a")]
     [InlineData("mend --token - secrets", "secrets", "--token=-")]
     [InlineData("restore --until -15m --pattern=a=b:c @old", "@old", "--until=-15m --pattern=a=b:c")]
@@ -57,6 +63,7 @@ public sealed class VerbParserTests
     [InlineData("drain --dir=--lost", "--dir needs a value")]
     [InlineData("create --zone a\nb", "--zone needs a value")]
     [InlineData("status --wait=", "--wait needs a value")]
+    [InlineData("status --wait 5 --wait", "--wait is given with different values")]
     [InlineData("status a", "Too many arguments.")]
     [InlineData("drain a --lost b", "Too many arguments.")]
     public void A_wrong_line_is_refused(string line, string error)
@@ -95,6 +102,28 @@ public sealed class VerbParserTests
     }
 
     [Fact]
+    public void No_verb_takes_different_values_of_an_option_that_has_only_one()
+    {
+        foreach (MachineCommand verb in Verbs)
+        {
+            foreach (Flag flag in verb.AllFlags.Where(static flag => flag.Value.Length > 0))
+            {
+                string refusal = $"hexad {verb.Name}: {flag.Name} is given with different values, and takes only one.\n";
+                Assert.Equal(flag.IsRepeatable ? (0, "") : (1, refusal), Run(verb, [flag.Name, Secret, $"{flag.Name}=other"]));
+                Assert.True(flag.IsRepeatable || !flag.Help.Contains("can be repeated"), flag.Name);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("up", "--port")]
+    [InlineData("up", "--dir")]
+    [InlineData("up", "--server")]
+    [InlineData("down", "--dir")]
+    public void Nor_do_those_of_a_local_cluster(string verb, string option) =>
+        Assert.NotEmpty(UpProgram.ErrorsIn(verb, [option, "7000", option, "8000"]));
+
+    [Fact]
     public void No_verb_repeats_a_misplaced_secret() => Assert.All(Verbs, static verb =>
     {
         List<string[]> lines =
@@ -122,7 +151,7 @@ public sealed class VerbParserTests
     private static (List<string>, List<string>, List<(string, string)>) Draw(MachineCommand verb, Random random)
     {
         string Any(params string[] choices) => choices[random.Next(choices.Length)];
-        (List<string> words, List<string> arguments, List<(string, string)> flags) = ([], [], []);
+        (List<string> words, List<string> arguments, List<(string Name, string Value)> flags) = ([], [], []);
         bool awaitsValue = false;
         for (int left = random.Next(8); left > 0; left--)
         {
@@ -136,6 +165,8 @@ public sealed class VerbParserTests
             Flag flag = verb.AllFlags[random.Next(verb.AllFlags.Length)];
             awaitsValue = flag.Implied is not null && random.Next(2) == 0;
             string? value = awaitsValue || flag.Value.Length == 0 ? null : Any([.. Words, verb.Name, "-", "-1", "-abc", "-?"]);
+            if (!flag.IsRepeatable && flag.Value.Length > 0 && flags.Find(given => given.Name == flag.Name).Value is { } earlier)
+                (value, awaitsValue) = (earlier, false);
             flags.Add((flag.Name, value ?? flag.Implied ?? ""));
             string[] typed = value is null ? [flag.Name] : random.Next(2) == 0 ? [flag.Name, value] : [$"{flag.Name}={value}"];
             words.AddRange(typed);

@@ -16,7 +16,7 @@ internal sealed record Flag(string Name, string Value, string Help) : OptionHelp
     /// <summary>Its value if none follows it; null if one must.</summary>
     public string? Implied { get; init; }
 
-    /// <summary>Whether its variable may have several values.</summary>
+    /// <summary>Whether it takes several values: by repetition, or with commas in its variable.</summary>
     public bool IsRepeatable { get; init; }
 }
 

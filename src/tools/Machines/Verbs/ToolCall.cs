@@ -29,8 +29,12 @@ internal sealed record ToolCall(ClusterRequest Request, ClusterLog Log)
             StateFolder = StateFile.FolderOf(ProcessArguments.Variable),
         };
         if (line.Number(Patience.Name, 0, int.MaxValue) is { } seconds) request = request with { PatienceSeconds = seconds };
-        foreach (string flag in passed.Concat(Flags).Select(static flag => flag.Name).Where(line.Has))
-            request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], line.Value(flag)!)!;
+        foreach (string flag in passed.Concat(Flags).Select(static flag => flag.Name))
+        {
+            foreach (string value in line.Values(flag).Distinct())
+                request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], value)!;
+        }
+
         return new ToolCall(request, line.Log(commands ?? line.Commands));
     }
 

@@ -43,6 +43,7 @@ internal sealed class VerbParser(MachineCommand verb)
                select (token.Item.Value, ValueOf(_flags[token.Item.Value], parsed.Tokens.ElementAtOrDefault(token.Index + 1))),
         ];
         CheckArguments(arguments);
+        CheckRepetitions(flags);
         return (arguments, flags);
     }
 
@@ -76,6 +77,16 @@ internal sealed class VerbParser(MachineCommand verb)
             throw new MachineException($"Too many arguments. {SeeHelp}");
         if (arguments.Any(word => IsMisplacedToken(word, verb.Argument)))
             throw new MachineException($"A token is no argument of this command. {SeeHelp}");
+    }
+
+    // Taking one of the values would silently ignore the other.
+    private void CheckRepetitions(List<(string Name, string Value)> flags)
+    {
+        foreach ((string name, int count) in flags.Distinct().CountBy(static flag => flag.Name))
+        {
+            if (count > 1 && !_flags[name].IsRepeatable)
+                throw new MachineException($"{name} is given with different values, and takes only one.");
+        }
     }
 
     // A value may stick to the name, as in -aPASSWORD.

@@ -119,7 +119,7 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
             while (bucket is null ? unused.IsIn(place) : unused.IsIn(bucket)) unused = unused with { Repetition = unused.Repetition + 1 };
             return unused == choice ? null
                 : $"All volumes are empty, and a former cluster has had {choice.Options} already. It has written newer data to {place}. "
-                    + $"To restore that, give only {flag} {ContainerOptions.Restore}. To pass over it, add "
+                    + $"To restore that, give only {flag} {ContainerOptions.Restore}. To pass over it, use "
                     + $"{ContainerOptions.RepeatChoice.Name} {unused.Repetition}.";
         }
 

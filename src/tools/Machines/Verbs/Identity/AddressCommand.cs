@@ -20,7 +20,7 @@ internal static class AddressCommand
         Run it on each machine whose address has changed, in any order. If it is interrupted, run it again.
         """,
         [
-            new("--peer", "IP", "The new address of another machine, if all have changed; can be repeated"),
+            new("--peer", "IP", "The new address of another machine, if all have changed; can be repeated") { IsRepeatable = true },
             StopCommands.Yes,
             new("--no-start", "", "Leaves the service stopped"),
         ],

@@ -24,7 +24,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         new("--cacert", "FILE", "The CA that verifies a source at rediss://"),
         new("--cert", "FILE", "A client certificate for the source"),
         new("--key", "FILE", "Its private key"),
-        new("--with-settings", "", "Also copies the eviction policy and the users"),
+        new("--with-settings", "", "Also copies the eviction policy, the encoding options and the users"),
         new("--scan", "", "Copies once by SCAN, which a source that cannot be followed needs; stop the writers first"),
         new("--force", "", "Starts even if the report has found a problem"),
     ];
@@ -45,7 +45,7 @@ internal sealed class ImportVerb(CommandLine line, NodeSession node, ClusterLog 
         [
             .. OfSource, .. Orders,
             new("--no-compare", "", "Cuts over without comparing the data"),
-            new(AcceptUnverified, "KEY", "Leaves this key out of the cut-over's comparison; can be repeated"),
+            new(AcceptUnverified, "KEY", "Leaves this key out of the cut-over's comparison; can be repeated") { IsRepeatable = true },
             new("--accept-loss", "", "Goes on although the source is lost or keeps taking writes; lets --cancel delete the only copy"),
             new("--dry-run", "", "Shows the report, or rehearses the cut-over with its comparison, and changes nothing"),
             Consent.Yes,

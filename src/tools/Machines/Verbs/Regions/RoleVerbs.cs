@@ -22,7 +22,7 @@ internal static class RoleVerbs
     private static readonly Flag AcceptLoss = new("--accept-loss", "", "Continues even if the initial copy is incomplete");
     private static readonly Flag NoFence = new("--no-fence", "", "Leaves the former source writable, as for a drill");
     private static readonly Flag Beside =
-        new(MachineVerbs.Beside, "REGION", "Continues even if that region is silent, or writable after a drill");
+        new(MachineVerbs.Beside, "REGION", "Continues even if that region is silent, or writable after a drill") { IsRepeatable = true };
     private static readonly Flag Replace = new("--replace", "", "Replaces all its keys by a new copy, after saving them as kept-* files");
     private static readonly Flag NoKeep = new("--no-keep", "", "With --replace: saves no keys");
     private static readonly Flag Of = new(MachineVerbs.Of, "REGION|HOST:PORT", "Its source (default: the region that takes the writes)");

@@ -17,7 +17,7 @@ internal sealed class NewMachine(CommandLine line)
     public static readonly Flag[] Flags =
     [
         new("--address", "IP", "The address at which clients and other machines reach this one"),
-        new("--host-name", "NAME", "A further name or address for the certificate; can be repeated"),
+        new("--host-name", "NAME", "A further name or address for the certificate; can be repeated") { IsRepeatable = true },
         new("--zone", "NAME", "The availability zone, over which copies are spread"),
         .. GivenCertificate.Flags,
         new("--foreground", "", "Runs the service in this process, until Ctrl-C"),

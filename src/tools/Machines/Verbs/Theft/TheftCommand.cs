@@ -12,8 +12,11 @@ internal sealed class TheftCommand(CommandLine line)
 
     public static readonly Flag[] Flags =
     [
-        new(Stolen, "ADDRESS,...|none", "After a theft: locks these machines out, and replaces all secrets at once"),
-        new(Strike, "ENTRY", "Revokes this entry of the list that --stolen shows; can be repeated"),
+        new(Stolen, "ADDRESS,...|none", "After a theft: locks these machines out, and replaces all secrets at once")
+        {
+            IsRepeatable = true,
+        },
+        new(Strike, "ENTRY", "Revokes this entry of the list that --stolen shows; can be repeated") { IsRepeatable = true },
         new(Confirm, "CODE", "Accepts the list with this code, and asks no question"),
     ];
 
