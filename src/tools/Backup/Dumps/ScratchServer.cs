@@ -18,14 +18,14 @@ internal sealed class ScratchServer : IDisposable
     private readonly DumpServer _server;
     private readonly Dictionary<string, KeyPositions> _positions = [];
 
-    /// <summary>Starts it empty, or with the definitions in an RDB file.</summary>
-    public ScratchServer(int databases, ClusterLog log, byte[]? definitions = null)
+    /// <summary>Starts it empty, or with the definitions in an RDB file. It can take <see cref="ReplayOptions"/>.</summary>
+    public ScratchServer(int databases, ClusterLog log, byte[]? definitions = null, string? options = null)
     {
         string file = Files.CreateTemporary();
         try
         {
             Files.WriteAllBytes(file, definitions ?? [.. "REDIS0009"u8, 0xFF, .. new byte[sizeof(ulong)]]);
-            _server = DumpServer.Load(new BackupDump(file, 0, Slots.All), databases, log, out ClusterNode? node)
+            _server = DumpServer.Load(new BackupDump(file, 0, Slots.All) { Options = options }, databases, log, out ClusterNode? node)
                 ?? throw new ImportException("The temporary server does not start.");
             Node = node!;
         }

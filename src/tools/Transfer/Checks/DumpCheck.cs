@@ -10,9 +10,6 @@ namespace Hexad.Transfer;
 /// <summary>Reads dumps to their ends, as a transfer that stores nothing. A damaged file or a foreign value ends it.</summary>
 internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) : ITransferTarget
 {
-    // What a key needs in memory beside its name and its value.
-    private const int KeyOverheadBytes = 32;
-
     // An empty range of slots is no chance if the others suggest that this many of them have keys.
     private const int SuspiciousSlots = 100;
 
@@ -46,12 +43,12 @@ internal sealed class DumpCheck(DataEstimate estimate, ImportFindings findings) 
         FindMissingShard();
         estimate.AllowFor(writerBytes);
         findings.Add("sizes-unknown", ImportSeverity.Unknown,
-            "the sizes of keys in memory. They are estimated from those in the dump, and the memory that its server used.");
+            "the sizes of keys in memory. They are estimated from a sample in the encodings here, and the memory that their server used.");
     }
 
     void ITransferTarget.Put(SplitKey key, PayloadPart part)
     {
-        estimate.Add(key.Name, part.Bytes.Length + (part.IsFirst ? key.Name.Length + KeyOverheadBytes : 0));
+        estimate.Add(key.Name, part);
         Databases.Add(key.Database);
         if (OpenKeyMove.Owns(key.Name)) throw new ImportException("It is from a change of the key groups. The command restore takes it.");
         string owner = _dumpOfSlot[_groups.SlotOf(key.Name).Value] ??= _dump;

@@ -32,11 +32,13 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
 
         Try("rights-unknown", "whether the login may read all keys", rights.CheckReads);
         KeyGroups groups = GroupsWith(source.Primaries[0].Groups);
-        var estimate = new DataEstimate(groups);
         Try("room-unknown", "whether the data fits", () =>
         {
+            Dictionary<string, string>? encodings = EncodingOptions.Of(source.Primaries[0].Node);
+            using var trial = new EncodingTrial(map, request.WithSettings ? encodings ?? [] : []);
+            var estimate = new DataEstimate(groups, trial);
             foreach (ScannedServer server in source.Primaries) estimate.Add(server, [.. server.Databases.Where(isImported)], _findings);
-            Judge(estimate);
+            Judge(estimate, canCopyEncodings: encodings is { Count: > 0 } && !request.WithSettings);
         });
         Try("types-unknown", "which values cannot be copied", () => ForeignValues.Find(source.Primaries, _findings));
         Try("settings-unknown", "which settings differ",
@@ -59,14 +61,16 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
     public ImportFindings Of(DumpSource source)
     {
         _findings.Method = ImportMethod.File;
-        var estimate = new DataEstimate(GroupsWith(source.Groups));
+        using var trial = new EncodingTrial(map, copied: []);
+        var estimate = new DataEstimate(GroupsWith(source.Groups), trial);
         var check = new DumpCheck(estimate, _findings);
         foreach (string dump in source.Dumps) AppendOnlyFiles.CheckBeside(dump, source.IsDirectory, log, _findings);
         check.Run(source, log);
         RequireDatabases(check.Databases);
-        Judge(estimate);
+        Judge(estimate, canCopyEncodings: false);
         NameOwnDefinitions(check.Indexes.Select(IndexText).Concat(check.Libraries.Select(LibraryText)));
-        _findings.Add("settings-unknown", ImportSeverity.Unknown, "the eviction policy, notifications and users, which no dump has.");
+        _findings.Add("settings-unknown", ImportSeverity.Unknown,
+            "the eviction policy, encoding options, notifications and users, which no dump has.");
         return _findings;
     }
 
@@ -102,10 +106,13 @@ internal sealed class ImportCheck(ClusterMap map, ClusterRequest request, Cluste
 
     private KeyGroups GroupsWith(KeyGroups ofSource) => new ImportedGroups(ofSource, map, request, log).Compare(_findings);
 
-    private void Judge(DataEstimate estimate)
+    private void Judge(DataEstimate estimate, bool canCopyEncodings)
     {
         string remedy = log.Commands.IsOnMachine ? $"To see how the cluster can grow: {log.Commands.MachineFrame.Around("scale")}"
             : Entrance.IsSingleShard ? "Raise that limit." : "Raise that limit, or add shards.";
+        string encodings = canCopyEncodings ? $"To store values in the encodings of the source, add {log.Option("with-settings")}."
+            : "If the source has other encoding options, such as set-max-intset-entries, first set them here with CONFIG SET.";
+        if (estimate.MayConvert) remedy = $"{encodings} {remedy}";
         estimate.Judge(map, replacesData: request.Follow || request.Replace, remedy, _findings);
     }
 

@@ -8,8 +8,8 @@ using Hexad.ClusterTool;
 namespace Hexad.Transfer;
 
 /// <summary>
-/// The settings of a source on which applications depend: its eviction policy, its notifications and its users. Missing notifications
-/// cause no error, so they are added without being asked for.
+/// The settings of a source on which applications depend: its eviction policy, its encodings, its notifications and its users. Missing
+/// notifications cause no error, so they are added without being asked for.
 /// </summary>
 internal sealed class ImportedSettings
 {
@@ -21,13 +21,16 @@ internal sealed class ImportedSettings
 
     // Null where the source does not show it.
     private readonly (string Name, string? Value)[] _options;
+    private readonly Dictionary<string, string>? _encodings;
     private readonly Reply? _users;
     private readonly bool _mayHaveListeners;
+    private bool _setsEncodings;
 
     public ImportedSettings(ScannedServer source, ClusterRequest request)
     {
         _request = request;
         _options = [(Policy, InfoText.Field(source.Info, "maxmemory_policy")), (Notifications, OptionOf(source.Node, Notifications))];
+        _encodings = EncodingOptions.Of(source.Node);
         _users = source.AskIfAllowed("ACL", "LIST");
         _mayHaveListeners = _options[1].Value is null && HasHadSubscribers(source);
     }
@@ -47,6 +50,10 @@ internal sealed class ImportedSettings
             else findings.Add(code, ImportSeverity.Warning, $"{text} To copy it, add {log.Option("with-settings")}.");
         }
 
+        // Applications do not notice these, and the estimate allows for them.
+        string outcome = _request.WithSettings ? "It is copied." : $"To copy it, add {log.Option("with-settings")}.";
+        foreach (string text in NodesOf(map).SelectMany(EncodingDifferencesOf).Distinct())
+            findings.Add("option-differs", ImportSeverity.Note, $"{text} {outcome}");
         if (AddsEvents && NodesOf(map).Any(node => EventsLackedBy(node).Length > 0))
             findings.Add("option-differs", ImportSeverity.Note, $"{Notifications} is \"{_options[1].Value}\" at the source. It is copied.");
         if (WhyIncomplete(map, unknown, log) is { } gap) findings.Add("settings-not-copied", ImportSeverity.Obstacle, gap);
@@ -65,6 +72,14 @@ internal sealed class ImportedSettings
         return WhyIncomplete(map, unknown, log);
     }
 
+    /// <summary>For an import that copies the other settings only after its keys.</summary>
+    public PlanStep[] EncodingSteps(ClusterMap map, ClusterLog log)
+    {
+        PlanStep[] steps = _request.WithSettings ? EncodingOptions.Steps(map, _encodings ?? [], log) : [];
+        _setsEncodings |= steps.Length > 0;
+        return steps;
+    }
+
     /// <summary>Copies what differs and can be copied. It can be repeated.</summary>
     public void CopyTo(ClusterMap map, ClusterLog log)
     {
@@ -74,6 +89,7 @@ internal sealed class ImportedSettings
             throw new ImportException($"The settings are not copied, since each node needs them. {map.WhyMissing(missing, log.Commands)}");
         int count = 0;
         List<string> refusals = [];
+        if (EncodingSteps(map, log) is [_] && EncodingOptions.SetOn(map, _encodings!) is { } error) refusals.Add(error);
         foreach (ClusterNode node in NodesOf(map))
         {
             if (AddsEvents) count += AddEvents(node, log);
@@ -85,7 +101,7 @@ internal sealed class ImportedSettings
             }
         }
 
-        if (count > 0 && !areShared)
+        if ((count > 0 || _setsEncodings) && !areShared)
             log.Note("*** For the copied settings to outlast a restart, run CONFIG REWRITE and ACL SAVE on all nodes.");
         if (refusals.Count == 0) return;
         throw new ImportException($"{string.Join('\n', refusals.Distinct())}\nThe other settings are copied. Set these yourself, "
@@ -138,6 +154,12 @@ internal sealed class ImportedSettings
         return count;
     }
 
+    private IEnumerable<string> EncodingDifferencesOf(ClusterNode node) =>
+        from own in _encodings is null ? [] : EncodingOptions.Of(node) ?? []
+        let value = _encodings!.GetValueOrDefault(own.Key, own.Value)
+        where value != own.Value
+        select $"{own.Key} is \"{value}\" at the source, and \"{own.Value}\" here.";
+
     private List<SettingDifference> DifferencesOf(ClusterNode node, List<string> unknown)
     {
         List<SettingDifference> all = [];
@@ -150,6 +172,7 @@ internal sealed class ImportedSettings
                 all.Add(new("option-differs", $"{name} is \"{value}\" at the source, and \"{own}\" here.", ["CONFIG", "SET", name, value]));
         }
 
+        if (_encodings is null) unknown.Add("the encoding options");
         if (_users is not null && node.TryRequest(out Reply users, out _, "ACL", "LIST"))
             all.AddRange(ImportedUsers.Compare(_users, users, node));
         else

@@ -39,6 +39,8 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     private List<Reply> Indexes =>
         field ??= [.. source.IndexHolders().Select(node => SourceIndexes.Read(node, request.FromCredentials, log))];
 
+    private ImportedSettings Settings => field ??= new ImportedSettings(source.Primaries[0], request);
+
     private bool ClusterHasKeys => map.Masters.Any(static master => master.CountKeys() != 0);
 
     /// <summary>Returns the exit code.</summary>
@@ -155,7 +157,8 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
             Facts = [("from", From), ("keys", keyCount)],
             Size = keyCount,
         };
-        int exitCode = _run.Run(new Plan([.. DefinitionSteps(), step]) { Unit = "keys" });
+        PlanStep[] encodings = request.WithSettings ? Settings.EncodingSteps(map, log) : [];
+        int exitCode = _run.Run(new Plan([.. encodings, .. DefinitionSteps(), step]) { Unit = "keys" });
         if (!request.DryRun && !AcceptsEvictions(import, evictions.Count(), hasFailed: exitCode != 0)) return 1;
         if (exitCode != 0) return exitCode;
         WarnOfTheRest();
@@ -163,7 +166,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         source.RequireSameShards();
         if (request.Copy && !AcceptsWrites()) return 1;
         // After the keys, so that the eviction policy of the source drops none of them.
-        if (request.WithSettings || TakesAll) new ImportedSettings(source.Primaries[0], request).CopyTo(map, log);
+        if (request.WithSettings || TakesAll) Settings.CopyTo(map, log);
         state.Delete();
         TransferCommands.WarnOfKeptKeys(import.KeptCount, log);
         log.Good($"[OK] {(request.Copy ? "Copied" : "Moved")} {import.KeyCount} {route}.");
