@@ -19,6 +19,12 @@ public sealed record Flush(long Stamp, int? Database, SlotSet Slots)
     /// <summary>A search may forget all but this many flushes of single shards.</summary>
     internal const int MaxPartCount = 4096;
 
+    /// <summary>The latest of its stamps.</summary>
+    public long LastStamp { get; init; } = Stamp;
+
+    /// <summary>The number of other databases whose flush precedes it within its earliest stamp. FLUSHALL counts as one.</summary>
+    public int Turn { get; init; }
+
     /// <summary>The latest flushes in a backup, the newest first. The list ends before a damaged span, whose fault is reported.</summary>
     /// <exception cref="InvalidDataException">The last flush may be in such a span.</exception>
     public static List<Flush> Latest(HistoryFolder history, HistoryIndex index, int count, Action<string> report)
@@ -64,13 +70,13 @@ public sealed record Flush(long Stamp, int? Database, SlotSet Slots)
         // From the end: a flush of one shard must not claim the first shards of a flush of all that follows it.
         List<Flush> flushes = [];
         Dictionary<int, int> open = [];
-        foreach (Flush part in parts.AsEnumerable().Reverse())
+        foreach (Flush part in parts.GroupBy(static part => part.Stamp).SelectMany(WithTurns).Reverse())
         {
             if (open.TryGetValue(part.Database ?? -1, out int index) && flushes[index] is var later && later.Stamp - part.Stamp <= MaxGapMs
                 && !later.Slots.Overlaps(part.Slots.Bits))
             {
                 foreach (int slot in Enumerable.Range(0, Layout.SlotCount).Where(later.Slots.Has)) part.Slots.Add(slot);
-                flushes[index] = part;
+                flushes[index] = part with { LastStamp = later.LastStamp };
                 continue;
             }
 
@@ -79,6 +85,14 @@ public sealed record Flush(long Stamp, int? Database, SlotSet Slots)
         }
 
         return flushes;
+    }
+
+    // A stamp that spans two segments has two parts of one database.
+    private static IEnumerable<Flush> WithTurns(IEnumerable<Flush> ofStamp)
+    {
+        Flush[] parts = [.. ofStamp];
+        List<int?> databases = [.. parts.Select(static part => part.Database).Distinct()];
+        return parts.Select(part => part with { Turn = databases.IndexOf(part.Database) });
     }
 
     /// <summary>The database of a change that is a flush.</summary>

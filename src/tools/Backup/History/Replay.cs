@@ -12,26 +12,34 @@ using Hexad.Wire.Bus;
 namespace Hexad.Backup;
 
 /// <summary>
-/// Dumps of a span, each with a temporary file of the changes that its slots have had up to a stamp, wherever they have moved. One pass
+/// Dumps of a span, each with a temporary file of the changes that its slots have had up to an end, wherever they have moved. One pass
 /// over the segments writes all files, and so checks the segments before the cluster gets a key.
 /// </summary>
-internal sealed class Replay(HistoryFolder history, HistorySpan span, long through, ClusterLog log) : IDisposable
+internal sealed class Replay(HistoryFolder history, HistorySpan span, ReplayEnd end, ClusterLog log) : IDisposable
 {
     private const int BufferBytes = 1 << 16;
 
     private readonly IScratchFolder _folder = ScratchFolder.Create();
     private readonly List<(BackupDump Dump, long Stamp)> _chosen = [];
+    private readonly FlushCut _cut = new(end);
 
-    /// <summary>The last stamp whose changes it has.</summary>
-    public long Stamp => through;
+    /// <summary>A replay of all changes up to a stamp.</summary>
+    public Replay(HistoryFolder history, HistorySpan span, long through, ClusterLog log)
+        : this(history, span, new ReplayEnd(through), log) { }
+
+    /// <summary>The last stamp of which it has all changes. Before a flush, slots also have later ones, up to their part of it.</summary>
+    public long Stamp => end.Stamp;
 
     /// <summary>The identity of the cluster whose data it is; null if that is unknown.</summary>
     public long? Identity => span.Origin?.Identity;
 
-    /// <summary>Takes the changes of the next stamp, if the replay goes on up to a flush in that; null otherwise.</summary>
-    public FlushStamp? NextFlush { get; init; }
+    public ReplayEnd Point => end;
 
-    public ReplayEnd Point => new(Stamp, PrecedesFlush: NextFlush is not null);
+    /// <summary>After <see cref="Fill"/>: the flush just before which it ends; null if it ends anywhere else.</summary>
+    public Flush? UndoneFlush => _cut.Found;
+
+    /// <inheritdoc cref="FlushCut.MayDivideTransaction"/>
+    public bool MayDivideTransaction => _cut.MayDivideTransaction;
 
     /// <summary>The one with slot 0 is the first, so that indexes exist before their keys arrive.</summary>
     public List<BackupDump> Dumps { get; } = [];
@@ -56,7 +64,8 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
     {
         List<string> faults = [];
         List<BackupDump> listed = [];
-        foreach (HistorySnapshot snapshot in snapshots.Where(it => it.Stamp <= through).Reverse())
+        // In a snapshot from between the stamps of a flush, some dumps may be empty already.
+        foreach (HistorySnapshot snapshot in snapshots.Where(it => it.Stamp <= Stamp).Reverse())
         {
             (int before, int first) = (Covered.Count, listed.Count);
             Try(() => listed.AddRange(history.DumpsOf(snapshot)));
@@ -89,7 +98,7 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
         List<(Stream File, ShardReplay Replay)> shards = [];
         var shardOfSlot = new (ShardReplay? Replay, long Stamp)[Layout.SlotCount];
         long reached = Snapshots[^1].Stamp / 1000, count = 0;
-        var progress = new Progress(log, "seconds of changes read", (through / 1000) - reached);
+        var progress = new Progress(log, "seconds of changes read", (end.LastStamp / 1000) - reached);
         try
         {
             foreach ((BackupDump dump, long stamp) in _chosen.OrderBy(static it => it.Dump.Slots.Next(0, present: true)))
@@ -147,15 +156,11 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
 
     private IEnumerable<SavedChange> Changes()
     {
-        foreach (SavedChange change in history.Read(span, Snapshots[^1].Start, NextFlush is null ? Stamp : Stamp + 1))
+        foreach (SavedChange change in history.Read(span, Snapshots[^1].Start, end.LastStamp))
         {
-            if (change.Stamp <= Stamp) yield return change;
-            else NextFlush!.Add(change);
+            // The span may end within a stamp, and so within a transaction.
+            if (_cut.Takes(change) && change.Stamp <= span.Last) yield return change;
         }
-
-        // A part of a stamp can have a part of a transaction.
-        if (NextFlush is null || span.Last == Stamp) yield break;
-        foreach (SavedChange write in NextFlush.Writes) yield return write;
     }
 
     private void Take(BackupDump dump)

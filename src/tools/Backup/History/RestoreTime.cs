@@ -39,7 +39,9 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         ReplayEnd point = Choose(index);
         long stamp = point.Stamp;
         log.Line($"The data until {TimeText.Of(stamp + 1)}{(log.Commands.HidesSlots() ? "" : $", which is position {point.Position}")}.");
-        return index.Find(stamp) is var (span, _) ? (index, span, point) : throw Uncovered(index, "The backup does not cover that time.");
+        return index.Find(stamp) is var (span, _) && point.LastStamp <= span.Last + 1
+            ? (index, span, point)
+            : throw Uncovered(index, "The backup does not cover that time.");
     }
 
     /// <summary>Checks all files that the restore needs, and prepares their replay; null after an error, which is printed.</summary>
@@ -49,13 +51,11 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         try
         {
             (_, HistorySpan span, ReplayEnd point) = Find();
-            long stamp = point.Stamp;
-            replay = new Replay(history, span, stamp, log) { NextFlush = point.PrecedesFlush ? new() : null };
+            replay = new Replay(history, span, point, log);
             ChooseDumps(replay, span, slots);
             log.Line($"That is {string.Join(" with ", replay.Snapshots.Select(history.FolderOf))} and {Fill(replay, span)} later writes.");
-            if (replay.NextFlush?.LeftOutCount is > 0 and var count)
-                log.Warn($"*** Left out: {count} writes of the flush's own millisecond. They may be in a transaction with later ones.");
-            log.Report.Results.Add([("until", TimeText.Of(stamp + 1)), ("position", point.Position)]);
+            WarnOfCut(replay, span);
+            log.Report.Results.Add([("until", TimeText.Of(point.Stamp + 1)), ("position", point.Position)]);
             return replay;
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))
@@ -75,8 +75,18 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
     private InvalidDataException Uncovered(HistoryIndex index, string text) =>
         new($"{text} It covers {index.Times}." + (history.Storage is BucketFiles { NoteOfOthers: { } note } ? $"\n{note}" : ""));
 
-    private string Until(long stamp, bool precedesFlush = false) =>
-        $"{log.Option("until")} {new ReplayEnd(stamp, precedesFlush).Position}";
+    private string Until(long stamp) => Until(new ReplayEnd(stamp));
+
+    private string Until(ReplayEnd end) => $"{log.Option("until")} {end.Position}";
+
+    private void WarnOfCut(Replay replay, HistorySpan span)
+    {
+        if (replay.Point.LastStamp > span.Last)
+            log.Warn("*** The backup ends within the last millisecond of the flush, so the writes of that millisecond are left out.");
+        if (!replay.MayDivideTransaction) return;
+        log.Warn("*** Applications wrote while the flush went from shard to shard. If it has deleted only one part of a transaction, this "
+            + $"data has only that part. {Until(replay.Stamp)} has each transaction whole, but may lack the last writes before the flush.");
+    }
 
     private HistoryIndex ReadIndex()
     {
@@ -130,23 +140,23 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
     // An operator who flushes to make room for a restore does not mean that flush.
     private void RefuseIfAnEarlierIsLarger(HistoryIndex index, List<Flush> flushes)
     {
-        long[] stamps = [.. flushes.Take(1 + ComparedFlushCount).Select(static flush => flush.Stamp - 1)
-            .Where(stamp => flushes[0].Stamp - stamp < TimeSpan.MillisecondsPerDay && index.Find(stamp) is not null)];
-        if (stamps.Length < 2 || stamps[0] != flushes[0].Stamp - 1) return;
-        log.Step($">>> Counting the keys before the last {stamps.Length} flushes. With {log.Option("until")}, this is not needed.");
-        long?[] counts = Array.ConvertAll(stamps, stamp => KeyCountAt(index.Find(stamp)!.Value.Span, stamp));
+        ReplayEnd[] ends = [.. flushes.Take(1 + ComparedFlushCount).Select(ReplayEnd.Before)
+            .Where(end => flushes[0].Stamp - end.Stamp < TimeSpan.MillisecondsPerDay && index.Find(end.Stamp) is not null)];
+        if (ends.Length < 2 || ends[0] != ReplayEnd.Before(flushes[0])) return;
+        log.Step($">>> Counting the keys before the last {ends.Length} flushes. With {log.Option("until")}, this is not needed.");
+        long?[] counts = Array.ConvertAll(ends, end => KeyCountAt(index.Find(end.Stamp)!.Value.Span, end));
         if (counts.Max() == counts[0] || counts[0] is null) return;
         throw new InvalidDataException("There were more keys before an earlier flush, so the last one may only have made room for a "
-            + $"restore. Choose one of these in place of {log.Option("before-flush")}:" + string.Concat(stamps.Zip(counts).Reverse()
-                .Where(static it => it.Second is not null).Select(it => $"\n  {Until(it.First, precedesFlush: true)}   {it.Second} keys")));
+            + $"restore. Choose one of these in place of {log.Option("before-flush")}:" + string.Concat(ends.Zip(counts).Reverse()
+                .Where(static it => it.Second is not null).Select(it => $"\n  {Until(it.First)}   {it.Second} keys")));
     }
 
     // Null if that time cannot be restored.
-    private long? KeyCountAt(HistorySpan span, long stamp)
+    private long? KeyCountAt(HistorySpan span, ReplayEnd end)
     {
-        using var replay = new Replay(history, span, stamp, log) { NextFlush = new() };
+        using var replay = new Replay(history, span, end, log);
         replay.Choose(span.Snapshots);
-        if (replay.Covered.Count < Layout.SlotCount || history.WholeUntil(span, replay.Snapshots[^1]) <= stamp) return null;
+        if (replay.Covered.Count < Layout.SlotCount || history.WholeUntil(span, replay.Snapshots[^1]) < end.LastStamp) return null;
         replay.Fill();
         long count = 0;
         return replay.ForEachLoaded((_, server) => (count += request.CountChosenKeys(server)) >= 0) ? count : null;
@@ -240,7 +250,8 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
     {
         long now = source.AskForNow(span.Era).WholeStamp;
         List<SavedChange> changes = [];
-        for (ChangePosition? read = span.End.Position; read is { } position && position.WholeStamp < now; changes.Clear())
+        // A flush in a stamp that the span has only in part cannot be undone completely yet.
+        for (ChangePosition? read = ChangePosition.EndOf(span.Last); read is { } position && position.WholeStamp < now; changes.Clear())
         {
             read = source.Read(span.Era, $"{position}", blockMs: 0, changes);
             if (Flush.In(changes).FindAll(request.Chooses) is [_, ..] found) return found.Min(static flush => flush.Stamp);

@@ -24,7 +24,7 @@ internal sealed class RestoreGuards(ClusterRequest request, RestoreSource source
     private int[] FlushedDatabases()
     {
         if (source.Replay is null || source.IsForNewCluster || request.Databases is not null || request.OnlyRegrouped) return [];
-        if (source.Replay.NextFlush?.First is { } flush) return Flush.DatabaseOf(flush) is { } database ? [database] : [];
+        if (source.Replay.UndoneFlush is { } flush) return flush.Database is { } database ? [database] : [];
         // An empty cluster is to get all the data of that time.
         if (!request.OnlyMissing && map.Masters.All(static master => master.CountKeys() == 0)) return [];
         return source.Time?.FlushesAroundTime?.DatabasesAfter(source.Replay.Stamp) ?? [];
