@@ -10,7 +10,7 @@ using static Hexad.Tools.Tests.OperationFaults;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>An import loses its terminal or its machine at each stage, and nobody repeats the command.</summary>
+/// <summary>An import loses its terminal, its machine or the address of that at each stage, and nobody repeats the command.</summary>
 [Trait("length", "long")]
 public sealed class AbandonedImportTests
 {
@@ -27,7 +27,7 @@ public sealed class AbandonedImportTests
 
     public static IEnumerable<TheoryDataRow<string, OperationLoss, int>> Cases =>
         from setup in (string[])["create", "create --sharded --replicas 1"]
-        from loss in (OperationLoss[])[OperationLoss.Machine, OperationLoss.Terminal]
+        from loss in Enum.GetValues<OperationLoss>()
         from stage in Enumerable.Range(0, Stages.Length)
         select new TheoryDataRow<string, OperationLoss, int>(setup, loss, stage)
         {

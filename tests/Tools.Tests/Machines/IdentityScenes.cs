@@ -1,4 +1,5 @@
 using System.Linq;
+using System.Net;
 using System.Text;
 using Hexad.Client;
 using Hexad.Control;
@@ -39,6 +40,15 @@ internal static class IdentityScenes
         {
             foreach ((int number, _) in moves) machines.Reboot(number);
             machines.World.World.Move([.. moves.Select(move => (machines[move.Number], move.Address))]);
+        }
+
+        /// <summary>Cuts the power, and starts the machine again at an address that none has had.</summary>
+        public void ReturnAtNewAddress(int number)
+        {
+            byte[] parts = IPAddress.Parse(machines[number].Address).GetAddressBytes();
+            parts[2]++;
+            machines.RebootAt((number, $"{new IPAddress(parts)}"));
+            machines.Type(number, $"address {machines[number].Address}");
         }
 
         /// <summary>Cuts the links between two groups, or restores them.</summary>

@@ -18,6 +18,9 @@ public enum OperationLoss
 
     /// <summary>The machine of its worker, and the terminal too.</summary>
     Machine,
+
+    /// <summary>The same, but that machine comes back at once, with a new address.</summary>
+    Address,
 }
 
 /// <summary>Stops the workers of operations at a chosen request, and takes their terminal or their machine away there.</summary>
@@ -67,9 +70,11 @@ internal sealed class OperationFaults
     {
         (VirtualTool terminal, VirtualTool worker) = Hold(number, command, marker);
         terminal.Abort();
+        int struck = Enumerable.Range(1, 6).First(each => _machines[each] == worker.Machine);
         if (loss == OperationLoss.Machine) worker.Machine.PowerFailure();
+        if (loss == OperationLoss.Address) _machines.ReturnAtNewAddress(struck);
         Release();
-        return Enumerable.Range(1, 6).First(each => _machines[each] == worker.Machine);
+        return struck;
     }
 
     /// <summary>Starts a machine again, if it was lost.</summary>

@@ -1,7 +1,10 @@
+using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Machines;
+using Hexad.Transfer;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -51,16 +54,85 @@ public sealed class RosterTests
         Assert.Equal(continues, Three.Remove(Machine(3)).IsContinuedBy(members.Split(' '), removed.Split(' ')));
 
     [Fact]
-    public void A_drain_and_the_backup_stay_with_their_machines_when_these_exchange_addresses()
+    public void A_drain_stays_with_its_machine_when_that_exchanges_addresses_with_another()
+    {
+        ClusterGoal goal = Facts().Goal;
+        goal = goal.With(goal.Machines[0] with { State = MachineState.Draining });
+        MachineFacts moved = (Facts() with { Goal = goal }).Move("10.0.0.1", "10.0.0.2");
+        Assert.Contains("machine 10.0.0.2 Draining 10.0.0.2:6380 ", moved.Goal.Encode());
+        Assert.Equal("m2", moved.Roster.MemberAt("10.0.0.1")!.Id);
+    }
+
+    // Records have no id if an earlier release has stored them, and the id of a removed machine if another has got its address.
+    [Theory]
+    [InlineData("m2", "10.0.0.2", "10.9.0.2", "10.9.0.2")]
+    [InlineData("m2", "10.0.0.2", "fd00::2", "fd00::2")]
+    [InlineData("m2", "10.0.0.1", "10.0.0.2", "10.0.0.1")]
+    [InlineData("m2", "10.0.0.1", "10.9.0.1", "10.0.0.2")]
+    [InlineData(null, "10.0.0.2", "10.9.0.2", "10.9.0.2")]
+    [InlineData(null, "10.0.0.1", "10.0.0.2", "10.0.0.1")]
+    [InlineData("removed", "10.0.0.2", "10.9.0.2", "10.9.0.2")]
+    public void Each_record_stays_with_its_machine(string? id, string from, string to, string expected)
+    {
+        MachineFacts facts = Facts() with { Records = RecordsOf(id is null ? new("m3", "10.0.0.3") : new(id, "10.0.0.2"), "10.0.0.2") };
+        Assert.True(facts.WithPresentAddresses().IsSameAs(facts));
+        facts = facts.Move(from, to);
+        Assert.All(AddressesIn(facts), address => Assert.Equal(expected, address));
+        Assert.True(facts.WithPresentAddresses().IsSameAs(facts));
+        Assert.All(AddressesIn(facts.Move(expected, "10.8.0.2")), static address => Assert.Equal("10.8.0.2", address));
+    }
+
+    [Fact]
+    public void Records_of_any_kind_that_have_missed_a_move_are_corrected_by_their_ids()
+    {
+        Dictionary<string, string> records = RecordsOf(new("m2", "fd00::2"), "fd00::2");
+        records["later"] = "keeper fd00::2\nmachine-id.keeper m2-fd00::2\nsource fd00::2";
+        MachineFacts facts = (Facts() with { Records = records }).WithPresentAddresses();
+        Assert.All(AddressesIn(facts), static address => Assert.Equal("10.0.0.2", address));
+        Assert.Equal("keeper 10.0.0.2\nmachine-id.keeper m2-10.0.0.2\nsource fd00::2", facts.Records["later"]);
+    }
+
+    [Fact]
+    public void An_id_does_not_count_after_a_release_without_ids_has_given_the_record_to_another_machine()
+    {
+        var records = RecordsOf(new("m2", "10.0.0.2"), "10.0.0.2")
+            .ToDictionary(static it => it.Key, static it => it.Value.Replace(" 10.0.0.2", " 10.0.0.3", StringComparison.Ordinal));
+        MachineFacts facts = Facts() with { Records = records };
+        Assert.All(AddressesIn(facts.Move("10.0.0.2", "10.9.0.2")), static address => Assert.Equal("10.0.0.3", address));
+        Assert.All(AddressesIn(facts.Move("10.0.0.3", "10.9.0.3")), static address => Assert.Equal("10.9.0.3", address));
+        Assert.All(facts.WithPresentAddresses().Records.Values, static text => Assert.DoesNotContain("m2", text));
+    }
+
+    private static MachineFacts Facts()
     {
         var settings = new MachineSettings { Cluster = "shop", Address = "10.0.0.1" };
         ClusterGoal goal = Machines.Membership.GoalOf(settings, Three.Members.Select(static machine => machine.Address));
-        goal = goal.With(goal.Machines[0] with { State = MachineState.Draining });
-        var backup = new BackupAssignment(7, "10.0.0.2", "/backups");
-        MachineFacts moved = new MachineFacts(goal, Three, backup.Encode()).Move("10.0.0.1", "10.0.0.2");
-        Assert.Contains("machine 10.0.0.2 Draining 10.0.0.2:6380 ", moved.Goal.Encode());
-        Assert.Equal("m2", moved.Roster.MemberAt("10.0.0.1")!.Id);
-        Assert.Equal(backup with { Machine = "10.0.0.1" }, BackupAssignment.Parse(moved.Backup));
+        return new MachineFacts(goal, Three, new Dictionary<string, string>());
+    }
+
+    // They get the id only if the caller has their address.
+    private static Dictionary<string, string> RecordsOf(MachineRef caller, string address)
+    {
+        BackupAssignment backup = new BackupAssignment(7, address, "/my backups").StoredBy(caller);
+        var import = new ImportGoal("1", "/dump", ImportMethod.File, ImportStage.Running, address) { Home = address };
+        string failure = FailedCheck.Now(backup, retryCount: 0, "damaged").Encode();
+        return new()
+        {
+            [BackupAssignment.Entry] = backup.Encode(),
+            [FailedCheck.Entry] = failure,
+            [PastFailures.Entry] = $"{failure}\n\n{failure}",
+            [ImportGoal.Entry] = import.StoredBy(caller).Encode(),
+            [$"{Operation.EntryPrefix}1"] = new Operation("1", OperationKind.Restore) { Owner = address }.StoredBy(caller).Encode(),
+        };
+    }
+
+    private static string?[] AddressesIn(MachineFacts facts)
+    {
+        BackupAssignment backup = BackupAssignment.Parse(facts.Records[BackupAssignment.Entry])!;
+        ImportGoal import = ImportGoal.Parse(facts.Records[ImportGoal.Entry])!;
+        Assert.NotNull(FailedCheck.Of(backup, facts.Records[FailedCheck.Entry]));
+        Assert.Equal(2, PastFailures.Of(backup, facts.Records[PastFailures.Entry]).Count());
+        return [backup.Machine, import.Machine, import.Home, Assert.Single(Operation.AllIn(facts.Records)).Owner];
     }
 
     private static KnownMachine Machine(int number) => new($"m{number}", RosterState.Registered, $"10.0.0.{number}", "key", []);

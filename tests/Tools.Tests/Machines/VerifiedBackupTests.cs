@@ -35,6 +35,18 @@ public sealed class VerifiedBackupTests
         machines.Type(3, "status");
     });
 
+    [Fact]
+    public void A_failed_check_of_a_directory_outlasts_a_change_of_address() => Play(static machines =>
+    {
+        machines.Type(1, "create");
+        machines.Type(1, $"backup {Folder}");
+        DamageNewest(machines, Folder);
+        machines.Type(1, "backup --check", exitCode: 1);
+        machines.ReturnAtNewAddress(1);
+        Assert.True(Polling.Until(() => Dumps(machines, Folder).Length == 2, 60_000), "the service takes no new snapshot");
+        Assert.Contains("some have failed a check", machines.Type(1, "backup --list"));
+    });
+
     [Fact, Trait("stage", "soak")]
     public void A_snapshot_that_a_lifecycle_rule_has_deleted_is_replaced() => Play(static machines =>
     {
@@ -179,27 +191,27 @@ public sealed class VerifiedBackupTests
     }
 
     // The oldest first.
-    private static string[] Dumps(SimulatedMachines machines, string target)
+    private static string[] Dumps(SimulatedMachines machines, string target, int number = 1)
     {
         if (target == Url) return [.. machines.World.Buckets["backups"].Objects.Keys.Where(static name => name.Contains(".rdb"))];
-        Disk disk = machines[1].Disk;
+        Disk disk = machines[number].Disk;
         return [.. from snapshot in disk.ListFolders(Folder)
                    from name in disk.List($"{Folder}/{snapshot}")
                    where snapshot.Contains('-') && name.Contains(".rdb")
                    select $"{Folder}/{snapshot}/{name}"];
     }
 
-    private static void DamageNewest(SimulatedMachines machines, string target)
+    internal static void DamageNewest(SimulatedMachines machines, string target, int number = 1)
     {
-        string dump = Dumps(machines, target)[^1];
+        string dump = Dumps(machines, target, number)[^1];
         if (target == Url)
         {
             machines.World.Buckets["backups"].Objects[dump].Object.Bytes[^1] ^= 4;
             return;
         }
 
-        byte[] bytes = machines[1].Disk.Peek(dump)!;
+        byte[] bytes = machines[number].Disk.Peek(dump)!;
         bytes[bytes.Length / 2] ^= 4;
-        machines[1].Disk.Place(dump, bytes);
+        machines[number].Disk.Place(dump, bytes);
     }
 }

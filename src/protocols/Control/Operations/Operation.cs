@@ -33,7 +33,7 @@ public sealed record Operation(string Id, OperationKind Kind)
     /// <summary>The <see cref="Stage"/> of work that has changed nothing, but whose failure the operator must learn of.</summary>
     public const string LoadingStage = "loading";
 
-    private const string ArgumentPrefix = "argument.";
+    private const string ArgumentPrefix = "argument.", OwnerIdField = MachineRef.Prefix + "owner";
 
     public OperationState State { get; init; } = OperationState.Running;
 
@@ -106,6 +106,8 @@ public sealed record Operation(string Id, OperationKind Kind)
     /// <summary>The silence after which neither a takeover nor a restart of its service is expected any more.</summary>
     public int AbandonedAfterMs => Place == OperationPlace.Terminal ? SilenceMs : 4 * SilenceMs;
 
+    private MachineRef? OwnerRef { get => field?.At(Owner); init; }
+
     private EntryFields Stored { get; init; } = EntryFields.None;
 
     /// <summary>An argument, or null.</summary>
@@ -132,6 +134,7 @@ public sealed record Operation(string Id, OperationKind Kind)
             Command = fields["command"] is { Length: > 0 } command ? command.Split('\0') : [],
             Place = fields.Choice<OperationPlace>("place"),
             Owner = fields["owner"] ?? "",
+            OwnerRef = MachineRef.Parse(fields[OwnerIdField]),
             Attempt = fields.Number("attempt") ?? 0,
             Claims = fields.Number("claims") ?? 0,
             StartedUnixMs = fields.Number("started") ?? 0,
@@ -152,7 +155,7 @@ public sealed record Operation(string Id, OperationKind Kind)
     public string Encode() => Stored.EncodeWith(
     [
         ("kind", Kind), ("state", State), ("stage", Stage), ("command", string.Join('\0', Command)),
-        ("place", Place), ("owner", Owner), ("attempt", Attempt), ("claims", Claims),
+        ("place", Place), ("owner", Owner), (OwnerIdField, OwnerRef), ("attempt", Attempt), ("claims", Claims),
         ("started", StartedUnixMs), ("renewed", RenewedUnixMs), ("paused-ms", PausedMs),
         ("progress", Progress), ("output-start", Output.Start), ("output", Output.Encode()),
         ("exit-code", ExitCode), ("error", Error), ("result", Result), ("clients-paused", Pause == PauseStage.None ? null : Pause),
@@ -169,6 +172,9 @@ public sealed record Operation(string Id, OperationKind Kind)
                 static (all, next) => next.Value is null ? all.Remove(next.Name) : all.SetItem(next.Name, next.Value)),
         };
     }
+
+    /// <summary>With the id of the machine that stores it, if that is its owner.</summary>
+    public Operation StoredBy(MachineRef caller) => this with { OwnerRef = caller.At(Owner) ?? OwnerRef };
 
     /// <summary>For a new worker in the service of a machine.</summary>
     public Operation ClaimedBy(string machine, long unixMs)

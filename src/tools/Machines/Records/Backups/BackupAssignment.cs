@@ -24,13 +24,16 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
     /// <summary>A backup that runs reports every second.</summary>
     public const int SilenceMs = 10_000;
 
-    private const string NameStart = "own:";
+    private const string NameStart = "own:", WriterField = MachineRef.Prefix + "machine";
 
     /// <summary>What later releases have added, each line after a line break. A takeover keeps it.</summary>
     public string LaterLines { get; private init; } = "";
 
     /// <summary>The <see cref="HistoryIndex.Id"/> of its directory; null for a bucket, and until the writer has noted it.</summary>
     public string? HistoryId { get; init; }
+
+    /// <summary>The id of <see cref="Machine"/>; null if the entry has none.</summary>
+    public MachineRef? Writer { get => field?.At(Machine); private init; }
 
     /// <summary>What replaces <see cref="MaxAge"/> after the time of grace. A writer that does not know it keeps more.</summary>
     public PendingAge? NextAge { get; init; }
@@ -71,7 +74,11 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
     public string Encode() => $"number {Number}\nmachine {Machine}\ntarget {Target}\nmax-age {MaxAge}"
         + (HistoryId is null ? "" : $"\nhistory-id {Number} {HistoryId}")
         + (NextAge is null ? "" : $"\nnext-age {MaxAgeMs} {NextAge.FromUnixMs} {NextAge.Age}")
+        + (Writer is null ? "" : $"\n{WriterField} {Writer}")
         + LaterLines;
+
+    /// <summary>With the id of the machine that stores it, if that is to write.</summary>
+    public BackupAssignment StoredBy(MachineRef caller) => this with { Writer = Writer ?? caller.At(Machine) };
 
     /// <summary>The next assignment, which takes the target as it finds it.</summary>
     public BackupAssignment Renewed() => this with { Number = Number + 1, HistoryId = null };
@@ -99,6 +106,7 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
         ["history-id", var number, var id] => number == $"{Number}" ? this with { HistoryId = id } : this,
         ["next-age", var before, var digits, var age] when InfoFields.NumberIn(digits) is { } fromMs =>
             before == $"{MaxAgeMs}" ? this with { NextAge = new PendingAge(age, fromMs) } : this,
+        [WriterField, var writer] => this with { Writer = MachineRef.Parse(writer) },
         _ => this with { LaterLines = $"{LaterLines}\n{line}" },
     };
 }

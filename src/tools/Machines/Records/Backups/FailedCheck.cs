@@ -18,6 +18,13 @@ internal sealed record FailedCheck(string Place, long UnixMs, long RetryCount, s
     public string Outlook =>
         RetryCount == 0 ? "The service takes a new snapshot, and checks it." : "A new snapshot has not helped, so fix that cause.";
 
+    /// <summary>The machine in <see cref="Place"/>; null for a bucket.</summary>
+    private MachineRef? Writer { get; init; }
+
+    /// <summary>A check that has just failed.</summary>
+    public static FailedCheck Now(BackupAssignment backup, long retryCount, string reason) =>
+        new(backup.Place, Ambient.UnixMs, retryCount, reason) { Writer = backup.IsBucket ? null : backup.Writer };
+
     /// <summary>The failure that an entry has for a backup; null if it has none. Later releases may add lines.</summary>
     public static FailedCheck? Of(BackupAssignment? backup, string? text) =>
         text?.Split('\n').Select(static line => line.Split(' ', 2)).ToArray()
@@ -25,7 +32,8 @@ internal sealed record FailedCheck(string Place, long UnixMs, long RetryCount, s
             ? new(place, InfoFields.NumberIn(time) ?? 0, InfoFields.NumberIn(retries) ?? 0, reason) : null;
 
     public string Encode() => $"place {Place}\ntime {UnixMs}\nretries {RetryCount}\n"
-        + $"reason {string.Concat(Reason.ReplaceLineEndings(" ").Take(MaxReasonLength))}";
+        + $"reason {string.Concat(Reason.ReplaceLineEndings(" ").Take(MaxReasonLength))}"
+        + (Writer is null ? "" : $"\n{MachineRef.Prefix}place {Writer}");
 
     public Finding ToFinding(CommandText commands) =>
         Finding.Risk(FindingCode.BackupCheckFailed, "", $"The backup has failed its check at {TimeText.Of(UnixMs)}.", Reason,

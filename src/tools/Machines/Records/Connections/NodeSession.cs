@@ -34,6 +34,9 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
 
     public ClusterFacts Facts => new(Call);
 
+    /// <summary>The machine that calls, as the records that it stores name it.</summary>
+    public MachineRef Caller => new(new MachineIdentity(machine).Id, machine.Settings.Address);
+
     /// <summary>A session that reads the committed facts, and the node's copy only without a quorum.</summary>
     public static NodeSession ForVerb(MachineDirectory machine, IReadOnlyList<Endpoint> nodes) =>
         new(machine, nodes) { _source = FactSource.Primary };

@@ -39,6 +39,9 @@ internal sealed class MachineIdentity(MachineDirectory machine)
 
     private string IdFile => machine.PathOf("identity");
 
+    /// <summary>Whether a roster still has this machine at a former address. Records may then mean another by its present one.</summary>
+    public bool IsMovingIn(Roster roster) => roster.FindMember(Id) is { } own && own.Address != machine.Settings.Address;
+
     /// <summary>The id that a machine of release 0.6.0 gets at its upgrade. So the others know it beforehand.</summary>
     public string PresumedId(string address) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{machine.Settings.Cluster} {address}")).AsSpan(0, IdBytes));

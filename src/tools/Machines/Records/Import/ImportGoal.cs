@@ -46,6 +46,8 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
 {
     public const string Entry = ClusterOperations.ImportEntry;
 
+    private const string MachineIdField = MachineRef.Prefix + "machine", HomeIdField = MachineRef.Prefix + "home";
+
     /// <summary>The only machine that can read the source: a file, or a server at a loopback address. Null if any can.</summary>
     public string? Home { get; init; }
 
@@ -80,6 +82,10 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
     /// <summary>Identifies the worker process that may act for it.</summary>
     public string Worker => $"{Id}/{Attempt}/{Machine}";
 
+    private MachineRef? HomeRef { get => field?.At(Home); init; }
+
+    private MachineRef? RunnerRef { get => field?.At(Machine) ?? HomeRef?.At(Machine); init; }
+
     /// <summary>The lines and choices of later releases.</summary>
     private EntryFields Unknown { get; init; } = EntryFields.None;
 
@@ -91,6 +97,8 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
             fields.Choice<ImportStage>("stage"), fields["machine"] ?? "")
         {
             Home = fields["home"],
+            HomeRef = MachineRef.Parse(fields[HomeIdField]),
+            RunnerRef = MachineRef.Parse(fields[MachineIdField]),
             Attempt = fields.Number("attempt") ?? 0,
             AcceptsLoss = fields.Has("accept-loss"),
             SkipsComparison = fields.Has("no-compare"),
@@ -107,7 +115,14 @@ internal sealed record ImportGoal(string Id, string Source, ImportMethod Method,
     public string Encode() => Unknown.EncodeWith(("stage", Stage), ("id", Id), ("source", Source), ("method", Method),
         ("machine", Machine), ("home", Home), ("attempt", Attempt), ("accept-loss", AcceptsLoss), ("no-compare", SkipsComparison),
         ("with-settings", CopiesSettings), ("drop-copy", DropsCopy), ("unverified", Unverified is "" ? null : Unverified),
-        ("outcome", Outcome), ("loss", RefusedLoss?.Code.ToString()), ("loss-text", RefusedLoss?.Description));
+        ("outcome", Outcome), ("loss", RefusedLoss?.Code.ToString()), ("loss-text", RefusedLoss?.Description),
+        (MachineIdField, RunnerRef), (HomeIdField, HomeRef));
+
+    /// <summary>With the id of the machine that stores it, where it has only the address of that.</summary>
+    public ImportGoal StoredBy(MachineRef caller) => this with { HomeRef = HomeRef ?? caller, RunnerRef = RunnerRef ?? caller };
+
+    /// <summary>Whether a name is that of its <see cref="Worker"/>, also from before a change of the machine's address.</summary>
+    public bool HasWorker(string name) => name.StartsWith($"{Id}/{Attempt}/", StringComparison.Ordinal);
 
     public ImportGoal In(ImportStage next, string outcome = "")
     {

@@ -13,8 +13,8 @@ internal sealed class ImportObservation(Dictionary<string, string> entries)
     public ImportGoal? Goal { get; } = ImportGoal.Parse(entries.GetValueOrDefault(ImportGoal.Entry));
 
     /// <summary>That of the goal's present worker.</summary>
-    public WorkerReport? Report =>
-        WorkerReport.Parse(entries.GetValueOrDefault(WorkerReport.Entry)) is { } report && report.Worker == Goal?.Worker ? report : null;
+    public WorkerReport? Report => WorkerReport.Parse(entries.GetValueOrDefault(WorkerReport.Entry)) is { } report
+        && Goal?.HasWorker(report.Worker) == true ? report : null;
 
     /// <summary>Whether a cut-over may have closed the source, and is neither finished nor undone.</summary>
     public bool HasOpenCutOver => entries.ContainsKey(CutOverRecord.Entry);
@@ -50,7 +50,7 @@ internal sealed class ImportObservation(Dictionary<string, string> entries)
     /// <summary>False if the goal has changed since it was read, or another condition does not hold.</summary>
     public bool TryStore(NodeSession node, ImportGoal next, Dictionary<string, string?>? conditions = null)
     {
-        Dictionary<string, string?> values = new() { [ImportGoal.Entry] = next.Encode() };
+        Dictionary<string, string?> values = new() { [ImportGoal.Entry] = next.StoredBy(node.Caller).Encode() };
         // The silence of a new worker counts from now.
         if (next.Worker != Goal?.Worker)
             values[WorkerReport.Entry] = new WorkerReport(next.Worker, Ambient.UnixMs, new ImportReading(ImportPhase.Starting)).Encode();

@@ -50,9 +50,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
     private void Run()
     {
         ClusterGoal? goal = _node.KnownGoal();
-        // Until the cluster has this machine's new address, the assignment may mean another machine by it.
-        if (Roster.Parse(_node.Known(Roster.Entry)).FindMember(new MachineIdentity(machine).Id) is { } own
-            && own.Address != machine.Settings.Address) return;
+        if (new MachineIdentity(machine).IsMovingIn(Roster.Parse(_node.Known(Roster.Entry)))) return;
         string? text = _node.Known(BackupAssignment.Entry);
         if (BackupAssignment.Parse(text) is { } assignment)
         {
@@ -63,7 +61,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         StopWriter();
         former.Assign([], null);
         if (goal is not null && BackupTarget.FirstOf(machine) is { } first)
-            _node.Facts.TrySet(BackupAssignment.Entry, null, first.Encode());
+            _node.Facts.TrySet(BackupAssignment.Entry, null, first.StoredBy(_node.Caller).Encode());
     }
 
     private void Follow(BackupAssignment known, string text)

@@ -40,7 +40,7 @@ internal sealed class RecheckDuty(MachineDirectory machine, BackupDuty backup, B
             Ambient.SleepUnlessCanceled(PollEveryMs, context.Stopping);
         }
 
-        FailedCheck? next = result is ["1", var error, ..] ? new(failure.Place, Ambient.UnixMs, failure.RetryCount + 1, error) : null;
+        FailedCheck? next = result is ["1", var error, ..] ? FailedCheck.Now(own, failure.RetryCount + 1, error) : null;
         // A check that has ended meanwhile has the newer result.
         _node.Facts.TrySet(FailedCheck.Entry, text, next?.Encode());
         // Further retries read the same snapshot.

@@ -34,7 +34,7 @@ internal sealed class TakeoverDuty(MachineDirectory machine) : IDisposable
         if (!IsDue(present) || !_watch.NoteProof(hasPassed: fault is null, Ambient.NowMs)) return;
 
         var next = BackupAssignment.After(present, machine.Settings.Address, present.Target);
-        if (_node.Facts.TrySet(BackupAssignment.Entry, text, next.Encode()))
+        if (_node.Facts.TrySet(BackupAssignment.Entry, text, next.StoredBy(_node.Caller).Encode()))
             context.Log($"This machine takes the backup over from {present.Machine}.");
     }
 
@@ -44,12 +44,9 @@ internal sealed class TakeoverDuty(MachineDirectory machine) : IDisposable
         string facts = _node.Call("INFO", "facts").Text;
         bool takesWrites = InfoText.Field(facts, "facts_role") is "none" or "promoted";
         var observation = new BackupObservation(present, goal, [.. RegisteredReader.AllOf(new InfoFields(facts))], takesWrites);
-        return _watch.IsProofDue(observation, () => ServiceHealth.Of(machine, present.Machine), Ambient.NowMs) && HasListedAddress();
+        return _watch.IsProofDue(observation, () => ServiceHealth.Of(machine, present.Machine), Ambient.NowMs)
+            && !new MachineIdentity(machine).IsMovingIn(Roster.Parse(_node.Known(Roster.Entry)));
     }
-
-    // Until the cluster has this machine's new address, an assignment may mean another machine by it.
-    private bool HasListedAddress() => Roster.Parse(_node.Known(Roster.Entry)).FindMember(new MachineIdentity(machine).Id) is not { } own
-        || own.Address == machine.Settings.Address;
 
     private string? FaultOfProof(string target)
     {

@@ -14,6 +14,9 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
 {
     private const int MaxAttempts = 20;
 
+    // Any entry may name a machine.
+    private const string AllEntries = "";
+
     private readonly MachineIdentity _identity = new(machine);
 
     private string Address => machine.Settings.Address;
@@ -64,7 +67,7 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
     private void Maintain(DutyContext context)
     {
         if (SetupMarks.IsPending(machine) || Retirement.HasRetired(machine)) return;
-        if (MachineFacts.TryRead(node.Facts.ReadCopy) is not { } copy)
+        if (MachineFacts.TryRead(node.Facts.ReadCopy, AllEntries) is not { } copy)
         {
             if (!_identity.IsRegistered && machine.Nodes.All(machine.IsUnsound)) ReportThroughOthers();
             return;
@@ -98,7 +101,7 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            Dictionary<string, string> entries = node.Facts.Read(MachineFacts.Prefix);
+            Dictionary<string, string> entries = node.Facts.Read(AllEntries);
             MachineFacts present = MachineFacts.Of(entries)
                 ?? throw new MachineException("The cluster is not managed. See 'hexad status'.");
             MachineFacts next = change(present);
@@ -133,7 +136,7 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
                 roster = roster.With(member with { NoticeKey = RemovalNotice.KeyFor(machine, member.Id, member.NoticeKey) });
         }
 
-        return facts with { Roster = roster };
+        return (facts with { Roster = roster }).WithPresentAddresses();
     }
 
     private static bool HasSameSecrets(KnownMachine member, Ledger ledger) =>

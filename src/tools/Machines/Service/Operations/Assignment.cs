@@ -70,7 +70,7 @@ internal sealed class RecordedAssignment(Operation operation, string stored) : A
 
     public override Assignment? TryClaim(NodeSession node, string address)
     {
-        Operation claimed = node.KnownSilences().AddTo(operation).ClaimedBy(address, Ambient.UnixMs);
+        Operation claimed = node.KnownSilences().AddTo(operation).ClaimedBy(address, Ambient.UnixMs).StoredBy(node.Caller);
         if (claimed.Claims > MaxClaims) claimed = GivenUp(claimed);
         string text = claimed.Encode();
         return node.Facts.TrySet(operation.Entry, stored, text) && claimed.IsActive ? new RecordedAssignment(claimed, text) : null;

@@ -21,6 +21,7 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
     private const int KeepEndedMs = 600_000;
 
     private readonly NodeSession _node = new(machine, machine.Nodes);
+    private readonly MachineIdentity _identity = new(machine);
 
     // All by the name of the assignment.
     private readonly Dictionary<string, (string Worker, Task<int> Exit)> _workers = [];
@@ -101,7 +102,8 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
     {
         try
         {
-            return [.. ImportAssignment.Read(_node), .. ReadRecorded(isWoken)];
+            List<Assignment> assignments = [.. ImportAssignment.Read(_node), .. ReadRecorded(isWoken)];
+            return assignments is [] || _identity.IsMovingIn(_identity.Roster) ? [] : assignments;
         }
         catch (Exception e) when (e is MachineException or FactsException)
         {

@@ -175,7 +175,7 @@ internal static class BackupChecks
             else if (!node.IsStandby())
             {
                 // An earlier failure stays, or each run of a scheduled check would add a snapshot.
-                var failure = new FailedCheck(own.Place, Ambient.UnixMs, RetryCount: 0, error.Line);
+                var failure = FailedCheck.Now(own, retryCount: 0, error.Line);
                 string? stored = node.Facts.Update(FailedCheck.Entry, text => FailedCheck.Of(own, text) is null ? failure.Encode() : text);
                 if (stored == failure.Encode()) PastFailures.Add(node, failure);
                 line.Print($"{(FailedCheck.Of(own, stored) ?? failure).Outlook} '{line.Typed("status")}' fails until a check passes.");

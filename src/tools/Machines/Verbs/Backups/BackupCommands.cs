@@ -77,8 +77,8 @@ internal static class BackupCommands
         bool namesBucket = target is not null && S3Store.IsAddress(target);
         bool keepsBucket = namesBucket && target == present?.Target;
         if (namesBucket) BucketSetup.Run(line, node, target!);
-        BackupAssignment assignment = BackupAssignment.Parse(
-            node.Facts.Update(BackupAssignment.Entry, text => change.ApplyTo(BackupAssignment.Parse(text)).Encode()))!;
+        BackupAssignment assignment = BackupAssignment.Parse(node.Facts.Update(BackupAssignment.Entry,
+            text => change.ApplyTo(BackupAssignment.Parse(text)).StoredBy(node.Caller).Encode()))!;
         if (namesBucket) BucketSetup.PrintNotice(line, node, assignment);
         if (keepsBucket && present!.Machine != assignment.Machine)
             line.Print($"This machine now writes the backup, in place of {present.Machine}.");
