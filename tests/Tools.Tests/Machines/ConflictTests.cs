@@ -108,7 +108,7 @@ public sealed class ConflictTests
     });
 
     private static VirtualTool Pass(OperationScene scene, OperationKind wanted, string? answer = null) =>
-        scene.Begin(2, (line, node) => new OperationGate(line, node, wanted).Pass() is null ? 2 : 0, answer);
+        scene.Begin(2, (line, node) => new OperationGate(line, node, wanted).TryPass() is null ? 2 : 0, answer);
 
     private static Conflict ConductOf(VirtualTool tool) => tool.ExitCode switch
     {

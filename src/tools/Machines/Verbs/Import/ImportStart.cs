@@ -100,7 +100,7 @@ internal sealed class ImportStart(CommandLine line, NodeSession node, ClusterLog
     // A change of the cluster's goal, such as the renewal of a hold, only calls for another check.
     private void Submit(ImportObservation observation, ImportGoal goal)
     {
-        while (!observation.TryStore(node, goal, _gate.Pass()?.NoneBegun))
+        while (!observation.TryStore(node, goal, _gate.Pass().NoneBegun))
         {
             if (ImportObservation.Read(node).Goal?.Encode() != observation.Goal?.Encode())
                 throw new MachineException("The import has changed meanwhile. Run this command again.");

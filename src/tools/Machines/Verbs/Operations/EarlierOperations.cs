@@ -18,7 +18,7 @@ internal static class EarlierOperations
         {
             Heartbeats = heartbeats,
             Others = seen => seen.Unfinished.Where(other => Conflicts.With(other, wanted, heartbeats.UnixMsFor(other)) == Conflict.Wait),
-        }.Pass();
+        }.TryPass();
     }
 
     /// <summary>Dismisses those of all regions that wait for the operator, and whose work the verb takes over.</summary>

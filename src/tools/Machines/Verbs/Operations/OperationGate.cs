@@ -11,7 +11,7 @@ namespace Hexad.Machines;
 /// <summary>Applies the <see cref="Conflicts"/> for a verb: it waits, asks or refuses. It also asks the other regions.</summary>
 internal sealed class OperationGate(CommandLine line, NodeSession node, OperationKind wanted)
 {
-    private const int PollMs = 500, FailoverMs = 15_000, OutageMs = 60_000;
+    private const int PollMs = 500, BriefMs = 5000, FailoverMs = 15_000, OutageMs = 60_000;
 
     private readonly HashSet<(Conflict, OperationKind, string Id)> _announced = [];
 
@@ -29,32 +29,16 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
     {
         var gate = new OperationGate(line, node, wanted) { Others = static observation => observation.BesideGoal };
         // Without a quorum the change fails before it asks for its conditions, and explains that.
-        gate.Pass();
-        cluster.RequireForChanges(() =>
-        {
-            OperationObservation? observation = null;
-            return Polling.Until(() => (observation = gate.Pass()) is not null, FailoverMs, PollMs) ? observation!.NoneBegun
-                : throw new MachineException($"Nothing was changed, since the running operations cannot be read: {line.Typed("status")}");
-        });
+        gate.PassWithin(patienceMs: 0);
+        cluster.RequireForChanges(() => gate.Pass().NoneBegun);
     }
 
-    /// <summary>Returns an observation in which nothing is in the way, or null if the committed operations cannot be read.</summary>
-    public OperationObservation? Pass()
-    {
-        for (long deadlineMs = long.MinValue; ; Ambient.Sleep(PollMs))
-        {
-            if (TryRead() is not { } observation)
-            {
-                if (Ambient.NowMs > deadlineMs) return null;
-                Heartbeats.Reset();
-                continue;
-            }
+    /// <summary>Returns an observation in which nothing is in the way. It refuses if the committed operations stay unreadable.</summary>
+    public OperationObservation Pass() => PassWithin(FailoverMs)
+        ?? throw new MachineException($"Nothing was changed, since the running operations cannot be read: {line.Typed("status")}");
 
-            if (!observation.Unfinished.Any(IsInDoubt) && Admits(Others(observation))) return observation;
-            // The awaited operation may itself close connections.
-            deadlineMs = Ambient.NowMs + OutageMs;
-        }
-    }
+    /// <summary>The same for work that is also possible without a quorum. It returns null then, after a few seconds.</summary>
+    public OperationObservation? TryPass() => PassWithin(BriefMs);
 
     /// <summary>Neither waits nor asks.</summary>
     public void RequireNoRefusal() => RequireNoRefusal(Others(OperationObservation.Read(line.Machine, node)));
@@ -63,6 +47,23 @@ internal sealed class OperationGate(CommandLine line, NodeSession node, Operatio
     {
         if (Conflicts.Refusing(others, wanted) is not null)
             throw new MachineException($"{Refusal} To wait for that: {line.Typed("status --wait")}");
+    }
+
+    private OperationObservation? PassWithin(int patienceMs)
+    {
+        for (long deadlineMs = Ambient.NowMs + patienceMs; ; Ambient.Sleep(PollMs))
+        {
+            if (TryRead() is not { } observation)
+            {
+                if (Ambient.NowMs >= deadlineMs) return null;
+                Heartbeats.Reset();
+                continue;
+            }
+
+            if (!observation.Unfinished.Any(IsInDoubt) && Admits(Others(observation))) return observation;
+            // The awaited operation may itself close connections.
+            deadlineMs = Ambient.NowMs + OutageMs;
+        }
     }
 
     private OperationObservation? TryRead()

@@ -2,7 +2,6 @@ using System;
 using System.Linq;
 
 using Hexad.Client;
-using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -24,7 +23,7 @@ internal enum SubmissionOutcome
 /// <summary>Stores an operation on the condition that no other has begun since the check for conflicts.</summary>
 internal sealed class OperationSubmission(CommandLine line, NodeSession node, Operation wanted)
 {
-    private const int RetryMs = 250, FailoverMs = 5000, ConfirmationMs = 60_000, MaxRefusals = 3;
+    private const int RetryMs = 250, ConfirmationMs = 60_000, MaxRefusals = 3;
 
     private readonly HeartbeatWatch _heartbeats = new();
     private OperationObservation? _observation;
@@ -41,10 +40,11 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
     public bool AwaitTurn()
     {
         _heartbeats.Reset();
-        if (Polling.Until(() => (_observation = Gate.Pass()) is not null, FailoverMs, RetryMs)) return true;
-        // An unrecorded run could not fence the worker of a recorded one.
+        if ((_observation = Gate.TryPass()) is not null) return true;
+        // An unrecorded run could neither fence the worker of a recorded one, nor wait for it.
         Operation? running = Operation.AllIn(node.Facts.ReadCopy(Operation.EntryPrefix))
-            .Find(it => it is { IsActive: true, Place: not OperationPlace.Terminal } && it.IsRepeatedBy(wanted));
+            .Find(it => it is { IsActive: true, Place: not OperationPlace.Terminal }
+                && (it.IsRepeatedBy(wanted) || Conflicts.Between(it.Kind, wanted.Kind) is Conflict.Wait or Conflict.Refuse));
         return running is null ? false
             : throw new MachineException($"The {running.Title} goes on when the shard of slot 0 serves. See: {line.Typed("status")}");
     }
@@ -58,7 +58,7 @@ internal sealed class OperationSubmission(CommandLine line, NodeSession node, Op
         if (former is not null && !_heartbeats.NeedsOperator(former) && former.RenewedUnixMs != abandoned?.RenewedUnixMs)
             return (SubmissionOutcome.Attached, former);
 
-        Operation next = OperatorShell.NoteIn(Resuming(former), line.Commands).Submitted(Ambient.UnixMs);
+        Operation next = OperatorShell.NoteIn(Resuming(former), line.Commands).Submitted(Ambient.UnixMs).StoredBy(node.Caller);
         if (_refusalCount == MaxRefusals || !observation.HasRoomFor(next)) return (SubmissionOutcome.Unstorable, next);
         return (TryStore(observation, next) ? SubmissionOutcome.Stored : SubmissionOutcome.Overtaken, next);
     }
