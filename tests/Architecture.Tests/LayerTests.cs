@@ -82,6 +82,10 @@ public sealed class LayerTests
         Assert.Empty(wrong);
     }
 
+    [Fact]
+    public void The_engine_that_puts_keys_back_cannot_print() =>
+        Assert.DoesNotContain("src/tools/ClusterTool/ClusterTool.csproj", ReferencesOf("src/tools/Reconciling/Reconciling.csproj"));
+
     [Theory]
     [InlineData("Records")]
     [InlineData("Service")]

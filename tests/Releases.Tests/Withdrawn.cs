@@ -19,7 +19,7 @@ internal sealed record Withdrawn(string Step, string[] Offers, string[] Answers,
         new("`redelivery-lists all`", [], ["redelivery-lists all"]),
         new("`maxmemory-clients 0`", [], ["maxmemory-clients 0"]),
         new("`hexad clients --close-isolated off`", [], ["primary-port-close-when-isolated no"]),
-        new("repeat a `restore --merge`", [], [], ("$ hexad restore --before-flush --merge --put-back tail", "--yes")),
+        new("`hexad conflicts --delete`", [], [], ("$ eventually hexad status", "--wait 1")),
     ];
 
     /// <summary>A recording after the upgrade steps.</summary>

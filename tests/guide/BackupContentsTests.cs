@@ -44,8 +44,8 @@ public sealed class BackupContentsTests : ContentsScene
         Check("a backup of that", ["restore", address, again]);
         Check("slot by slot", ["restore", address, backup, "--cluster-only-slots", "0-999"],
             ["restore", address, backup, "--cluster-only-slots", "1000-16383"]);
-        Check("file by file", [.. Directory.GetFiles(backup, "*.rdb").Select(file => (string[])["restore", address, file])]);
-        Check("append-only files", [.. source.Select(node => (string[])["restore", address, Path.Combine(node.Folder, "appendonlydir")])]);
+        Check("file by file", [.. Directory.GetFiles(backup, "*.rdb").Select(Adding)]);
+        Check("append-only files", [.. source.Select(node => Adding(Path.Combine(node.Folder, "appendonlydir")))]);
         foreach (string option in (string[])["--cluster-only-missing", "--cluster-replace"])
         {
             foreach (string key in Keys(target, 0).Where(static (_, index) => index % 2 == 0).ToArray()) Call(target, 0, "DEL", key);
@@ -59,6 +59,8 @@ public sealed class BackupContentsTests : ContentsScene
         Check("import with copy", ["import", address, "--cluster-from", single[0].Address, "--cluster-copy"]);
         Check("import", ["import", address, "--cluster-from", single[0].Address]);
         Assert.Empty(Keys(single, 0));
+
+        string[] Adding(string files) => ["restore", address, files, "--cluster-only-missing"];
 
         void Check(string way, params string[][] commands)
         {

@@ -48,6 +48,10 @@ public sealed record CallError(FailureCode Code, Endpoint Node, string Message)
     public static CallError Of(FailureCode code, Endpoint node, ConnectionException cause) =>
         new(code, node, cause.Message) { Cause = cause };
 
+    /// <summary>Whether a reply refuses a command as during a failover, so that it can succeed later.</summary>
+    public static bool IsTransient(Reply reply) => reply.IsError && (reply.StartsWith("READONLY "u8) || reply.StartsWith("NOREPLICAS "u8)
+        || CodeOf(reply.Text) is not (FailureCode.Rejected or FailureCode.Denied));
+
     /// <summary>The code for the text of an error reply.</summary>
     public static FailureCode CodeOf(string reply) => reply.Split(' ')[0] switch
     {

@@ -293,7 +293,7 @@ public sealed class ClusterNode : IDisposable
         try
         {
             Reply reply = Connection.Call(command);
-            IsInterrupted |= IsTransient(reply);
+            IsInterrupted |= CallError.IsTransient(reply);
             return reply;
         }
         catch (ConnectionException e)
@@ -315,14 +315,14 @@ public sealed class ClusterNode : IDisposable
         }
     });
 
-    /// <summary>The first half of that, so that several nodes can work at once.</summary>
-    public bool SendAll(ReadOnlyMemory<byte> encoded) => Exchange(null, _ =>
-    {
-        Connection.Raw(encoded.Span);
-        Connection.Flush();
-    }) is not null;
+    /// <summary>The same if no error reply is a reason to fail.</summary>
+    public List<Reply>? CallEach(IEnumerable<byte[][]> commands) => CallAll([.. commands], static _ => true);
 
-    /// <summary>The second half.</summary>
+    /// <summary>Sends a RESTORE of any size, and returns its reply; null after an error that is not accepted, which is printed.</summary>
+    public Reply? Restore(byte[][] restore, Func<Reply, bool> isAccepted) =>
+        ValueParts.Restore(restore, CallEach) is { } reply ? Exchange(isAccepted, replies => replies.Add(reply))?[0] : null;
+
+    /// <summary>Reads the replies to commands that have been sent; null after an error, which is printed.</summary>
     public List<Reply>? ReceiveAll(int count, Func<Reply, bool>? isAccepted = null) =>
         Exchange(isAccepted, replies => replies.AddRange(Enumerable.Range(0, count).Select(_ => Connection.Read())));
 
@@ -339,7 +339,7 @@ public sealed class ClusterNode : IDisposable
             return null;
         }
 
-        IsInterrupted |= replies.Exists(IsTransient);
+        IsInterrupted |= replies.Exists(CallError.IsTransient);
         if (replies.Find(reply => reply.IsError && isAccepted?.Invoke(reply) != true) is not { } error) return replies;
         Fail(Refusal(error.Text));
         return null;
@@ -436,7 +436,7 @@ public sealed class ClusterNode : IDisposable
 
     internal void Complain(Reply reply, string fault)
     {
-        IsInterrupted |= IsTransient(reply);
+        IsInterrupted |= CallError.IsTransient(reply);
         if (reply.IsError) Fail(Refusal(fault));
         else ReportLoss(fault);
     }
@@ -484,10 +484,6 @@ public sealed class ClusterNode : IDisposable
 
     /// <summary>Whether the loss of its connection has been printed.</summary>
     public bool IsLost => _lostConnection is not null && _lostConnection == _connection;
-
-    private static bool IsTransient(Reply reply) => reply.IsError
-        && (reply.StartsWith("READONLY "u8) || reply.StartsWith("NOREPLICAS "u8)
-            || CallError.CodeOf(reply.Text) is not (FailureCode.Rejected or FailureCode.Denied));
 
     private ClusterError Refusal(string reply) =>
         new($"Node {Address} replied with error:\n{reply}", CallError.CodeOf(reply), ErrorStyle.Plain);

@@ -9,6 +9,8 @@ namespace Hexad.ClusterTool;
 /// </summary>
 public sealed record ClusterRequest
 {
+    public const string AllDatabases = "all";
+
     /// <summary>
     /// The command: create, check, info, fix, reshard, rebalance, add-node, del-node, call, set-timeout, import, backup, backup-check,
     /// restore, doctor, durability, recover, scale, shrink, help.
@@ -90,11 +92,14 @@ public sealed record ClusterRequest
     /// <summary>Whether restore goes back to just before the last flush.</summary>
     public bool BeforeFlush { get; init; }
 
-    /// <summary>The numbers of the databases that restore touches, with commas; null for all.</summary>
-    public string? Databases { get; init; }
+    /// <summary>The option <c>database</c>: numbers with commas, or <see cref="AllDatabases"/>. Null if it is absent.</summary>
+    public string? DatabaseOption { get; init; }
 
-    /// <summary>The glob of the keys that restore puts back into a running cluster; null for a restore of all keys.</summary>
-    public string? Pattern { get; init; }
+    /// <summary>The numbers of the databases that restore touches, with commas; null for all.</summary>
+    public string? Databases => DatabaseOption == AllDatabases ? null : DatabaseOption;
+
+    /// <summary>The globs of the keys that restore puts back into a running cluster; none for a restore of all keys.</summary>
+    public IReadOnlyList<string> Patterns { get; init; } = [];
 
     /// <summary>For how long nodes keep the log of changes, or a continuous backup its history, as it was typed.</summary>
     public string? MaxAge { get; init; }
@@ -144,7 +149,7 @@ public sealed record ClusterRequest
     /// <summary>Whether scale gives way to the latest run of scale or shrink, also if that has ended, instead of replacing it.</summary>
     public bool Follow { get; init; }
 
-    /// <summary>Whether scale and shrink move slots to a node that has to evict keys for them.</summary>
+    /// <summary>Whether a node gets slots or keys although it has to evict keys for them.</summary>
     public bool AllowEviction { get; init; }
 
     /// <summary>The number of listed nodes that <c>scale</c> and <c>shrink</c> leave to the manager; null without one.</summary>
@@ -212,9 +217,6 @@ public sealed record ClusterRequest
 
     /// <summary>Whether restore also keeps the backup's version of such a key under another name, if it differs.</summary>
     public bool KeepConflicts { get; init; }
-
-    /// <summary>Whether a restore stops before the cluster would evict keys for it, since those may be newer than the backup.</summary>
-    public bool MergesWithoutEviction => KeepConflicts && !AllowEviction;
 
     /// <summary>The end of a conflicting list that gets its old elements back: <c>head</c>, <c>tail</c>, or null for none.</summary>
     public string? PutBack { get; init; }

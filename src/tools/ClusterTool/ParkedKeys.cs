@@ -115,7 +115,7 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
         static bool Exists(Reply error) => error.StartsWith("BUSYKEY"u8);
         ILookup<bool, byte[][]> isLarge = commands.ToLookup(static command => command[3].Length > ValueParts.WholeBytes);
         return target.CallAll([.. isLarge[false]], Exists) is not null
-            && isLarge[true].All(command => ValueParts.Restore(target, command, Exists, log) is not null);
+            && isLarge[true].All(command => target.Restore(command, Exists) is not null);
     }
 
     private ClusterNode TargetOf(byte[] key) => _owners[move.Target.SlotOf(key).Value]!;

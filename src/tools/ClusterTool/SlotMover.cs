@@ -165,13 +165,15 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
         return false;
     }
 
-    // MIGRATE host port "" db timeout [REPLACE] [AUTH password | AUTH2 user password] KEYS key …
+    // MIGRATE host port "" db timeout [COPY] [REPLACE] [AUTH password | AUTH2 user password] KEYS key …
 
     /// <summary>The command that moves keys to another node.</summary>
-    public static byte[][] MigrateCommand(ClusterRequest request, Endpoint target, int database, byte[][] keys, bool replace)
+    public static byte[][] MigrateCommand(
+        ClusterRequest request, Endpoint target, int database, byte[][] keys, bool replace, bool copy = false)
     {
         var words = new List<string> { "MIGRATE", target.Host, target.Port.ToString(), "", database.ToString(),
             request.TimeoutMs.ToString() };
+        if (copy) words.Add("COPY");
         if (replace) words.Add("REPLACE");
         words.AddRange(AuthArguments(request.Credentials));
         words.Add("KEYS");

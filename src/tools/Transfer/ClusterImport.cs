@@ -54,7 +54,7 @@ public sealed class ClusterImport(ClusterRequest request, ClusterLog log)
             if (map is null || !new ImportCheck(map, request, log).Of(source).PrintAndAsk(request, log)) return 1;
             new ImportedGroups(source.Groups, map, request, log).CopyIfWanted();
             ClusterRequest restore = request with { Command = "restore", WithSettings = false };
-            return source.Dumps.All(dump => new RestoreCommand(restore, log).Run(endpoint, dump) == 0) ? 0 : 1;
+            return source.Dumps.All(dump => new RestoreCommand(restore, log) { AddsToKeys = true }.Run(endpoint, dump) == 0) ? 0 : 1;
         }
         catch (ImportException e)
         {
@@ -71,7 +71,7 @@ public sealed class ClusterImport(ClusterRequest request, ClusterLog log)
             return null;
         }
 
-        if (request is { Pattern: not null } or { OnlySlots: not null } or { OnlyMissing: true } or { OnlyDefinitions: true })
+        if (request is { Patterns: [_, ..] } or { OnlySlots: not null } or { OnlyMissing: true } or { OnlyDefinitions: true })
         {
             log.Refuse($"[ERR] {log.Option("pattern")}, {log.Option("only-slots")}, {log.Option("only-missing")} and "
                 + $"{log.Option("only-definitions")} are options of restore.");

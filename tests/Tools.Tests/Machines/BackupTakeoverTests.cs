@@ -104,7 +104,7 @@ public sealed class BackupTakeoverTests
         Ambient.Sleep(2000);
         machines[2].Disk.CapacityBytes = machines[2].Disk.UsedBytes + 2_500_000;
         machines.Type(2, "backup s3://east/shop");
-        Assert.Matches("(?s)has a gap.*1 differ or are too large", machines.Type(1, "restore --pattern large --dry-run"));
+        Assert.Matches("(?s)has a gap.*1 are equal", machines.Type(1, "restore --pattern large --dry-run"));
     });
 
     [Fact]

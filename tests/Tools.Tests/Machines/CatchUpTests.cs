@@ -39,6 +39,17 @@ public sealed class CatchUpTests
     });
 
     [Fact]
+    public void A_catch_up_writes_only_the_keys_that_differ() => Play(static machines =>
+    {
+        Form(machines, SingleShard);
+        Call(machines, "set equal 1", $"sadd members {string.Join(' ', Enumerable.Range(0, 600).Select(static i => $"m{i}"))}");
+        LoseTheNewerCopies(machines);
+        // The keys that the newer data has changed, "added" and "count".
+        Assert.Contains($"Copied {KeyCount + 2} keys, and found 2 equal", machines.Type(Survivor, Recover));
+        AssertNewer(machines, Survivor);
+    });
+
+    [Fact]
     public void A_spare_that_outlives_all_copies_advises_a_new_cluster_and_changes_nothing() => Play(static machines =>
     {
         const string Folder = "/history";

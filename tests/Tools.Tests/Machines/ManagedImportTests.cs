@@ -85,7 +85,7 @@ public sealed class ManagedImportTests
         machines[1].Disk.Place("/old.rdb", source.Machines[0].Read("dump.rdb"));
         Assert.DoesNotContain("--merge", machines.Type(1, "restore /old.rdb --dry-run"));
         machines.Type(1, "cli set a own");
-        Assert.Matches("stops at the first.*--merge", machines.Type(1, "restore /old.rdb --dry-run"));
+        Assert.Matches("has keys.*--merge", machines.Type(1, "restore /old.rdb --dry-run", exitCode: 1));
         string advised = machines.Type(1, $"import {source.Url}", exitCode: 1).Split("its dump: hexad ")[1].Split('\n')[0];
         machines.Type(1, advised.Replace("FILE", "/old"));
         Assert.Equal("own\n2", machines.Type(1, "cli mget a b"));

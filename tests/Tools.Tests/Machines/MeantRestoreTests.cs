@@ -56,6 +56,7 @@ public sealed class MeantRestoreTests
 
         Assert.Contains("add --database 1 --merge", machines.Type(1, restore, exitCode: 1));
         Assert.Contains("add --database 1", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", $"{restore} --only-missing")));
+        Assert.EndsWith("--yes --database all", machines.Type(1, $"{restore} --only-missing --yes", exitCode: 1));
         Assert.Equal(["0", "OK"], Send(machines, "exists job", "flushall"));
         Ambient.Sleep(7000);
         Assert.DoesNotContain("--database", machines.Type(1, $"{restore} --only-missing"));
@@ -92,9 +93,9 @@ public sealed class MeantRestoreTests
         LoadLibrary(machines, "dropped", "1");
         Send(machines, "-n 1 set price 10", "-n 2 set cached 1", "set job 1", "-n 1 flushdb", "del job", "function flush", "set new 1");
 
-        Assert.Contains("add --database 1 --merge", machines.Type(1, "restore --before-flush", exitCode: 1));
         const string All = "restore --before-flush --only-missing";
-        Assert.Contains("add --database 1", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", All)));
+        Assert.Matches("(?s)Only database 1 was flushed.*Restored 1 keys", machines.Type(1, All));
+        Assert.Equal(["0", "1"], Send(machines, "exists job", "-n 1 del price"));
         Assert.Contains("takes numbers", machines.Type(1, $"{All} --database one", exitCode: 1));
         Assert.Contains("no flush of that database", machines.Type(1, $"{All} --database 3", exitCode: 1));
 
@@ -107,14 +108,13 @@ public sealed class MeantRestoreTests
     });
 
     [Fact]
-    public void Without_a_terminal_it_needs_consent_for_other_databases_and_counts_no_parked_key() => Play(static machines =>
+    public void Other_databases_are_restored_on_request_and_no_parked_key_is_counted() => Play(static machines =>
     {
         FormSingleShard(machines);
         machines.Type(1, $"backup {Folder}");
         Send(machines, "-n 1 mset price 10 {{7}moving:price 10", "set job 1", "-n 1 flushdb", "del job");
-        Assert.EndsWith("--only-missing --yes", machines.Type(1, "restore --before-flush --only-missing", exitCode: 1));
-        string printed = machines.Type(1, "restore --before-flush --only-missing --yes");
-        Assert.Matches("(?s)also has database 0.*Not counted: 1 under.*Restored 2 keys", printed);
+        string printed = machines.Type(1, "restore --before-flush --only-missing --database all");
+        Assert.Matches("(?s)Not counted: 1 under.*Restored 2 keys", printed);
     });
 
     [Fact]

@@ -1,10 +1,7 @@
-using System.IO;
-using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Life;
-using Hexad.Machines;
 using Xunit;
 using static Hexad.Tools.Tests.RestoreScene;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -36,9 +33,9 @@ public sealed class PausedRestoreTests
     public void An_application_sees_only_the_complete_data(bool isSharded, bool losesMachine) => Play(machines =>
     {
         RestoreScene scene = Flushed(machines, isSharded);
-        Assert.Contains("--pause-clients prevents", machines.Type(1, $"{scene.Restore} --dry-run"));
+        Assert.Contains("see partial data", machines.Type(1, $"{scene.Restore} --no-pause --dry-run"));
         Assert.Matches(@"1\. Pause applications .* about \d+ seconds", machines.Type(1, $"{scene.Restore} --pause-clients --dry-run"));
-        scene.BeginAndHold($"{scene.Restore} --pause-clients");
+        scene.BeginAndHold(scene.Restore);
         if (losesMachine)
         {
             machines[1].PowerFailure();
@@ -51,23 +48,38 @@ public sealed class PausedRestoreTests
         if (!losesMachine) machines.Type(3, "status --wait");
     });
 
-    [Theory, Trait("stage", "soak"), InlineData("stage keys"), InlineData("RESTORE\r\n$6\r\nkey:")]
-    public void The_service_ends_the_pause_of_a_lost_terminal(string request) => Play(machines =>
+    [Fact, Trait("stage", "soak")]
+    public void The_service_ends_the_pause_of_a_terminal_that_is_lost_before_its_first_write() => Play(machines =>
     {
         RestoreScene scene = Flushed(machines);
-        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients --in-terminal", request, 0);
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --in-terminal", stage: null);
         VirtualTool application = BeginWaiting(machines);
         verb.Kill();
         scene.Release();
-        AssertExit(0, application);
+        Assert.Equal("0", AssertExit(0, application));
         Assert.Contains("applications have been resumed", machines.Type(3, "status", exitCode: 1));
+    });
+
+    [Fact]
+    public void A_terminal_that_is_lost_halfway_leaves_applications_paused_as_its_plan_has_said() => Play(machines =>
+    {
+        RestoreScene scene = Flushed(machines);
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --in-terminal");
+        verb.Kill();
+        scene.Release();
+        string command = scene.AwaitFailure(3);
+        Ambient.Sleep(Operation.SilenceMs);
+        VirtualTool application = BeginWaiting(machines);
+        machines.Type(1, command);
+        Assert.Equal($"{KeyCount}", AssertExit(0, application));
+        Assert.Contains("applications stay paused", verb.Output);
     });
 
     [Fact, Trait("stage", "soak")]
     public void A_restore_that_stops_halfway_is_a_fault_whose_command_resumes_applications() => Play(machines =>
     {
         RestoreScene scene = Flushed(machines);
-        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients");
+        VirtualTool verb = scene.BeginAndHold(scene.Restore);
         scene.SetAll("other");
         scene.Release();
         Assert.Contains("Applications stay paused", AssertExit(1, verb));
@@ -84,7 +96,7 @@ public sealed class PausedRestoreTests
     public void The_command_that_continues_a_restore_is_not_warned_of_that_restore() => Play(machines =>
     {
         RestoreScene scene = Flushed(machines);
-        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients");
+        VirtualTool verb = scene.BeginAndHold(scene.Restore);
         scene.SetAll("other");
         scene.Release();
         AssertExit(1, verb);
@@ -107,26 +119,10 @@ public sealed class PausedRestoreTests
     });
 
     [Fact, Trait("stage", "soak")]
-    public void At_a_terminal_the_answer_decides_about_the_pause() => Play(machines =>
-    {
-        RestoreScene scene = Flushed(machines);
-        foreach (string answer in (string[])["no", "yes"])
-        {
-            using var input = new MemoryStream(Encoding.UTF8.GetBytes($"{answer}\n"));
-            int Run(Stream output) => RestoreVerb.Command.Run(
-                scene.Restore.Split(' ')[1..], new(input, output, output) { InputIsTerminal = true, OutputIsTerminal = true });
-            string printed = AssertExit(0, new VirtualTool(machines.World, Run) { Machine = machines[1] });
-            Assert.Contains("Pause them for about", printed);
-            Assert.Equal((answer == "yes", KeyCount), (printed.Contains("Pausing applications"), scene.CountOf("saved")));
-            scene.Call("flushall");
-        }
-    });
-
-    [Fact, Trait("stage", "soak")]
     public void A_restore_that_is_stopped_says_that_applications_see_partial_data() => Play(machines =>
     {
         RestoreScene scene = Flushed(machines);
-        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --pause-clients");
+        VirtualTool verb = scene.BeginAndHold(scene.Restore);
         machines.Type(3, Regex.Match(machines.Type(3, "status", exitCode: 1), @"operations \w+ --cancel").Value + " --force");
         scene.Release();
         Assert.Contains("no longer paused. They see partial data", AssertExit(1, verb));

@@ -94,7 +94,7 @@ public sealed class RebuildTests
         machines.Type(4, $"restore {Url} --key-file /keys/backup.key --with-settings");
         Assert.Equal("OK", LogIn(NewNode, ["shop", "first"]));
         machines.Type(4, "cli -e acl deluser shop");
-        machines.Type(4, $"restore {Url} --key-file /keys/backup.key --with-settings --only-missing");
+        machines.Type(4, $"restore {Url} --key-file /keys/backup.key --with-settings --only-missing --again");
         Assert.StartsWith("WRONGPASS", LogIn(NewNode, ["shop", "first"]));
     });
 

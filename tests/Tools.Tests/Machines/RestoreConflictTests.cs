@@ -35,7 +35,7 @@ public sealed class RestoreConflictTests
         Assert.Equal("old new 4", CallAll(scene, "-n 1 lrange a}b 0 -1|lrange queue 0 -1"));
         machines.Type(1, Regex.Match(printed, "hexad (conflicts --put-back tail)").Groups[1].Value);
         Assert.Equal("1 2 3 4", CallAll(scene, "rpop queue 9"));
-        machines.Type(1, $"{Merge} --put-back tail --yes");
+        machines.Type(1, $"{Merge} --put-back tail --again");
         Assert.Equal("old new 0", CallAll(scene, "-n 1 lrange a}b 0 -1|llen queue"));
 
         machines.Type(1, "conflicts --delete", exitCode: 1);
@@ -124,13 +124,13 @@ public sealed class RestoreConflictTests
     {
         var scene = new RestoreScene(machines, isBucket: false);
         CallAll(scene, "lpush queue 1 2|flushall|lpush queue 3");
-        Assert.DoesNotContain("restored this data already", machines.Type(1, Merge));
+        Assert.DoesNotContain("brought this data back already", machines.Type(1, Merge));
         scene.Call("rpop queue");
-        string printed = machines.Type(1, $"{Merge} --put-back tail --yes");
+        string printed = machines.Type(1, $"{Merge} --put-back tail --again");
         Assert.Equal("1 2", CallAll(scene, "rpop queue 9"));
         machines.Type(1, "conflicts --put-back tail");
         Assert.Equal("0", scene.Call("llen queue"));
-        Assert.Matches("(?s)restored this data already.*with 0 conflicts", printed);
+        Assert.Matches("(?s)brought this data back already.*with 0 conflicts", printed);
     });
 
     [Theory, Trait("stage", "soak")]
@@ -175,12 +175,12 @@ public sealed class RestoreConflictTests
         CallAll(scene, "rpush pool 1 2|flushall|rpush pool x");
         machines.Type(1, $"{Merge} --put-back tail");
         CallAll(scene, "del pool|rpush pool x");
-        string repeated = machines.Type(1, $"{Merge} --yes");
+        string repeated = machines.Type(1, $"{Merge} --again");
         machines.Type(1, "conflicts --delete --pattern pool");
-        machines.Type(1, $"{Merge} --put-back tail --yes");
+        machines.Type(1, $"{Merge} --put-back tail --again");
         Assert.Equal("x 1 2", CallAll(scene, "lpop pool|lrange pool 0 -1"));
 
-        string later = $"{RestoreOfNow()} --merge --put-back tail --yes";
+        string later = $"{RestoreOfNow()} --merge --put-back tail --again";
         scene.Call("del pool");
         machines.Type(1, later);
         Assert.Equal("1 2", CallAll(scene, "lpop pool|lrange pool 0 -1"));
@@ -265,7 +265,8 @@ public sealed class RestoreConflictTests
         string printed = machines.Type(1, Merge, exitCode: 1);
         Assert.Equal(0, InfoText.Number(scene.Call("info stats"), "evicted_keys"));
         Assert.Contains("Raise maxmemory", printed);
-        if (areConflicts) machines.Type(1, $"{Regex.Match(printed, "hexad (conflicts --delete)").Groups[1].Value} --yes");
+        // A cluster that evicts is refused before the first copy.
+        if (policy == "noeviction") machines.Type(1, $"{Regex.Match(printed, "hexad (conflicts --delete)").Groups[1].Value} --yes");
         scene.Call($"config set maxmemory {4 * usedBytes}");
         Assert.Contains($"with {(areConflicts ? Count : 0)} conflicts", machines.Type(1, Merge));
         Assert.Equal(areConflicts ? "new" : "old", scene.Call("getrange old:0 -3 -1"));

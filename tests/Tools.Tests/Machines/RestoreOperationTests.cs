@@ -7,6 +7,7 @@ using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Life;
+using Hexad.Reconciling;
 using Xunit;
 using static Hexad.Tools.Tests.RestoreScene;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -17,7 +18,7 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class RestoreOperationTests
 {
-    private const int LongPauseMs = ApprovedRestore.PatienceMs + 10_000;
+    private const int LongPauseMs = Retries.PatienceMs + 10_000;
 
     public enum Loss { Terminal, Machine }
 
@@ -153,7 +154,7 @@ public sealed class RestoreOperationTests
     {
         var scene = new RestoreScene(machines, isBucket: false);
         scene.Call("flushall");
-        scene.BeginAndHold($"{scene.Restore} {option}");
+        scene.BeginAndHold($"{scene.Restore} {option} --no-pause");
         machines.Reboot(1);
         string command = scene.AwaitFailure(2, 3);
         scene.Call("set key:1 newer");
@@ -178,7 +179,7 @@ public sealed class RestoreOperationTests
     {
         var scene = new RestoreScene(machines, isBucket: false);
         scene.SetAll("newer");
-        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --replace --in-terminal", stage: null);
+        VirtualTool verb = scene.BeginAndHold($"{scene.Restore} --replace --no-pause --in-terminal", stage: null);
         verb.SetPaused(true);
         scene.Release();
         Ambient.Sleep(LongPauseMs);
@@ -193,15 +194,17 @@ public sealed class RestoreOperationTests
         var scene = new RestoreScene(machines, isBucket: false);
         machines.Type(1, "export /dump.rdb");
         Assert.Contains("without keys", machines.Type(1, scene.Restore, exitCode: 1));
-        Assert.Contains("has this key already", machines.Type(1, "restore /dump.rdb", exitCode: 1));
+        Assert.Contains("Nothing was changed", machines.Type(1, "restore /dump.rdb", exitCode: 1));
         Assert.Empty(scene.FindingsOn(2));
 
         scene.Call("flushall");
-        scene.Call("set key:1 newer");
-        machines.Type(1, "restore /dump.rdb", exitCode: 1);
+        VirtualTool verb = scene.BeginAndHold("restore /dump.rdb");
+        scene.SetAll("newer");
+        scene.Release();
+        AssertExit(1, verb);
         machines.Type(1, "restore /dump.rdb", exitCode: 1);
         machines.Type(1, scene.AwaitFailure(2));
-        Assert.Equal((1, KeyCount - 1), (scene.CountOf("newer"), scene.CountOf("saved")));
+        Assert.Equal(KeyCount, scene.CountOf("newer"));
         Assert.Empty(scene.FindingsOn(2));
     });
 

@@ -47,7 +47,7 @@ public sealed class RestoreOrderTests
         scene.Worker.Kill();
         string output = AssertExit(0, verb);
         Assert.Equal(("1", "0"), (scene.Call("exists key:later"), scene.Call("exists key:shown")));
-        Assert.Contains("\"done_steps\":2", output);
+        Assert.Contains("\"done_steps\":3", output);
     });
 
     [Theory]

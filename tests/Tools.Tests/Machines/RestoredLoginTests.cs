@@ -93,7 +93,7 @@ public sealed class RestoredLoginTests
     private static string RestoreOfPresent(SimulatedMachines machines)
     {
         Ambient.Sleep(1000);
-        string command = $"restore --until {Ambient.UnixMs} --with-settings --only-missing";
+        string command = $"restore --until {Ambient.UnixMs} --with-settings --only-missing --again";
         Ambient.Sleep(1000);
         machines.Type(1, "cli -e set b 2");
         Ambient.Sleep(3000);

@@ -1,9 +1,9 @@
 using System.Text;
-using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Life;
 using Hexad.Machines;
+using Hexad.Reconciling;
 using Xunit;
 using static Hexad.Tools.Tests.RestoreScene;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -19,9 +19,9 @@ public sealed class UnwatchedRestoreTests
     {
         var scene = new RestoreScene(machines, isBucket: false);
         scene.SetAll("wrong");
-        scene.BeginAndHold($"{scene.Restore} --replace", stage: null);
+        scene.BeginAndHold($"{scene.Restore} --replace --no-pause", stage: null);
         machines.Reboot(1);
-        Ambient.Sleep(ApprovedRestore.PatienceMs + 10_000);
+        Ambient.Sleep(Retries.PatienceMs + 10_000);
         machines.Type(1, "service start");
         AssertFindingUntilRepeated(machines, scene);
     });
@@ -44,15 +44,15 @@ public sealed class UnwatchedRestoreTests
             tool.BeforeSend = static (_, request) =>
             {
                 if (!Encoding.Latin1.GetString(request).Contains("\nFENCE\r")) return;
-                Ambient.Sleep(ApprovedRestore.PatienceMs / 3);
+                Ambient.Sleep(Retries.PatienceMs / 3);
                 throw new ConnectionException(ConnectionFault.TimedOut, "no reply");
             };
         }
     });
 
     [Theory]
-    [InlineData("", true)]
-    [InlineData(" --pause-clients", false)]
+    [InlineData(" --no-pause", true)]
+    [InlineData("", false)]
     public void A_second_attempt_warns_of_jobs_unless_applications_are_paused(string option, bool warns) => Play(machines =>
     {
         var scene = new RestoreScene(machines);

@@ -169,7 +169,7 @@ public sealed class VerbOutputTests
         Assert.InRange(snapshotMs, (long)list.One("range")["from_unix_ms"]!, (long)list.One("range")["to_unix_ms"]!);
         string restore = $"restore --only-missing --until {list.One("flush")["unix_ms"]}";
         JsonObject plan = VerbDocument.Of(machines, 1, $"{restore} --dry-run").Root;
-        Assert.Equal((true, "restore", 0), ((bool)plan["dry_run"]!, $"{plan["plan"]![0]!["action"]}", (int)plan["done_steps"]!));
+        Assert.Equal((true, "restore", 0), ((bool)plan["dry_run"]!, $"{plan["plan"]![1]!["action"]}", (int)plan["done_steps"]!));
         VerbDocument.Of(machines, 1, $"{restore} --pattern *", "not-confirmed");
         VerbDocument.Of(machines, 1, restore);
         VerbDocument.Of(machines, 1, "backup /other", "not-confirmed", answer: "no\n");

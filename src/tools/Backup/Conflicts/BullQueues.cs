@@ -40,10 +40,11 @@ internal sealed class BullQueues(ConflictStore store, List<Conflict> conflicts, 
     }
 
     /// <summary>The lists and sorted sets of those queues that a temporary server has in its database, and the cluster lacks.</summary>
-    public List<byte[]>? MissingStates(ClusterNode source, int database)
+    public List<byte[]>? MissingStates(DumpDatabase source)
     {
+        int database = source.Number;
         List<string> names = [.. from queue in _queues where queue.Database == database from state in States select queue.Name + state];
-        if (source.CallAll(names.ConvertAll(static name => Conflict.Command("TYPE", name))) is not { } types) return null;
+        List<Reply> types = source.Call(names.Select(static name => Conflict.Command("TYPE", name)));
         List<string> saved = [.. names.Where((_, i) => types[i].Text is "list" or "zset")];
         if (store.Call(saved.ConvertAll(name => (database, (string[])["EXISTS", name]))) is not { } counts) return null;
         return [.. saved.Where((_, i) => counts[i].Integer == 0).Select(Conflict.BytesOf)];

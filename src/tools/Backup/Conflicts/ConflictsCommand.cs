@@ -30,7 +30,7 @@ public sealed class ConflictsCommand(ClusterRequest request, ClusterLog log)
         : ListPutBack.FaultOf(request, log);
 
     private bool IsChosen(Conflict conflict) =>
-        request.Pattern is null or "*" || Glob.Matches(LosslessUtf8.GetBytes(request.Pattern), Conflict.BytesOf(conflict.Key));
+        RestoreCopy.ScopeOf(request, KeyGroups.None).HasKey(Conflict.BytesOf(conflict.Key));
 
     private int RunOn(Endpoint cluster)
     {
@@ -50,7 +50,7 @@ public sealed class ConflictsCommand(ClusterRequest request, ClusterLog log)
     }
 
     private string Choice() => (request.Databases is null ? "" : $" {log.Option("database")} {request.Databases}")
-        + (request.Pattern is null ? "" : $" {log.Option("pattern")} {Invocation.Word(request.Pattern)}");
+        + RestoreAdvice.PatternsOf(request, log);
 
     private bool Show(ConflictStore store, List<Conflict> conflicts, Reply[] types)
     {

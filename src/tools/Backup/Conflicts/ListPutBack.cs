@@ -11,7 +11,8 @@ namespace Hexad.Backup;
 /// </summary>
 internal sealed class ListPutBack(ClusterRequest request, ConflictStore store, BullQueues queues, ClusterLog log)
 {
-    private const string Head = "head", Tail = "tail";
+    public const string Head = "head", Tail = "tail";
+
     private const int MovedAtOnce = 1000;
 
     private long _elementCount, _listCount;

@@ -55,6 +55,9 @@ internal sealed record BackupDump(string File, long Keys, SlotSet Slots)
 
     public BackupFiles Files { get; init; } = BackupFiles.OnDisk;
 
+    /// <summary>A word that changes when another dump takes the place of its file.</summary>
+    public string Version => Checksum ?? $"{Client.Files.WriteTimeOf(Client.Files.Resolve(Fetch())).Ticks}";
+
     /// <summary>The path at which it can be opened. After <see cref="BackupFolder.FaultOf"/>, this does not fail.</summary>
     public string Fetch() => PartFile ?? Files.Fetch(File);
 }

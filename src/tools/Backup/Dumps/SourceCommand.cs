@@ -7,23 +7,11 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.Backup;
 
-/// <summary>A key in a database.</summary>
-internal readonly record struct SourceKey(int Database, byte[] Name)
+internal static class KeyCommands
 {
-    public bool Equals(SourceKey other) => Database == other.Database && Name.AsSpan().SequenceEqual(other.Name);
-
-    public override int GetHashCode()
-    {
-        var hash = new HashCode();
-        hash.Add(Database);
-        hash.AddBytes(Name);
-        return hash.ToHashCode();
-    }
-
     /// <summary>A command with this key as its first argument.</summary>
-    public SourceCommand Command(string name, params byte[][] rest) => new(Database, [SourceCommand.Word(name), Name, .. rest]);
-
-    public override string ToString() => $"{QuotedText.Quote(Name)} in database {Database}";
+    public static SourceCommand Command(this SourceKey key, string name, params byte[][] rest) =>
+        new(key.Database, [SourceCommand.Word(name), key.Name, .. rest]);
 }
 
 /// <summary>The replies to DUMP and PEXPIRETIME for a key.</summary>

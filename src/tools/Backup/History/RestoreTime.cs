@@ -72,6 +72,26 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         }
     }
 
+    /// <summary>Whether the backup, and the change log behind it, show that the cluster has had no flush since a time.</summary>
+    public bool IsUnflushedSince(long unixMs)
+    {
+        if (cluster is null) return false;
+        using var source = new ChangeSource(cluster, request.Credentials, log.Commands);
+        try
+        {
+            HistoryIndex index = ReadIndex();
+            return index.Spans is [.., var span] && span.First <= unixMs && source.FindEra() == span.Era && FirstFlush(source, span) is null
+                && !Flush.Latest(history, index, int.MaxValue, Report).Exists(flush => request.Chooses(flush) && flush.LastStamp >= unixMs);
+        }
+        catch (Exception e) when (e is ConnectionException or StreamRefusal || HistoryFolder.IsFault(e))
+        {
+            Report(e.Message);
+            return false;
+        }
+
+        void Report(string fault) => log.Note($"*** Not all flushes are known: {fault}");
+    }
+
     private InvalidDataException Uncovered(HistoryIndex index, string text) =>
         new($"{text} It covers {index.Times}." + (history.Storage is BucketFiles { NoteOfOthers: { } note } ? $"\n{note}" : ""));
 
@@ -107,7 +127,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         if (Slots.Where(slot => slots.Has(slot) && !replay.Covered.Has(slot)).Count > 0)
         {
             if (replay.Covered.Count > 0)
-                faults.Add($"To restore what is whole, add {log.Option("only-slots")} {replay.Covered.Describe(',')}");
+                faults.Add($"To restore what is whole, use {log.Option("only-slots")} {replay.Covered.Describe(',')}");
             throw new InvalidDataException(string.Join('\n', faults));
         }
 

@@ -28,7 +28,7 @@ internal sealed class DumpParts : IDisposable
         (_log, _databases, _limitBytes, _parts) = (log, databases, limitBytes, [dump]);
         try
         {
-            long partBytes = RestoreMemory.PartBytes(FileBytesOf(dump with { Changes = null }), limitBytes);
+            long partBytes = PartBytes = RestoreMemory.PartBytes(FileBytesOf(dump with { Changes = null }), limitBytes);
             IsSmall = FileBytesOf(dump) <= partBytes / SmallShare;
             if (IsSmall || Files.FolderExists(dump.Fetch())) return;
             _folder = ScratchFolder.Create();
@@ -47,6 +47,9 @@ internal sealed class DumpParts : IDisposable
     }
 
     public int Count => _parts.Count;
+
+    /// <summary>The size for which it was divided. The same dump then has the same parts.</summary>
+    public long PartBytes { get; }
 
     /// <summary>Whether its files are so short that it needs no trial.</summary>
     public bool IsSmall { get; }
@@ -73,14 +76,17 @@ internal sealed class DumpParts : IDisposable
     }
 
     /// <summary>Loads one part after the other for an action, always in the same order; false after an error, which is printed.</summary>
-    public bool ForEach(Func<DumpServer, ClusterNode, bool> action)
+    public bool ForEach(Func<DumpServer, ClusterNode, bool> action) => ForEach(static _ => true, (_, server, node) => action(server, node));
+
+    /// <summary>The same for some of the parts, with their numbers.</summary>
+    public bool ForEach(Func<int, bool> isWanted, Func<int, DumpServer, ClusterNode, bool> action)
     {
-        foreach (BackupDump part in _parts)
+        foreach ((int index, BackupDump part) in _parts.Index().Where(it => isWanted(it.Index)))
         {
             using DumpServer? server = DumpServer.Load(part, _databases, _log, out ClusterNode? node, bytes => Admits(part, bytes));
             using (node)
             {
-                if (server is null || !action(server, node!)) return false;
+                if (server is null || !action(index, server, node!)) return false;
             }
         }
 

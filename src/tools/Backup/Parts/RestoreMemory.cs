@@ -22,8 +22,13 @@ public static class RestoreMemory
     public static long PartBytes(long dumpBytes, long limitBytes)
     {
         long wanted = Math.Max(UsualPartBytes, dumpBytes / PartsOfLargeDump);
-        return Variable(PartVariable) ?? Math.Max(MinPartBytes, Math.Min(wanted, limitBytes / PartsInLimit));
+        // The free memory varies, and a later attempt can use its cursor only with the same parts.
+        long affordable = 1L << (int)long.Log2(Math.Max(0, limitBytes) / PartsInLimit);
+        return Variable(PartVariable) ?? Math.Max(MinPartBytes, Math.Min(wanted, affordable));
     }
+
+    /// <summary>What the tool itself may take for pages of keys, and their names.</summary>
+    internal static long BudgetBytes(long limitBytes) => Math.Clamp(limitBytes / PartsInLimit, MinPartBytes, UsualPartBytes);
 
     private static long? Variable(string name) =>
         long.TryParse(Ambient.Variable(name), CultureInfo.InvariantCulture, out long bytes) && bytes > 0 ? bytes : null;

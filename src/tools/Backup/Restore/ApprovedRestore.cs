@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Reconciling;
 
 namespace Hexad.Backup;
 
@@ -10,6 +11,9 @@ public interface IRestoreCheckpoint
 {
     /// <summary>Precedes each attempt, and returns what that may assume.</summary>
     RestoreProgress BeforeAttempt();
+
+    /// <summary>Follows the trial of the files in each attempt, which can take minutes and needs no pause.</summary>
+    void AfterTrial();
 
     /// <summary>A node that answers now, if there is one.</summary>
     Endpoint FindNode();
@@ -28,14 +32,6 @@ public interface IRestoreCheckpoint
 /// </summary>
 public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRestoreCheckpoint checkpoint)
 {
-    /// <summary>For how long it waits until all shards serve.</summary>
-    public const int PatienceMs = 5 * 60_000;
-
-    private const int RetryMs = 500;
-
-    // A node that fails at the same key each time must not keep the restore running for ever.
-    private const int MaxInterruptions = 10;
-
     private volatile RestoreAttempt? _attempt;
 
     /// <inheritdoc cref="RestoreSource.FollowsFlush"/>
@@ -69,24 +65,25 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
 
     public RestoreResult Run(RestoreSource source)
     {
-        int interruptionCount = 0;
-        for (long interruptedAtMs = 0; ; Ambient.Sleep(RetryMs))
+        for (var retries = new Retries(); ; retries.Wait())
         {
-            using RestoreAttempt attempt = _attempt = new RestoreAttempt(request, source, NewPlanLog(), log)
+            using RestoreAttempt attempt = _attempt = new RestoreAttempt(source, NewPlanLog(), log)
             {
+                Request = request with { DatabaseOption = source.Request.DatabaseOption, OnlySlots = source.Request.OnlySlots },
                 Phases = RestorePhases.Execution,
                 Earlier = checkpoint.BeforeAttempt(),
                 FollowsFlush = FollowsFlush,
                 Planned = Planned,
+                AfterTrial = checkpoint.AfterTrial,
                 BeforeWrite = checkpoint.BeforeWrite,
+                AfterPart = checkpoint.Store,
             };
             ClusterError? planError = null;
             var execution = WorkResult.Of(log.Report, () => Execute(attempt, out planError) ? 0 : 1);
             if (execution.ExitCode == 0) return attempt.Conclude(areStepsDone: true);
 
-            bool isNewInterruption = interruptionCount == 0 || attempt.Stage is not null;
-            if (isNewInterruption) (interruptedAtMs, interruptionCount) = (Ambient.NowMs, interruptionCount + 1);
-            if (!attempt.WasInterrupted || interruptionCount > MaxInterruptions || Ambient.NowMs - interruptedAtMs > PatienceMs)
+            int earlierCount = retries.InterruptionCount;
+            if (!attempt.WasInterrupted || !retries.AllowAnother(hasWritten: attempt.Stage is not null))
             {
                 RestoreResult result = attempt.Conclude(areStepsDone: false) with
                 {
@@ -100,7 +97,7 @@ public sealed class ApprovedRestore(ClusterRequest request, ClusterLog log, IRes
             // The report describes the last attempt.
             execution.WithdrawFrom(log.Report);
             log.Report.DoneSteps = 0;
-            if (isNewInterruption) log.Step(">>> The restore continues when all shards serve...");
+            if (retries.InterruptionCount > earlierCount) log.Step(">>> The restore continues when all shards serve...");
             log.Figures = "waiting until all shards serve";
             if (attempt.Stage is not { } stage) continue;
             HasWritten = true;

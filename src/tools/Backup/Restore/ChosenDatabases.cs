@@ -13,6 +13,14 @@ internal static class ChosenDatabases
     /// <summary>Whether the option is absent, or a list of numbers.</summary>
     public static bool HasValidDatabases(this ClusterRequest request) => request.Databases is null || !NumbersIn(request).Contains(null);
 
+    /// <summary>Null for all.</summary>
+    public static HashSet<int>? ChosenNumbers(this ClusterRequest request) =>
+        request.Databases is null ? null : [.. NumbersIn(request).OfType<int>()];
+
+    /// <summary>Keys as examples in a message.</summary>
+    public static string ToText(this IEnumerable<SourceKey> keys) =>
+        string.Join(", ", keys.Select(static key => key.Database == 0 ? QuotedText.Quote(key.Name) : key.ToString()));
+
     public static bool Chooses(this ClusterRequest request, int database) =>
         request.Databases is null || NumbersIn(request).Contains(database);
 

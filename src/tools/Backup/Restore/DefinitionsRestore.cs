@@ -31,6 +31,10 @@ internal sealed class DefinitionsRestore(ClusterRequest request, RestoreSource s
             : attempt.Finish($"Restored the definitions from {source.Path}", isEmpty: false);
     }
 
+    public void Dispose()
+    {
+    }
+
     private PlanStep StepFor(BackupDump dump)
     {
         string text = $"Create the search indexes and function libraries of {dump.File} that the cluster lacks";

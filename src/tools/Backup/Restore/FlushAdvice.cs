@@ -21,8 +21,8 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
         string? slots = request.OnlySlots ?? (flush.Slots.Count < Layout.SlotCount ? flush.Slots.Describe(',') : null);
         List<string> words = [log.Option("until"), $"{ReplayEnd.Before(flush).Position}"];
         if (databases is not null) words.AddRange(log.Option("database"), databases);
-        if (request.Pattern is { } pattern) words.AddRange(log.Option("pattern"), Invocation.Word(pattern));
-        else if (slots is not null) words.AddRange(log.Option("only-slots"), slots);
+        foreach (string pattern in request.Patterns) words.AddRange(log.Option("pattern"), Invocation.Word(pattern));
+        if (slots is not null) words.AddRange(log.Option("only-slots"), slots);
         return string.Join(' ', words.Append(log.Option(RestoreAdvice.MergeOption(log))));
     }
 
@@ -39,6 +39,6 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
         return LossCheck.Passes(request, log, new Loss(LossCode.KeysReturn,
             $"Only database {flushed} was flushed, but the backup also has database {others}. Keys that were deleted there since, such "
             + $"as finished jobs, come back too. To undo only the flush, add {log.Option("database")} {flushed}",
-            log.Option("yes"), request.Yes));
+            $"{log.Option("database")} {ClusterRequest.AllDatabases}", IsAccepted: false));
     }
 }

@@ -1,9 +1,10 @@
+using System;
 using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
 /// <summary>One of the ways to restore: all keys, those of a pattern, or only definitions.</summary>
-internal interface IRestoreMethod
+internal interface IRestoreMethod : IDisposable
 {
     /// <summary>The number of keys that this attempt has written.</summary>
     long WrittenCount { get; }

@@ -6,6 +6,7 @@ using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Core;
+using Hexad.Reconciling;
 
 namespace Hexad.Backup;
 
@@ -14,20 +15,21 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
 {
     private readonly ClusterMap _map = attempt.Map;
     private KeyGroups _groups = KeyGroups.None;
+    private RestoreCopy? _copy;
 
-    public long WrittenCount => Import.KeyCount - Import.KeptCount;
+    public long WrittenCount => _copy?.Counts.Written ?? 0;
 
     private StateFile Marker => attempt.Marker ??= NewMarker();
 
     private bool Resumes => attempt.Earlier.HasBegun || Marker.Exists;
 
-    private KeyImport Import => field ??= new KeyImport(request, _map, log, attempt.Run)
-    {
-        KeepsExisting = Resumes || request.OnlyMissing || request.OnlyRegrouped,
-        IsOfDump = true,
-        AvoidsEviction = request.MergesWithoutEviction,
-        BeforeBatch = () => attempt.Enter(RestoreStage.Keys),
-    };
+    private Policy Policy => request.Exact ? Policy.Exact : request.Replace ? Policy.Replace : request.KeepConflicts ? Policy.Merge
+        : request.OnlyMissing || request.OnlyRegrouped || Resumes ? Policy.OnlyMissing
+        : source.AddsToKeys ? Policy.Plain with { OnlyInTarget = Act.Leave } : Policy.Plain;
+
+    private KeyGroups SavedGroups => source.Dumps.Count == 0 ? KeyGroups.None : source.GroupsOf(source.Dumps[0]);
+
+    private RestoreGuards Guards => new(request, source, _map, attempt.PlanLog);
 
     // The keys of a new cluster are from an earlier attempt of the same restore.
     private RestoredDefinitions Definitions => field ??= new RestoredDefinitions(
@@ -35,14 +37,12 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
 
     private RestoredLosses Losses => field ??= new RestoredLosses(request, log, _groups);
 
-    private ConflictKeeper? Conflicts =>
-        field ??= request.KeepConflicts ? new ConflictKeeper(request, attempt, _groups, source.Replay?.Stamp, log) : null;
-
     public Plan? MakePlan()
     {
-        if (ChooseGroups() is not { } adoption || !PassGuards()) return null;
-        if (!attempt.Prepare(source.Dumps) || !Definitions.Preview(attempt.Loader, source.Dumps)) return null;
-        if (Conflicts?.Prepare() == false || new LaterKeys(request, source, attempt, _groups, log).Plan() is not { } deletion) return null;
+        if (ChooseGroups() is not { } adoption || !PassGuards() || !attempt.Prepare(source.Dumps)) return null;
+        RestoreCopy copy = _copy = new RestoreCopy(attempt, Scope(), Policy, BeforeKeys);
+        if (!CheckKeys(copy) || !Definitions.Preview(attempt.Loader, source.Dumps) || !copy.Prepare()) return null;
+        if (PlanDeletion(copy) is not { } deletion) return null;
         // Added keys are ordinary writes, which readers and standbys follow.
         PlanStep[] newEra = request.Replace && attempt.HadKeys ? new ChangesCommand(request, log).NewEra(_map) : [];
         bool stopsStandby = newEra.Length > 0 && _map.Masters.Any(HasStandby);
@@ -52,24 +52,20 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         [
             .. attempt.InStage(RestoreStage.Groups, adoption),
             .. deletion,
-            .. source.Dumps.Select(StepFor),
-            .. Conflicts is null ? [] : (PlanStep[])[Conflicts.LastStep],
+            .. source.Dumps.Select(dump => StepFor(copy, dump)),
+            .. copy.Conflicts is { } conflicts ? [conflicts.LastStep] : Array.Empty<PlanStep>(),
             .. attempt.InStage(RestoreStage.Changes, newEra),
         ];
-        return new Plan(steps)
-        {
-            // The number of keys after a replay, or without a manifest, is known only when a file is loaded.
-            Unit = source.Replay is null && request.Databases is null && !source.IsOfOneNode ? "keys" : null,
-            Question = consequences.Length > 0 ? $"{consequences}Go on? (type 'yes' to accept): " : null,
-        };
+        return new Plan(steps) { Question = consequences.Length > 0 ? $"{consequences}Go on? (type 'yes' to accept): " : null };
     }
 
     public RestoreResult Conclude(bool areStepsDone)
     {
         long evicted = attempt.CountEvictions();
-        var report = new KeyRestoreReport(request, source, attempt, Import, log);
-        if (!areStepsDone) return report.OfFailure(evicted, Conflicts);
-        Marker.Delete();
+        var report = new KeyRestoreReport(request, source, attempt, _copy!, log);
+        // The same command must stop at an existing key again.
+        if (areStepsDone || attempt.Failure?.Kind == FailureKind.KeyExists) Marker.Delete();
+        if (!areStepsDone) return report.OfFailure(evicted);
         if (request is { OnlyMissing: false, OnlySlots: null, Databases: null }) OpenKeyMove.CloseKeys(_map, log);
         OpenKeyMove.Warn(_map, log);
         if (Definitions.HasLeftOut)
@@ -78,10 +74,14 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
                 + Definitions.Command);
         }
 
+        // The keys of the parts before a cursor have not been seen.
+        if (_copy!.Engine.Continues && !source.IsOfOneNode) Losses.Add(source.ChosenSlots);
         if (source.IsComplete && evicted == 0)
             Losses.Settle(_map, source.ChosenSlots, source.Replay?.Stamp, attempt.Progress.WrittenCount > 0);
-        return report.OfAllSteps(evicted, Definitions.LacksLibrary, Conflicts);
+        return report.OfAllSteps(evicted, Definitions.LacksLibrary);
     }
+
+    public void Dispose() => _copy?.Dispose();
 
     private static bool HasStandby(ClusterNode primary) =>
         primary.TryRequest(out Reply info, out _, "INFO", "changes") && InfoText.Field(info.Text, "changes_standby_position") is not null;
@@ -97,7 +97,7 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
     // Returns the steps that give the cluster the groups of the backup; null after an error.
     private PlanStep[]? ChooseGroups()
     {
-        KeyGroups saved = source.Dumps.Count == 0 ? KeyGroups.None : source.GroupsOf(source.Dumps[0]);
+        KeyGroups saved = SavedGroups;
         if (GroupState.Of(_map.Nodes[0]) is not { } cluster || Adoption(cluster, saved) is not { } adoption) return null;
         _groups = adoption.Length > 0 ? saved : cluster.Groups;
         if (request.OnlySlots is null || source.AreSlotsOfSource || _groups.Equals(saved)) return adoption;
@@ -130,64 +130,84 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
 
     private bool PassGuards()
     {
-        var guards = new RestoreGuards(request, source, _map, attempt.PlanLog);
-        guards.WarnOfWhatIsUndone();
-        if (source.Replay is not null && !Resumes)
-        {
-            if (!guards.MayMix(attempt.Advice.Time)) return false;
-            if (attempt.Phases.HasFlag(RestorePhases.Proposal) && !guards.ConfirmDatabases(attempt.Loader)) return false;
-        }
-
-        if (!Import.KeepsExisting && request is { DryRun: true, Replace: false, OnlySlots: null }) guards.WarnOfPresentKeys();
+        Guards.WarnOfWhatIsUndone();
         // The attempt that writes can read no answer, from a terminal or from a pipe.
         bool asksInAdvance = attempt.Phases == RestorePhases.Proposal
             && source.Replay is not null && request is { Replace: true, Yes: false, DryRun: false };
         return !asksInAdvance || attempt.Loader.ConfirmReplay(source.Dumps);
     }
 
-    private PlanStep StepFor(BackupDump dump)
+    private bool CheckKeys(RestoreCopy copy)
+    {
+        Failure? failure = copy.Engine.Check();
+        if (failure is { Kind: FailureKind.KeyExists, Message: { } fact })
+        {
+            Guards.RefuseKeys(fact, attempt.Advice.Time);
+            return false;
+        }
+
+        if (!attempt.Accepts(failure)) return false;
+        return !attempt.Phases.HasFlag(RestorePhases.Proposal)
+            || ((Resumes || Guards.ConfirmDatabases(attempt.Loader)) && copy.CheckRoom());
+    }
+
+    // The step surveys anew, since clients write until it begins. The keys go before the copy, which may need their memory.
+    private PlanStep[]? PlanDeletion(RestoreCopy copy)
+    {
+        if (!request.Exact || copy.Engine.Continues) return [];
+        if (GroupState.Of(_map.Nodes[0]) is not { } cluster) return null;
+        if (!source.IsComplete || cluster.Move is not null)
+        {
+            log.Fail($"{log.Option("exact")} needs a backup of all chosen slots, and no unfinished change of the key groups.");
+            return null;
+        }
+
+        if (attempt.Phases.HasFlag(RestorePhases.Proposal))
+        {
+            if (copy.Survey(SurveyDepth.Names) is not { Surplus: var later }) return null;
+            string examples = later.Count > 0 ? $", such as {string.Join(", ", later.Read().Take(Tally.ExampleCount))}" : "";
+            attempt.PlanLog.Warn($"*** {later.Count} keys are not in the backup{examples}. "
+                + "They are deleted, and so are all that clients create until the restore begins.");
+            attempt.PlanLog.Report.Add("later-keys", ("count", later.Count));
+        }
+
+        return [new PlanStep("delete", "Delete all keys that the backup lacks", Delete)];
+
+        bool Delete()
+        {
+            if (copy.Survey(SurveyDepth.Names) is not { } survey || !copy.Delete(survey)) return false;
+            log.Line($"Deleted {survey.Surplus.Count} keys that the backup lacks.");
+            return true;
+        }
+    }
+
+    private PlanStep StepFor(RestoreCopy copy, BackupDump dump)
     {
         string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(source.ChosenSlots, brackets: false)}";
         string text = $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {_map.Masters.Count()} masters";
-        return new PlanStep("restore", text, () => Copy(dump))
+        return new PlanStep("restore", text, () => copy.Write(dump) && (dump != source.Dumps[^1] || Definitions.CreateTemporary()))
         {
             Facts = [("file", dump.File), ("keys", dump.Keys)],
-            Size = dump.Keys,
         };
     }
 
-    private bool Copy(BackupDump dump)
+    private bool BeforeKeys(BackupDump dump, LoadedPart part)
     {
-        Import.IsWanted = Losses.Watching(Selection(source.GroupsOf(dump)));
-        return attempt.Loader.ForEachPart(dump, part => Copy(dump, part))
-            && (dump != source.Dumps[^1] || Definitions.CreateTemporary());
-    }
-
-    private bool Copy(BackupDump dump, LoadedPart part)
-    {
-        if (source.Replay is null && request.Databases is null && dump.Keys > 0) Import.Advance = attempt.Run.Advance;
-        else if (part.Index == 0) Import.Advance = new Progress(log, "keys of this file", part.DumpKeyCount).Advance;
         attempt.Enter(RestoreStage.Keys);
-        bool isDefined = dump.HasDefinitions ? Definitions.TakeFrom(part.Server) : SearchDefinitions.DropFrom(part.Server);
-        return isDefined && (request.Exact ? part.Databases.TrueForAll(database => CopyExactly(part.Server, database))
-            : Conflicts is null ? Import.Run(part.Server, part.Databases, Marker)
-            : part.Databases.TrueForAll(database => Conflicts.Copy(Import, part.Server, database, Marker)));
+        if (dump.HasDefinitions && !Definitions.TakeFrom(part.Server)) return false;
+        if (!Marker.Exists) Marker.Write([]);
+        Losses.IsWatching = true;
+        return true;
     }
 
-    // A key that has expired since the later keys were deleted overwrites nothing, so the cluster may still have a later value.
-    private bool CopyExactly(ClusterNode server, int database)
+    private KeyScope Scope()
     {
-        List<SourceKey> expired = [];
-        Import.OnExpiration = key => expired.Add(new SourceKey(database, key));
-        return Import.Run(server, [database], Marker) && LaterKeys.Delete(expired, attempt, _groups);
-    }
-
-    private Func<ReadOnlySpan<byte>, bool> Selection(KeyGroups saved)
-    {
-        if (request is { OnlySlots: null, OnlyRegrouped: false }) return static _ => true;
-        KeyGroups placing = source.AreSlotsOfSource ? saved : _groups;
-        KeyGroups changed = request.RegroupedBy is { } text ? KeyGroups.Parse(text) : _groups;
-        return key => source.ChosenSlots.Has(placing.SlotOf(key).Value)
-            && (!request.OnlyRegrouped || saved.SlotOf(key) != changed.SlotOf(key));
+        KeyGroups saved = SavedGroups, changed = request.RegroupedBy is { } text ? KeyGroups.Parse(text) : _groups;
+        return RestoreCopy.ScopeOf(request, _groups) with
+        {
+            Slots = source.AreSlotsOfSource ? null : source.LimitingSlots,
+            Filter = Losses.Watching(key => (!source.AreSlotsOfSource || source.ChosenSlots.Has(saved.SlotOf(key).Value))
+                && (!request.OnlyRegrouped || saved.SlotOf(key) != changed.SlotOf(key))),
+        };
     }
 }

@@ -23,6 +23,10 @@ internal sealed class RestoreAdvice(ClusterRequest request, ClusterLog log, Rest
     /// <summary>The option to advise for keeping both versions of a key.</summary>
     public static string ConflictsOption(ClusterLog log) => log.Commands.UsesVerbs ? "merge" : "keep-conflicts";
 
+    /// <summary>The options for the same patterns, each after a space.</summary>
+    public static string PatternsOf(ClusterRequest request, ClusterLog log) =>
+        string.Concat(request.Patterns.Select(pattern => $" {log.Option("pattern")} {Invocation.Word(pattern)}"));
+
     /// <summary>The command for the same keys, with another option.</summary>
     public string SameKeysWith(string option) => log.Commands.Restore(address, $"{SameKeys()} {log.Option(option)}");
 
@@ -35,9 +39,8 @@ internal sealed class RestoreAdvice(ClusterRequest request, ClusterLog log, Rest
             (ConflictsOption(log), request.KeepConflicts), ("exact", request.Exact),
             ("delete-keys", request.DeleteKeys), ("allow-eviction", request.AllowEviction), ("dry-run", request.DryRun),
         ];
-        string pattern = request.Pattern is null ? "" : $" {log.Option("pattern")} {Invocation.Word(request.Pattern)}";
         string options = string.Concat(switches.Where(static it => it.IsSet).Select(it => $" {log.Option(it.Name)}"));
-        string command = log.Commands.Tool($"restore {address} {SameKeys()}{pattern}{options}{PutBack}");
+        string command = log.Commands.Tool($"restore {address} {SameKeys()}{PatternsOf(request, log)}{options}{PutBack}");
         // Only a machine of the cluster knows which users must stay.
         return !request.WithSettings ? command : $"{command}\nThen run this here:\n"
             + log.Commands.Restore(address, $"{SameData} {log.Option("only-definitions")} {log.Option("with-settings")}");
@@ -48,7 +51,7 @@ internal sealed class RestoreAdvice(ClusterRequest request, ClusterLog log, Rest
         string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
         string regrouped = request.RegroupedBy is { } groups ? $" {log.Option("regrouped-by")} {Invocation.Word(groups)}"
             : request.OnlyRegrouped ? $" {log.Option("only-regrouped")}" : "";
-        string databases = request.Databases is null ? "" : $" {log.Option("database")} {request.Databases}";
+        string databases = request.DatabaseOption is null ? "" : $" {log.Option("database")} {request.DatabaseOption}";
         return SameData + slots + databases + regrouped;
     }
 }

@@ -4,7 +4,7 @@
 //   hexad restore        Plan ─▶ Propose
 //   its operation        Plan ────────────▶ Execute ─▶ Conclude      with a new attempt after each interruption
 //
-// Each attempt passes over all files, and each step can be repeated.
+// Each step can be repeated. An attempt leaves out the parts before the cursor of the last one.
 
 using System;
 using System.Collections.Generic;
@@ -12,6 +12,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Reconciling;
 
 namespace Hexad.Backup;
 
@@ -27,11 +28,10 @@ public enum RestorePhases
 }
 
 /// <summary>It never reconnects, so it ends with the first connection that it loses.</summary>
-/// <param name="request">The options.</param>
-/// <param name="source">The open files.</param>
+/// <param name="source">The open files, with the options.</param>
 /// <param name="planLog">Gets all that precedes the first write.</param>
 /// <param name="log">Gets the rest.</param>
-public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source, ClusterLog planLog, ClusterLog log) : IDisposable
+public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, ClusterLog log) : IDisposable
 {
     private const int ReadEvictionsEveryMs = 1000;
 
@@ -40,11 +40,21 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
     private IRestoreMethod? _method;
     private Plan? _plan;
     private bool _isUnavailable;
+    private Cursor? _cursor;
     private (EvictionCount Count, long ReadAtMs) _evictions = (EvictionCount.None, 0);
 
     public required RestorePhases Phases { get; init; }
 
     public RestoreProgress Earlier { get; init; } = new();
+
+    /// <summary>The options. They must choose the keys that those of the source choose.</summary>
+    public ClusterRequest Request { get; init; } = source.Request;
+
+    /// <summary>Is called when the files have been tried, and before the cluster's keys are looked at.</summary>
+    public Action? AfterTrial { get; init; }
+
+    /// <summary>Is called with each new cursor.</summary>
+    public Action<RestoreStage, RestoreProgress>? AfterPart { get; init; }
 
     /// <summary>Is called before each batch of writes. Its exception ends the attempt.</summary>
     public Action<RestoreStage, RestoreProgress>? BeforeWrite { get; init; }
@@ -62,10 +72,12 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
         HadKeys = HadKeys,
         WrittenCount = Earlier.WrittenCount + Method.WrittenCount,
         Evictions = _evictions.Count,
+        Cursor = _cursor,
     };
 
     /// <summary>Whether a node was lost, or could not serve for the moment, so that another attempt can succeed.</summary>
-    public bool WasInterrupted => _isUnavailable || (_map is not null && Targets.Any(static node => node.IsInterrupted));
+    public bool WasInterrupted => _isUnavailable || Failure?.Kind == FailureKind.Interrupted
+        || (_map is not null && Targets.Any(static node => node.IsInterrupted));
 
     /// <summary>The connections through which it writes.</summary>
     public IEnumerable<ClusterNode> Targets => Map.Masters.Union([Map.Nodes[0]]);
@@ -78,7 +90,7 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
     /// <summary>Whether the plan needs the operator's consent.</summary>
     public bool HasQuestion => _plan?.Question is not null;
 
-    /// <summary>What the shown plan of a pattern changes. An attempt that only proposes sets it.</summary>
+    /// <summary>What the shown plan of a pattern changes. The attempt that shows it sets it.</summary>
     public PlannedChanges? Planned { get; internal set; }
 
     /// <summary>The file that marks an unfinished restore where the cluster has no record of it.</summary>
@@ -86,13 +98,20 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
 
     internal ClusterMap Map => _map ?? throw new InvalidOperationException("The attempt is not connected");
 
-    internal DumpLoader Loader => _loader ??= new DumpLoader(request, Map, log, source.Replay, Advice.CommandElsewhere());
+    /// <summary>Why the keys have not all been surveyed or copied.</summary>
+    internal Failure? Failure { get; private set; }
 
-    internal RestoreAdvice Advice => new(request, log, source, Map.Nodes[0].Address);
+    internal RestoreSource Source => source;
+
+    internal ClusterLog Log => log;
+
+    internal DumpLoader Loader => _loader ??= new DumpLoader(Request, Map, log, source.Prepared, source.Replay, Advice.CommandElsewhere());
+
+    internal RestoreAdvice Advice => new(Request, log, source, Map.Nodes[0].Address);
 
     internal ClusterLog PlanLog => planLog;
 
-    internal PlanRun Run { get; } = new(request, log);
+    private PlanRun Run => field ??= new(Request, log);
 
     private IRestoreMethod Method => _method ?? throw new InvalidOperationException("The attempt has no plan");
 
@@ -103,15 +122,21 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
         if (source.Position is { } position)
         {
             log.Repetition = $"the same command with {log.Option("until")} {position} in place of its "
-                + log.Option(request.BeforeFlush ? "before-flush" : "until");
+                + log.Option(Request.BeforeFlush ? "before-flush" : "until");
         }
 
-        if (!Connect(cluster) || new RestoredSettings(request, source, planLog).Plan(Map, log) is not { } settings) return false;
-        _method = request.OnlyDefinitions ? new DefinitionsRestore(request, source, this, log)
-            : request.Pattern is not null ? new PatternRestore(request, source, this, log)
-            : new KeyRestore(request, source, this, log);
+        var restored = new RestoredSettings(Request, source, planLog);
+        if (!Connect(cluster) || restored.Plan(Map, log) is not { } settings) return false;
+        Loader.Settings = restored.Chosen;
+        _method = Request.OnlyDefinitions ? new DefinitionsRestore(Request, source, this, log)
+            : Request.Patterns.Count > 0 ? new PatternRestore(Request, source, this, log)
+            : new KeyRestore(Request, source, this, log);
         if (_method.MakePlan() is not { } plan) return false;
-        _plan = plan with { Steps = [.. plan.Steps, .. InStage(RestoreStage.Settings, settings)] };
+        PlanStep[] encodings = Request.OnlyDefinitions ? [] : EncodingOptions.Steps(Map, EncodingOptions.In(restored.Chosen), log);
+        _plan = plan with
+        {
+            Steps = [.. InStage(RestoreStage.Groups, encodings), .. plan.Steps, .. InStage(RestoreStage.Settings, settings)],
+        };
         // A replica may have been a primary during an earlier attempt, or become one.
         if (Phases.HasFlag(RestorePhases.Execution)) _evictions = (Earlier.Evictions.Read(Map.Nodes), Ambient.NowMs);
         return true;
@@ -157,8 +182,7 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
 
     public void Dispose()
     {
-        (_method as IDisposable)?.Dispose();
-        _loader?.Dispose();
+        _method?.Dispose();
         _map?.Dispose();
     }
 
@@ -166,6 +190,7 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
     internal bool Prepare(List<BackupDump> dumps)
     {
         if (Phases.HasFlag(RestorePhases.Execution) && !dumps.TrueForAll(Loader.Prepare)) return false;
+        AfterTrial?.Invoke();
         // Only now, since the trial can take minutes.
         HadKeys = Earlier.HadKeys ?? Map.Masters.Any(static master => master.CountKeys() != 0);
         return true;
@@ -177,6 +202,20 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
         Stage = stage;
         if (Ambient.NowMs - _evictions.ReadAtMs >= ReadEvictionsEveryMs) CountEvictions();
         BeforeWrite?.Invoke(stage, Progress);
+    }
+
+    /// <summary>Follows a part. Null keeps the next attempt from leaving out any.</summary>
+    internal void Reach(Cursor? cursor)
+    {
+        _cursor = cursor;
+        if (Stage is { } stage && cursor is not null) AfterPart?.Invoke(stage, Progress);
+    }
+
+    /// <summary>Prints a failure, if there is one; returns whether there is none.</summary>
+    internal bool Accepts(Failure? failure)
+    {
+        Failure ??= failure;
+        return (_plan is null ? planLog : log).Accepts(failure);
     }
 
     /// <summary>Asks the primaries, and returns the evictions of all attempts.</summary>
@@ -197,7 +236,7 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
 
     internal void AdviseAfterLoss()
     {
-        if (_map?.Nodes.Any(static node => node.IsLost) == true)
+        if (Failure?.Code == FailureCode.ReplyLost || _map?.Nodes.Any(static node => node.IsLost) == true)
             log.Bad($"[ERR] The restore has not ended. Wait until all shards serve. To finish, run {log.Repetition}.");
     }
 
@@ -215,14 +254,14 @@ public sealed class RestoreAttempt(ClusterRequest request, RestoreSource source,
 
     private bool Connect(Endpoint cluster)
     {
-        ClusterMap? map = _map = ClusterMap.LoadLiving(cluster, planLog, request.Credentials);
-        if (map is null || !new ClusterCheck(map, planLog, request).CanTakeKeys(quiet: true))
+        ClusterMap? map = _map = ClusterMap.LoadLiving(cluster, planLog, Request.Credentials);
+        if (map is null || !new ClusterCheck(map, planLog, Request).CanTakeKeys(quiet: true))
         {
             _isUnavailable = map is null || !StandbyGuard.RefusesWrites(StandbyGuard.Witness(map));
             return false;
         }
 
-        foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
+        foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * Request.TimeoutMs);
         return true;
     }
 }

@@ -17,6 +17,9 @@ public sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     /// <inheritdoc cref="RestoreSource.IsForNewCluster"/>
     public bool IsForNewCluster { get; init; }
 
+    /// <inheritdoc cref="RestoreSource.AddsToKeys"/>
+    public bool AddsToKeys { get; init; }
+
     public BackupFiles Storage { get; init; } = BackupFiles.OnDisk;
 
     /// <summary>Returns the exit code.</summary>
@@ -26,6 +29,7 @@ public sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         {
             AreSlotsOfSource = AreSlotsOfSource,
             IsForNewCluster = IsForNewCluster,
+            AddsToKeys = AddsToKeys,
         };
         if (!source.Open(endpoint)) return 1;
         int exitCode = ManagerGuard.HoldSlots(endpoint, request, log, () => Run(endpoint, source));
@@ -35,7 +39,7 @@ public sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
     private int Run(Endpoint endpoint, RestoreSource source)
     {
-        using var attempt = new RestoreAttempt(request, source, log, log)
+        using var attempt = new RestoreAttempt(source, log, log)
         {
             Phases = request.DryRun ? RestorePhases.Proposal : RestorePhases.Proposal | RestorePhases.Execution,
         };

@@ -6,25 +6,35 @@ namespace Hexad.Backup;
 /// <summary>The refusals, questions and warnings about keys that the cluster has, or has deleted on purpose.</summary>
 internal sealed class RestoreGuards(ClusterRequest request, RestoreSource source, ClusterMap map, ClusterLog log)
 {
-    // Keys that were written later would make it the data of no time.
-    public bool MayMix(string time)
+    /// <summary>Prints the ways on for a cluster that has keys, which a restore without options refuses.</summary>
+    public void RefuseKeys(string fact, string time)
     {
-        if (request.Replace || request.OnlyMissing || request.OnlyRegrouped || request.OnlySlots is not null) return true;
-        if (map.Masters.All(master => request.CountChosenKeys(master) == 0)) return true;
-        string database = FlushedDatabases() is [_, ..] flushed ? $"{log.Option("database")} {string.Join(',', flushed)} " : "";
-        log.Bad("[ERR] A restore to a time needs a cluster without keys. Nothing was changed. To bring the missing keys back into this "
-            + $"one, add {database}{log.Option(RestoreAdvice.MergeOption(log))}. "
+        if (source.Replay is null)
+        {
+            log.Bad($"[ERR] {fact} Nothing was changed. {WaysWithKeys(log)}");
+            return;
+        }
+
+        // Keys that were written later would make it the data of no time.
+        int[] flushed = FlushedDatabases();
+        string database = flushed.Length > 0 ? $"{log.Option("database")} {string.Join(',', flushed)} " : "";
+        log.Bad($"[ERR] A restore to a time needs a cluster without keys. {fact} Nothing was changed. To bring the missing keys back, "
+            + $"add {database}{log.Option(RestoreAdvice.MergeOption(log))}. "
             + $"To choose keys and see what would change, add {log.Option("pattern")} GLOB. "
             + $"To finish an interrupted restore, add neither: give {log.Option("until")} the position that it has printed."
             + (request.BeforeFlush ? $" After another flush, this data is that of{time}." : ""));
-        return false;
     }
 
-    // Those whose flush this restore undoes, unless the request has chosen databases.
+    public static string WaysWithKeys(ClusterLog log) =>
+        $"Its values may be newer. To keep them, add {log.Option(RestoreAdvice.MergeOption(log))}. "
+        + $"After the loss of a shard, also name its slots with {log.Option("only-slots")}, so that other shards do not get deleted "
+        + $"keys back. {log.Option("replace")} overwrites the cluster's keys, and so undoes all writes to them since the backup.";
+
+    // Those that were flushed after the restored time, unless databases are chosen.
     private int[] FlushedDatabases()
     {
-        if (source.Replay is null || source.IsForNewCluster || request.Databases is not null || request.OnlyRegrouped) return [];
-        if (source.Replay.UndoneFlush is { } flush) return flush.Database is { } database ? [database] : [];
+        if (source.Replay is not { UndoneFlush: null } || source.IsForNewCluster || request.DatabaseOption is not null
+            || request.OnlyRegrouped) return [];
         // An empty cluster is to get all the data of that time.
         if (!request.OnlyMissing && map.Masters.All(static master => master.CountKeys() == 0)) return [];
         return source.Time?.FlushesAroundTime?.DatabasesAfter(source.Replay.Stamp) ?? [];
@@ -32,13 +42,6 @@ internal sealed class RestoreGuards(ClusterRequest request, RestoreSource source
 
     public bool ConfirmDatabases(DumpLoader loader) => FlushedDatabases() is not [_, ..] flushed
         || (loader.DatabasesOf(source.Dumps) is { } restored && new FlushAdvice(request, log).Confirm(flushed, restored));
-
-    public void WarnOfPresentKeys()
-    {
-        if (!map.Masters.Any(master => request.CountChosenKeys(master) > 0)) return;
-        log.Warn("*** The cluster has keys. The restore stops at the first that it would overwrite, and keeps what it has copied. "
-            + $"To keep such keys, add {log.Option(RestoreAdvice.MergeOption(log))}.");
-    }
 
     public void WarnOfWhatIsUndone()
     {

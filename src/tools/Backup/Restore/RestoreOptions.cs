@@ -12,8 +12,10 @@ public sealed record RestoreOptions
 
     public bool BeforeFlush { get; init; }
 
+    public bool NoPause { get; init; }
+
     /// <summary>Whether applications wait until it is complete.</summary>
-    public bool PauseClients { get => field || Merge || Exact; init; }
+    public bool PausesClients => !NoPause && !OnlyDefinitions;
 
     public string? OnlySlots { get; init; }
 
@@ -23,13 +25,13 @@ public sealed record RestoreOptions
 
     public bool OnlyRegrouped { get => field || RegroupedBy is not null; init; }
 
-    public string? Pattern { get; init; }
+    public IReadOnlyList<string> Patterns { get; init; } = [];
 
     public bool Replace { get => field || Exact; init; }
 
     public bool OnlyMissing { get => field || KeepConflicts; init; }
 
-    /// <summary>The safe form for a cluster in use: it keeps conflicts, and pauses applications.</summary>
+    /// <summary>The verb's name for <see cref="KeepConflicts"/>.</summary>
     public bool Merge { get; init; }
 
     public bool KeepConflicts { get => field || Merge; init; }
@@ -46,10 +48,12 @@ public sealed record RestoreOptions
 
     public bool RevivesLogins { get; init; }
 
+    public bool AllowEviction { get; init; }
+
     /// <summary>Whether it can undo what clients or operators have written.</summary>
     public bool Overwrites => OverwritesKeys || WithSettings;
 
-    public bool OverwritesKeys => Replace || (Pattern is not null && !OnlyMissing);
+    public bool OverwritesKeys => Replace || (Patterns.Count > 0 && !OnlyMissing);
 
     /// <summary>The options that are set, by their names without hyphens. A switch has no value.</summary>
     public IEnumerable<(string Name, string? Value)> Given
@@ -59,13 +63,13 @@ public sealed record RestoreOptions
             (string Name, string? Value)[] valued =
             [
                 ("until", Until), ("only-slots", OnlySlots), ("database", Databases),
-                ("regrouped-by", RegroupedBy), ("pattern", Pattern), ("put-back", PutBack),
+                ("regrouped-by", RegroupedBy), .. Patterns.Select(static pattern => ("pattern", (string?)pattern)), ("put-back", PutBack),
             ];
             (string Name, bool IsSet)[] switches =
             [
                 ("before-flush", BeforeFlush), ("only-regrouped", OnlyRegrouped && RegroupedBy is null),
                 ("merge", Merge), ("keep-conflicts", KeepConflicts && !Merge), ("exact", Exact),
-                ("pause-clients", PauseClients && !Merge && !Exact),
+                ("no-pause", NoPause), ("allow-eviction", AllowEviction),
                 ("replace", Replace && !Exact), ("only-missing", OnlyMissing && !KeepConflicts), ("only-definitions", OnlyDefinitions),
                 ("delete-keys", DeleteKeys), ("with-settings", WithSettings), ("revive-logins", RevivesLogins),
             ];
@@ -74,17 +78,18 @@ public sealed record RestoreOptions
         }
     }
 
-    /// <summary>The function returns the value of an option, any text for a switch that is set, and otherwise null.</summary>
-    public static RestoreOptions Read(Func<string, string?> option) => new()
+    /// <summary>The function returns the value of any other option, any text for a switch that is set, and otherwise null.</summary>
+    public static RestoreOptions Read(IReadOnlyList<string> patterns, Func<string, string?> option) => new()
     {
         Until = option("until"),
         BeforeFlush = option("before-flush") is not null,
-        PauseClients = option("pause-clients") is not null,
+        NoPause = option("no-pause") is not null,
+        AllowEviction = option("allow-eviction") is not null,
         OnlySlots = option("only-slots"),
         Databases = option("database"),
         RegroupedBy = option("regrouped-by"),
         OnlyRegrouped = option("only-regrouped") is not null,
-        Pattern = option("pattern"),
+        Patterns = patterns,
         Replace = option("replace") is not null,
         OnlyMissing = option("only-missing") is not null,
         Merge = option("merge") is not null,
@@ -103,10 +108,11 @@ public sealed record RestoreOptions
         Until = Until,
         BeforeFlush = BeforeFlush,
         OnlySlots = OnlySlots,
-        Databases = Databases,
+        DatabaseOption = Databases,
+        AllowEviction = AllowEviction,
         RegroupedBy = RegroupedBy,
         OnlyRegrouped = OnlyRegrouped,
-        Pattern = Pattern,
+        Patterns = Patterns,
         Replace = Replace,
         OnlyMissing = OnlyMissing,
         KeepConflicts = KeepConflicts,
@@ -118,14 +124,12 @@ public sealed record RestoreOptions
         RevivesLogins = RevivesLogins,
     };
 
-    /// <summary>Whether it has the same options, or differs only in a pause, which may have been chosen at a question.</summary>
-    public bool Fulfills(RestoreOptions typed) =>
-        Given.SequenceEqual(typed.Given) || Given.SequenceEqual((typed with { PauseClients = true }).Given);
+    public bool IsSameAs(RestoreOptions other) => Given.SequenceEqual(other.Given);
 
     /// <summary>Whether it selects at least the keys that another restore selects.</summary>
     public bool Includes(RestoreOptions other) => (OnlySlots is null || OnlySlots == other.OnlySlots)
-        && (Databases is null || Databases == other.Databases)
-        && (Pattern is null || Pattern == other.Pattern)
+        && (Databases is null or ClusterRequest.AllDatabases || Databases == other.Databases)
+        && (Patterns.Count == 0 || (other.Patterns.Count > 0 && !other.Patterns.Except(Patterns).Any()))
         && (!OnlyRegrouped || (other.OnlyRegrouped && RegroupedBy == other.RegroupedBy))
         && (!OnlyDefinitions || other.OnlyDefinitions);
 }

@@ -1,4 +1,5 @@
 using Hexad.ClusterTool;
+using Hexad.Reconciling;
 
 namespace Hexad.Backup;
 
@@ -27,6 +28,9 @@ public sealed record RestoreProgress
 
     /// <summary>The number of keys that they are known to have written.</summary>
     public long WrittenCount { get; init; }
+
+    /// <summary>Where the next attempt continues; null to begin with the first key.</summary>
+    public Cursor? Cursor { get; init; }
 
     public EvictionCount Evictions { get; init; } = EvictionCount.None;
 }

@@ -12,13 +12,19 @@ internal sealed class RestoredLosses(ClusterRequest request, ClusterLog log, Key
 {
     private readonly SlotSet _slotsWithKeys = new();
 
+    /// <summary>False until the first write, since a selection also gets the cluster's own keys before that.</summary>
+    public bool IsWatching { get; set; }
+
     /// <summary>The same selection, which also notes the slots of the selected keys.</summary>
     public Func<ReadOnlySpan<byte>, bool> Watching(Func<ReadOnlySpan<byte>, bool> isWanted) => key =>
     {
         if (!isWanted(key)) return false;
-        _slotsWithKeys.Add(groups.SlotOf(key).Value);
+        if (IsWatching) _slotsWithKeys.Add(groups.SlotOf(key).Value);
         return true;
     };
+
+    /// <summary>Counts these slots as having had keys.</summary>
+    public void Add(SlotSet slots) => _slotsWithKeys.Set(Slots.Where(slot => slots.Has(slot) || _slotsWithKeys.Has(slot)).Bits);
 
     /// <summary>After a complete restore of these slots. <paramref name="stamp"/> is the time of a continuous backup's data.</summary>
     public void Settle(ClusterMap map, SlotSet slots, long? stamp, bool hasAddedKeys)

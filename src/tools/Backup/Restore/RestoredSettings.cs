@@ -9,6 +9,9 @@ namespace Hexad.Backup;
 /// <summary>Decides whether a restore brings back the users and options of its backup, and prints the reason.</summary>
 internal sealed class RestoredSettings(ClusterRequest request, RestoreSource source, ClusterLog log)
 {
+    /// <summary>Those that the plan imports; null if it imports none.</summary>
+    public byte[]? Chosen { get; private set; }
+
     /// <summary>The step for that, or none; null after an error, which is printed.</summary>
     public PlanStep[]? Plan(ClusterMap map, ClusterLog stepLog)
     {
@@ -24,7 +27,7 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
             else if (settings is not null)
                 log.Line($"Its users and options are restored only with {log.Option("with-settings")}. "
                     + $"Together with {log.Option("only-definitions")}, that also works afterwards.");
-            else if (request.Pattern is null) log.Line("Users and options are not in this backup.");
+            else if (request.Patterns.Count == 0) log.Line("Users and options are not in this backup.");
             return [];
         }
 
@@ -47,6 +50,7 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
         // A new cluster has revoked none. One that shares its users, as machines do from the start, may be that of the backup.
         bool mayReturn = request.RevivesLogins || (HasHadNoUsers(map.Nodes[0]) && (IsOtherCluster(map.Nodes[0]) ?? present.IsNull));
         if (new ReturningLogins(request, log).Review(map.Nodes[0], settings, mayReturn) is not { } allowed) return null;
+        Chosen = allowed;
         return [SavedSettings.Import(map, allowed, request, stepLog)];
     }
 

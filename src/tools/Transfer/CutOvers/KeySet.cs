@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Backup;
+using Hexad.Client;
 using Hexad.Wire;
 
 namespace Hexad.Transfer;

@@ -159,7 +159,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
         };
         PlanStep[] encodings = request.WithSettings ? Settings.EncodingSteps(map, log) : [];
         int exitCode = _run.Run(new Plan([.. encodings, .. DefinitionSteps(), step]) { Unit = "keys" });
-        if (!request.DryRun && !AcceptsEvictions(import, evictions.Count(), hasFailed: exitCode != 0)) return 1;
+        if (!request.DryRun && !AcceptsEvictions(evictions.Count(), hasFailed: exitCode != 0)) return 1;
         if (exitCode != 0) return exitCode;
         WarnOfTheRest();
         if (request.DryRun) return 0;
@@ -238,7 +238,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
 
         if (source.Primaries.All(server => import.Run(server.Node, Databases, state))) return true;
         if (import.IsOutOfMemory)
-            log.Bad($"[ERR] The import is partial: {import.KeyCount} keys have arrived. {import.MemoryAdvice}, and run it again.");
+            log.Bad($"[ERR] The import is partial: {import.KeyCount} keys have arrived. {map.MemoryAdvice}, and run it again.");
         if (!import.FoundExisting) return false;
         log.Bad($"The cluster has this key already. With {log.Option("replace")}, the values of {From} overwrite those of the "
             + "cluster, also newer ones.");
@@ -246,7 +246,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
     }
 
     // Prints them, as an error or as a warning. A move that has come to its end has seen none on the nodes that got its keys.
-    private bool AcceptsEvictions(KeyImport import, long count, bool hasFailed)
+    private bool AcceptsEvictions(long count, bool hasFailed)
     {
         if (count == 0) return true;
         string fact = $"The cluster has evicted {count} keys during the import.";
@@ -256,7 +256,7 @@ internal sealed class DirectImport(ClusterMap map, ScanSource source, ClusterReq
             return true;
         }
 
-        log.Bad($"[ERR] {fact} {import.MemoryAdvice}, and run this command again. If keys may be lost, add "
+        log.Bad($"[ERR] {fact} {map.MemoryAdvice}, and run this command again. If keys may be lost, add "
             + $"{log.Option("allow-eviction")}.");
         return false;
     }

@@ -8,6 +8,7 @@
 using System;
 using System.Buffers.Binary;
 using Hexad.Backup;
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Persistence.Rdb;
 

@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Text;
 using Hexad.Backup;
 using Hexad.ChangeRules;
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Persistence.Rdb;
 using Hexad.Wire.Resp;

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Keeps BullMQ, Sidekiq and Celery producing and working through a FLUSHALL and its undoing from an S3 server. It needs root.
 
-It fails if a program ends or stalls, if a job runs without its data, if a later job is lost, or if an earlier job is lost and not listed
-as a conflict. A job that is added while FLUSHALL itself runs is neither earlier nor later.
+It fails if a program ends or stalls, if a job runs without its data, if a finished job runs again, if a later job is lost, or if an earlier
+job is lost and not listed as a conflict.
+A job that is added while FLUSHALL itself runs is neither earlier nor later.
 """
 from __future__ import annotations
 
@@ -13,6 +14,7 @@ import signal
 import subprocess
 import sys
 import time
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Callable
@@ -109,6 +111,7 @@ def play(options: argparse.Namespace, machines: list[Machine]) -> None:
         machine.hexad("cli", "-e", "eval", FILL, "1", f"{{filler{number}}}", str(KEYS_PER_CALL))
     start_backup(machine, options.bucket_port)
     writers, workers = start_clients(machine, NAMES)
+    finished = {worker.name: {number for number, _ in worker.successes} for worker in workers}
     overlaps = flush_with_backlog(machine, writers, workers)
     await_progress(writers, [*writers.values(), *workers], "go on after the flush")
 
@@ -126,11 +129,18 @@ def play(options: argparse.Namespace, machines: list[Machine]) -> None:
     verdicts = [check_jobs(machine, writers[worker.name], worker, overlaps[worker.name]) for worker in workers]
     if not all(verdicts):
         sys.exit("Jobs are lost, or have run without their data.")
+    for worker in workers:
+        runs = Counter(number for number, _ in worker.successes)
+        # The last one may not have been acknowledged when its worker was suspended.
+        repeated = [number for number in sorted(finished[worker.name])[:-1] if runs[number] > 1]
+        print(f"{worker.name:8}finished before the flush: {len(finished[worker.name])}, run again: {len(repeated)}")
+        if repeated:
+            sys.exit(f"Finished jobs have run again: {repeated}")
 
 
 if __name__ == "__main__":
     parser = common_parser(__doc__)
-    parser.add_argument("--restore", default="--merge --put-back tail", help="the options of the restore, as in --restore=--only-missing")
+    parser.add_argument("--restore", default="--merge", help="the options of the restore, as in --restore=--only-missing")
     parser.add_argument("--crash", action="store_true", help="kills the machine that restores, halfway")
     parser.add_argument("--bucket-port", type=int, default=18333, help="the first of four; trials that run at once need different ones")
     parser.set_defaults(setups=["create", "create --sharded"])

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -6,6 +7,7 @@ using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Reconciling;
 
 namespace Hexad.Machines;
 
@@ -20,10 +22,13 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>The argument with which a worker reports <see cref="RestoreResult.CouldNotBegin"/>.</summary>
     public const string CouldNotBegin = "could-not-begin";
 
-    private const string OptionPrefix = "option.", VariablePrefix = "variable.";
+    private const string OptionPrefix = "option.", VariablePrefix = "variable.", HasBegun = "has-begun";
 
     /// <inheritdoc cref="RestoreSource.Position"/>
     public string? Position { get; init; }
+
+    /// <inheritdoc cref="RestoreSource.Version"/>
+    public string? Version { get; init; }
 
     /// <inheritdoc cref="BucketOptions.Chain"/>
     public string? Chain { get; init; }
@@ -40,7 +45,7 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <inheritdoc cref="RestoreAttempt.Planned"/>
     public PlannedChanges Planned { get; init; } = PlannedChanges.None;
 
-    public bool PausesClients => Options.PauseClients;
+    public bool PausesClients => Options.PausesClients;
 
     public bool FitsInRecord => Planned.HashCount <= MaxStoredKeys;
 
@@ -56,20 +61,31 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>The arguments that the work changes, and that the signature therefore leaves out.</summary>
     public static IEnumerable<string> ProgressNames => ArgumentsOf(new RestoreProgress()).Select(static argument => argument.Name);
 
+    /// <summary>The arguments that say which data it restores, how, and since when.</summary>
+    public IEnumerable<(string Name, string? Value)> Identity =>
+        [("place", Place), ("version", Version), ("ordered", $"{OrderedUnixMs}"), .. ArgumentsOf(Options)];
+
     private static string[] VariableNames => ["TMPDIR", RestoreMemory.LimitVariable, RestoreMemory.PartVariable];
 
-    public static RestoreOrder In(Operation operation) =>
-        new(operation["place"] ?? "", RestoreOptions.Read(name => operation[OptionPrefix + name]))
+    public static RestoreOrder In(Operation operation) => Read(name => operation[name]);
+
+    public static RestoreOrder Read(Func<string, string?> argument)
+    {
+        IEnumerable<string?> patterns = Enumerable.Range(0, int.MaxValue).Select(index => argument(NameOf("pattern", index)));
+        var options = RestoreOptions.Read([.. patterns.TakeWhile(static it => it is not null)!], name => argument(OptionPrefix + name));
+        return new(argument("place") ?? "", options)
         {
-            Position = operation["position"],
-            Chain = operation["chain"],
-            FollowsFlush = operation["follows-flush"] is not null,
-            AcceptsPlan = operation["accepts-plan"] is not null,
-            AcceptsFailedReplay = operation["accepts-failed-replay"] is not null,
-            Planned = new(PlannedKeys.Parse(operation["writes"] ?? ""), PlannedKeys.Parse(operation["deletions"] ?? "")),
-            OrderedUnixMs = InfoFields.NumberIn(operation["ordered"] ?? "") ?? 0,
-            Variables = VariableNames.ToDictionary(static name => name, name => operation[VariablePrefix + name]),
+            Position = argument("position"),
+            Version = argument("version"),
+            Chain = argument("chain"),
+            FollowsFlush = argument("follows-flush") is not null,
+            AcceptsPlan = argument("accepts-plan") is not null,
+            AcceptsFailedReplay = argument("accepts-failed-replay") is not null,
+            Planned = new(PlannedKeys.Parse(argument("writes") ?? ""), PlannedKeys.Parse(argument("deletions") ?? "")),
+            OrderedUnixMs = InfoFields.NumberIn(argument("ordered") ?? "") ?? 0,
+            Variables = VariableNames.ToDictionary(static name => name, name => argument(VariablePrefix + name)),
         };
+    }
 
     /// <summary>The restores that are running or have failed.</summary>
     public static List<Operation> Unfinished(NodeSession node) => node.KnownOperations()
@@ -77,7 +93,8 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
 
     public static RestoreProgress ProgressIn(Operation operation) => new()
     {
-        HasBegun = operation["has-begun"] is not null,
+        HasBegun = operation[HasBegun] is not null,
+        Cursor = Cursor.Parse(operation[HasBegun] ?? ""),
         HadKeys = bool.TryParse(operation["had-keys"], out bool hadKeys) ? hadKeys : null,
         WrittenCount = InfoFields.NumberIn(operation["written"] ?? "") ?? 0,
         Evictions = EvictionCount.Parse(operation["evictions"] ?? ""),
@@ -85,20 +102,25 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
 
     public static (string Name, string? Value)[] ArgumentsOf(RestoreProgress progress) =>
     [
-        ("has-begun", Mark(progress.HasBegun)), ("had-keys", progress.HadKeys?.ToString()), ("written", $"{progress.WrittenCount}"),
+        progress.Cursor is { } cursor ? ArgumentOf(cursor) : (HasBegun, Mark(progress.HasBegun)),
+        ("had-keys", progress.HadKeys?.ToString()), ("written", $"{progress.WrittenCount}"),
         ("evictions", progress.Evictions.Encode()), (CouldNotBegin, null),
     ];
+
+    /// <summary>Another name would be covered by the signature that the previous release checks.</summary>
+    public static (string Name, string? Value) ArgumentOf(Cursor cursor) => (HasBegun, cursor.Encode());
 
     /// <summary>Replaces the order that an operation may have.</summary>
     public Operation StoreIn(Operation operation) => operation.With(
     [
-        .. In(operation).Options.Given.Select(static option => (OptionPrefix + option.Name, (string?)null)),
-        .. Options.Given.Select(static option => (OptionPrefix + option.Name, (string?)(option.Value ?? "yes"))),
+        .. ArgumentsOf(In(operation).Options).Select(static argument => (argument.Name, (string?)null)),
+        .. Identity,
+        // The previous release pauses only on request.
+        (OptionPrefix + "pause-clients", Mark(PausesClients)), .. PauseScope.ArgumentsOf(Options.Patterns),
         .. Variables.Select(static variable => (VariablePrefix + variable.Key, variable.Value)),
-        ("place", Place), ("position", Position), ("chain", Chain), ("follows-flush", Mark(FollowsFlush)),
+        ("position", Position), ("chain", Chain), ("follows-flush", Mark(FollowsFlush)),
         ("accepts-plan", Mark(AcceptsPlan)), ("accepts-failed-replay", Mark(AcceptsFailedReplay)),
         ("writes", FitsInRecord ? Planned.Writes.Encode() : null), ("deletions", FitsInRecord ? Planned.Deletions.Encode() : null),
-        ("ordered", $"{OrderedUnixMs}"),
     ]);
 
     public ClusterRequest RequestOn(MachineDirectory machine) => Options.ToRequest() with
@@ -123,6 +145,12 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>Whether its success leaves nothing of another one to be finished.</summary>
     public bool Supersedes(RestoreOrder other, bool hadKeys) => Options.Includes(other.Options) && !LeavesWorkOf(other, hadKeys)
         && (Includes(other) || !hadKeys || (Backup == other.Backup && Options.Replace));
+
+    private static IEnumerable<(string Name, string? Value)> ArgumentsOf(RestoreOptions options) => options.Given
+        .GroupBy(static option => option.Name, static option => option.Value ?? "yes")
+        .SelectMany(static same => same.Select((value, index) => (NameOf(same.Key, index), (string?)value)));
+
+    private static string NameOf(string option, int index) => index == 0 ? OptionPrefix + option : $"{OptionPrefix}{option}.{index}";
 
     // A service has another working directory.
     private static string? OwnVariable(string name) =>

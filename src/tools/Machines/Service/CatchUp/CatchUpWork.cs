@@ -10,6 +10,7 @@ using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Reconciling;
 
 namespace Hexad.Machines;
 
@@ -17,7 +18,7 @@ namespace Hexad.Machines;
 internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> access)
 {
     private const string KeysStage = "keys", UsersStage = "users";
-    private const int MaxAttempts = 10, AttemptsOfFailover = 2, ServeMs = 60_000, PollMs = 1000;
+    private const int InterruptionsOfFailover = 2, ServeMs = 60_000, PollMs = 1000;
 
     private readonly CatchUpOrder _order = CatchUpOrder.In(context.Operation);
     private readonly MachineDirectory _machine = context.Machine;
@@ -115,14 +116,20 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
 
     private int CopyKeys(NodeSession node)
     {
-        for (int attempt = 1; ; attempt++)
+        for (var retries = new Retries(); ; retries.Wait())
         {
             using ClusterMap map = AwaitShards(node);
-            if (attempt > AttemptsOfFailover) RequireReplicas(map, node);
-            if (Await(Ambient.Start(() => TryCopy(map)))) return 0;
-            if (attempt == MaxAttempts || !map.Nodes.Any(static it => it.IsInterrupted)) return 1;
+            if (retries.InterruptionCount >= InterruptionsOfFailover) RequireReplicas(map, node);
+            var mirror = new SlotMirror(Request, map, _order.Copy.Slots, _log)
+            {
+                BeforeWrite = RequirePermission,
+                Cursor = RestoreOrder.ProgressIn(context.Operation).Cursor,
+                AfterPart = cursor => context.Store(KeysStage, RestoreOrder.ArgumentOf(cursor)),
+            };
+            if (Await(Ambient.Start(() => TryCopy(map, mirror)))) return 0;
+            // All shards served when it began, so each attempt counts.
+            if (!mirror.WasInterrupted || !retries.AllowAnother(hasWritten: true)) return 1;
             _log.Step(">>> The catch-up continues when all shards serve...");
-            Ambient.Sleep(attempt * PollMs);
         }
     }
 
@@ -143,7 +150,7 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
         return Ambient.ResultOf(copying);
     }
 
-    private bool TryCopy(ClusterMap map)
+    private bool TryCopy(ClusterMap map, SlotMirror mirror)
     {
         foreach (ClusterNode each in map.Nodes)
         {
@@ -154,13 +161,12 @@ internal sealed class CatchUpWork(OperationContext context, Func<BucketOptions> 
         if (!context.TryFence(PrimariesOf(map))) return false;
         DataSource source = _order.Newest;
         context.ReportProgress($"reading {source.Title}");
-        var mirror = new SlotMirror(Request, map, _order.Copy.Slots, _log, RequirePermission);
         bool isDone = source.Kind == SourceKind.Backup
             ? source.ReadBackup(access, _log.Commands, backup => backup.CopyTo(mirror, _order.Copy, _order.Stamp, _log))
             : new NewerStandby(source.AskRegion(_machine).Node, Request, _log).CopyTo(mirror, _order.Copy, _order.Stamp);
         if (!isDone) return false;
-        _log.Line($"Copied {mirror.CopiedCount} keys.");
-        _log.Report.Results.Add([("kind", "catch-up"), ("source", source.Name), ("stamp", _order.Stamp), ("keys", mirror.CopiedCount)]);
+        _log.Line($"Copied {mirror.WrittenCount} keys, and found {mirror.KeyCount - mirror.WrittenCount} equal.");
+        _log.Report.Results.Add([("kind", "catch-up"), ("source", source.Name), ("stamp", _order.Stamp), ("keys", mirror.KeyCount)]);
         return true;
     }
 

@@ -20,7 +20,7 @@ internal static class ClientPausing
         {
             throw new MachineException(
                 "Applications cannot be paused, because the cluster cannot record this operation. See 'hexad status'. "
-                + "To restore without a pause, stop the applications, use --keep-conflicts in place of --merge, and decline the pause.");
+                + "To restore without a pause, stop the applications, and add --no-pause.");
         }
 
         if (context.Operation.Pause != PauseStage.All)

@@ -121,19 +121,21 @@ internal sealed class OperationRunner(MachineDirectory machine) : IDisposable
         if (!isWoken && !known.Exists(it => NeedsService(it) || PausesFromTerminal(it) || HasExpired(it))) return [];
         Dictionary<string, string> entries = _node.Facts.Read(Operation.EntryPrefix);
         List<Operation> operations = _node.OperationsIn(entries);
-        foreach (Operation pausing in operations.Where(PausesFromTerminal)) ResumeClientsIfAbandoned(pausing, entries[pausing.Entry]);
+        foreach (Operation pausing in operations.Where(PausesFromTerminal)) EndIfAbandoned(pausing, entries[pausing.Entry]);
         foreach (Operation expired in operations.Where(HasExpired)) _node.Facts.TrySet(expired.Entry, entries[expired.Entry], null);
         return [.. operations.Where(NeedsService).Select(it => new RecordedAssignment(it, entries[it.Entry]))];
     }
 
-    // No service can finish that work, and a lost terminal must not keep applications out for good. The operation stays a finding.
-    private void ResumeClientsIfAbandoned(Operation operation, string stored)
+    // No service can finish that work, so it becomes a finding. Applications go on, unless they would see a part of the data.
+    private void EndIfAbandoned(Operation operation, string stored)
     {
         if (_terminals.IsInDoubt(operation) || !_terminals.NeedsOperator(operation)) return;
-        Operation ended = operation.AskedToCancel().Aborted() with
+        Operation ended = operation.EndedWith(1);
+        ended = ended with
         {
             State = OperationState.Failed,
-            Error = "Its terminal was lost, and applications have been resumed.",
+            Attempt = operation.Attempt + 1,
+            Error = $"Its terminal was lost, and applications {(ended.Pause == PauseStage.None ? "have been resumed" : "stay paused")}.",
         };
         _node.Facts.TrySet(operation.Entry, stored, ended.Encode());
     }

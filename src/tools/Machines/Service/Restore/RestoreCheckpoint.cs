@@ -3,6 +3,7 @@ using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Reconciling;
 
 namespace Hexad.Machines;
 
@@ -10,7 +11,7 @@ namespace Hexad.Machines;
 internal sealed class RestoreCheckpoint(OperationContext context, RestoreOrder order) : IRestoreCheckpoint
 {
     /// <summary>After a longer pause, clients may rely on what they have written since.</summary>
-    private const int LateMs = ApprovedRestore.PatienceMs;
+    private const int LateMs = Retries.PatienceMs;
 
     private const int StoreEveryMs = 1000;
 
@@ -41,17 +42,22 @@ internal sealed class RestoreCheckpoint(OperationContext context, RestoreOrder o
     public RestoreProgress BeforeAttempt()
     {
         RequirePermission();
-        // The plan compares the backup with the cluster, which must not change afterwards.
-        if (order.PausesClients) ClientPausing.Begin(context);
         RestoreProgress stored = RestoreOrder.ProgressIn(context.Operation);
         if (stored.HasBegun && !order.PausesClients && !order.Options.OnlyDefinitions && !_hasWarned)
         {
             _hasWarned = true;
-            context.Log.Warn("*** The restore reads its files from the beginning again. Restored keys that clients have deleted "
-                + "meanwhile come back, so jobs can run twice.");
+            context.Log.Warn("*** The restore copies some of its keys again. Those that clients have deleted meanwhile come back, so "
+                + "jobs can run twice.");
         }
 
         return IsLate ? stored with { HadKeys = null } : stored;
+    }
+
+    // The plan compares the backup with the cluster, which must not change afterwards.
+    public void AfterTrial()
+    {
+        RequirePermission();
+        if (order.PausesClients) ClientPausing.Begin(context);
     }
 
     /// <summary>Throws if the restore has been cancelled, taken over, or paused for too long.</summary>

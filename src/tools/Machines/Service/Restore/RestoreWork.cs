@@ -9,6 +9,7 @@ using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Reconciling;
 
 namespace Hexad.Machines;
 
@@ -24,13 +25,13 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
 
     private RestoreCheckpoint Checkpoint => field ??= new RestoreCheckpoint(context, _order);
 
-    /// <summary>Restores from the cluster's own backup, with this machine's key and login.</summary>
+    /// <summary>Restores from this machine's files, or from the cluster's own bucket with its key and login.</summary>
     public static int Run(OperationContext context)
     {
         context.Operation.RequireSignature(context.Machine);
         try
         {
-            return new RestoreWork(context).RunFromOwnBackup();
+            return new RestoreWork(context).RunInService();
         }
         catch (Exception e) when (MachineException.IsExpected(e) && e is not MachineException { Code: ErrorCode.NotConfirmed })
         {
@@ -61,7 +62,7 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
         }
     }
 
-    private int RunFromOwnBackup()
+    private int RunInService()
     {
         // A client may have stored a copy of an old record.
         if (Ambient.UnixMs - _order.OrderedUnixMs > EndedOrders.LifetimeMs)
@@ -161,8 +162,22 @@ internal sealed class RestoreWork(OperationContext context, RestoreOrder? order 
 
         if (_order.Options.WithSettings)
             _log.Line($"The cluster keeps its own maxmemory, and its passwords of default and {MachineDirectory.User}.");
+        Remember(hadKeys: !result.WasEmpty);
         DismissSuperseded(hadKeys: !result.WasEmpty);
         return 0;
+    }
+
+    private void Remember(bool hadKeys)
+    {
+        try
+        {
+            using NodeSession node = NodeSession.ToCluster(context.Machine);
+            if (!_order.Options.OnlyDefinitions) new PastRestore(_order, hadKeys).AddTo(node);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            _log.Warn($"*** The cluster has no record of this restore. Do not repeat it, or finished jobs come back: {e.Message}");
+        }
     }
 
     private void DismissSuperseded(bool hadKeys)

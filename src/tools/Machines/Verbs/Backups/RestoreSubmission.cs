@@ -8,6 +8,7 @@ using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Reconciling;
 
 namespace Hexad.Machines;
 
@@ -49,8 +50,18 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         {
             using var source = new RestoreSource(request, _log, path, files);
             if (!source.Open(node.Node)) return 1;
+            RestoreOrder order = Typed with
+            {
+                Options = options with { Databases = source.Request.DatabaseOption, OnlySlots = source.Request.OnlySlots },
+                Position = source.Position,
+                Version = source.Version,
+                Chain = request.Bucket.Chain,
+            };
+            List<Operation> continued = RestoreOrder.Unfinished(node).FindAll(stored => Continues(order, stored));
+            if (continued is [] && RepeatedRestore.IsNeedless(line, node, order, source)) return 0;
             Operation? wanted = null;
-            int planCode = ManagerGuard.HoldSlots(node.Node, request, _log, () => (wanted = Propose(request, source)) is null ? 1 : 0);
+            int planCode =
+                ManagerGuard.HoldSlots(node.Node, request, _log, () => (wanted = Propose(order, continued, source)) is null ? 1 : 0);
             _flushWarnings = source.FlushWarnings(node.Node);
             if (wanted is null || request.DryRun) return source.HasFailedReplay ? 1 : planCode;
             if (wanted.Place == OperationPlace.Terminal)
@@ -74,7 +85,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private bool IsRunningAsTyped(Operation operation) =>
         operation is { State: OperationState.Running, Place: not OperationPlace.Terminal }
         && !operation.NeedsOperator(Ambient.UnixMs) && !options.BeforeFlush
-        && RestoreOrder.In(operation) is var order && order.Place == Typed.Place && order.Options.Fulfills(options);
+        && RestoreOrder.In(operation) is var order && order.Place == Typed.Place && order.Options.IsSameAs(options);
 
     private int Read(ClusterRequest request, Func<string, BackupFiles, int> command) =>
         new SpoolFolder(line.Machine, place) is { Destination: var (bucket, _) } spool
@@ -82,21 +93,19 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             : new TransferCommands(request, _log).Read(place, command);
 
     // Null after an error or a refusal, which is printed.
-    private Operation? Propose(ClusterRequest request, RestoreSource source)
+    private Operation? Propose(RestoreOrder order, List<Operation> continued, RestoreSource source)
     {
-        RestoreOrder order = Typed with { Position = source.Position, Chain = request.Bucket.Chain };
-        ConfirmRepetition(order);
+        ClusterRequest request = source.Request;
         Operation fresh = new OperationRun(line, node, _log).New(OperationKind.Restore, ArgumentsFor(order));
-        List<Operation> continued = RestoreOrder.Unfinished(node).FindAll(stored => Continues(order, stored));
         // One that was to do more keeps its own record, and so its finding.
         Operation? former = continued.FindLast(stored => stored.IsRepeatedBy(fresh))
             ?? continued.FindLast(stored => !order.LeavesWorkOf(RestoreOrder.In(stored), hadKeys: true));
-        using var attempt = new RestoreAttempt(request, source, _log, _log)
+        using var attempt = new RestoreAttempt(source, _log, _log)
         {
             Phases = RestorePhases.Proposal,
             Earlier = new RestoreProgress { HasBegun = continued.Exists(static stored => RestoreOrder.ProgressIn(stored).HasBegun) },
         };
-        if (!attempt.Plan(node.Node) || AgreeOn(attempt) is not { } agreed)
+        if (!attempt.Plan(node.Node) || !AgreeOn(attempt, order with { Planned = attempt.Planned ?? PlannedChanges.None }))
         {
             attempt.Conclude(areStepsDone: false);
             return null;
@@ -106,7 +115,8 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         _planned = attempt.Planned ?? PlannedChanges.None;
         order = order with
         {
-            Options = agreed,
+            // Without a step, there is nothing to wait for.
+            Options = order.Options with { NoPause = options.NoPause || !attempt.HasSteps },
             FollowsFlush = source.FollowsFlush,
             AcceptsPlan = request.Yes || attempt.HasQuestion,
             AcceptsFailedReplay = request.Yes || source.HasFailedReplay,
@@ -114,35 +124,23 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
             // The end of the former order must not cover this one, whichever clock is ahead.
             OrderedUnixMs = Math.Max(Ambient.UnixMs, RestoreOrder.In(former ?? fresh).OrderedUnixMs + 1),
         };
-        if (!order.FitsInRecord) _log.Note("*** This plan has too many keys for the service, so keep this terminal open until the end.");
         RestoreProgress progress = attempt.Earlier with { HasBegun = attempt.Earlier.HasBegun || _marker is { Exists: true } };
         string[] command = [line.Verb, .. ArgumentsFor(order)];
         Operation wanted = (former ?? fresh) with { Command = command, Owner = fresh.Owner, Place = ChoosePlace(order) };
         wanted = order.StoreIn(wanted).With(RestoreOrder.ArgumentsOf(progress));
-        if (order.PausesClients && wanted.Place == OperationPlace.Terminal) _log.Note(PauseChoice.RiskOfTerminal);
         // A signature would let a client pass the terminal's source on to a service.
         return wanted.Place == OperationPlace.Terminal ? wanted : wanted.SignedBy(line.Machine);
     }
 
-    // A queue that workers have emptied since looks like one that has never come back.
-    private void ConfirmRepetition(RestoreOrder order)
+    // Shows the plan; false after an error or a refusal.
+    private bool AgreeOn(RestoreAttempt attempt, RestoreOrder order)
     {
-        if (!options.KeepConflicts || node.KnownOperations().FindLast(HasSameKeys) is not { } earlier) return;
-        string warning = $"The {earlier.Title} has restored this data already, or a part of it. Jobs that have run since can come back, "
-            + $"and run again. To deal with its conflicts only: {line.Typed("conflicts")}";
-        Consent.Require(line, line.Loss(LossCode.KeysReturn, warning, Consent.Yes));
-
-        bool HasSameKeys(Operation stored) => stored is { Kind: OperationKind.Restore, State: OperationState.Done }
-            && RestoreOrder.In(stored) is { Options.OnlyDefinitions: false } done && (order.Includes(done) || done.Includes(order));
-    }
-
-    // Shows the plan, and returns the options as the answers leave them; null after an error or a refusal.
-    private RestoreOptions? AgreeOn(RestoreAttempt attempt)
-    {
-        var pause = new PauseChoice(line, _log);
-        if ((options.PauseClients && !pause.AddTo(attempt)) || !attempt.Propose()) return null;
-        if (options.PauseClients || options.OnlyDefinitions || !attempt.HasSteps) return options;
-        return pause.Offer(attempt) is { } isWanted ? options with { PauseClients = isWanted } : null;
+        if (!order.FitsInRecord) _log.Note("*** This plan has too many keys for the service, so keep this terminal open until the end.");
+        if (options.OnlyDefinitions || !attempt.HasSteps) return attempt.Propose();
+        if (options.NoPause) _log.Warn(PauseChoice.Risk);
+        else if (!PauseChoice.AddTo(attempt, options)) return false;
+        else if (ChoosePlace(order) == OperationPlace.Terminal) _log.Note(PauseChoice.RiskOfTerminal);
+        return attempt.Propose();
     }
 
     // A restore that has stopped can go on with other options, such as the --merge that it has advised.
@@ -151,17 +149,20 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         RestoreOrder former = RestoreOrder.In(stored);
         RestoreOptions sameTime = former.Options with { Until = order.Options.Until, BeforeFlush = order.Options.BeforeFlush };
         return order.Includes(former) && former.Includes(order)
-            && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.Fulfills(order.Options));
+            && (stored.NeedsOperator(Ambient.UnixMs) || sameTime.IsSameAs(order.Options));
     }
 
     private OperationPlace ChoosePlace(RestoreOrder order)
     {
-        if (!order.FitsInRecord) return OperationPlace.Terminal;
+        if (!order.FitsInRecord || line.Has(InTerminal.Name)) return OperationPlace.Terminal;
+        // Only the terminal reads a spool together with its bucket.
+        if (!S3Store.IsAddress(place))
+            return new SpoolFolder(line.Machine, place).Destination is null ? OperationPlace.OneMachine : OperationPlace.Terminal;
         BackupAssignment? own = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
-        if (line.Has(InTerminal.Name) || own is not { IsOn: true } || own.Target != Typed.Backup) return OperationPlace.Terminal;
-        if (!own.IsBucket) return own.Machine == line.Machine.Settings.Address ? OperationPlace.OneMachine : OperationPlace.Terminal;
-        return BackupTarget.IsStoredAccess(line.Machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name))
-            && HttpVariables.AreInService(line.Machine) ? OperationPlace.AnyMachine : OperationPlace.Terminal;
+        bool hasAccess = own is { IsOn: true } && own.Target == Typed.Backup && HttpVariables.AreInService(line.Machine)
+            && BackupTarget.IsStoredAccess(line.Machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name));
+        // A machine with the previous release would read only the first pattern.
+        return !hasAccess ? OperationPlace.Terminal : options.Patterns.Count > 1 ? OperationPlace.OneMachine : OperationPlace.AnyMachine;
     }
 
     // The command that means the same data at any time, and in any directory.
@@ -192,6 +193,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
 
         _log.Report.Errors.Clear();
         _log.Warn("*** The service cannot carry out this restore, so it runs in this terminal.");
+        if (RestoreOrder.In(wanted).PausesClients) _log.Note(PauseChoice.RiskOfTerminal);
         string id = tried.HasEnded ? new OperationRun(line, node, _log).New(OperationKind.Restore).Id : tried.Id;
         Operation again = tried with { Id = id, Place = OperationPlace.Terminal, Arguments = wanted.Arguments };
         return Submit(again.With(RestoreOrder.ArgumentsOf(RestoreOrder.ProgressIn(tried))), RunHere);

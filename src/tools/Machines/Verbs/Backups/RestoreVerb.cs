@@ -1,3 +1,4 @@
+using System.Linq;
 using Hexad.Backup;
 using Hexad.Bucket;
 using Hexad.Client;
@@ -18,12 +19,12 @@ internal static class RestoreVerb
     [
         new("--until", "TIME", "The data just before this time, such as 14:03 or 15m (default: latest)"),
         new("--before-flush", "", "The data just before the last flush"),
-        new("--merge", "", "Brings keys back into a cluster in use: --keep-conflicts with --pause-clients"),
-        new("--keep-conflicts", "", "Copies the missing keys, and keeps both versions of those that differ"),
+        new("--merge", "", "Copies the missing keys into a cluster in use, and keeps both versions of those that differ"),
+        new("--keep-conflicts", "", "The same as --merge"),
         ConflictsVerb.PutBack,
-        new("--exact", "", "Pauses applications, undoes all later writes, and deletes later keys"),
-        new("--database", "N", "Copies only the keys of these databases, such as 1 or 0,2") { IsRepeatable = true },
-        new("--pattern", "GLOB", "Puts only these keys back, and first shows what would change") { IsRepeatable = true },
+        new("--exact", "", "Undoes all later writes, and deletes later keys"),
+        new("--database", "N", "Only these databases, such as 1, 0,2 or all (default: all, or the flushed one)") { IsRepeatable = true },
+        new("--pattern", "GLOB", "Puts only these keys back, and first shows what would change; can be repeated") { IsRepeatable = true },
         new("--delete-keys", "", "With a pattern, also deletes the matching keys that the backup lacks"),
         new("--only-missing", "", "Copies only the keys that the cluster lacks"),
         new("--only-slots", "SLOTS", "Copies only the keys of these slots, such as 0-5460,7000"),
@@ -33,7 +34,10 @@ internal static class RestoreVerb
         new("--replace", "", "Overwrites existing keys"),
         new("--with-settings", "", "Also replaces the users and options with those of the backup"),
         new("--revive-logins", "", "With --with-settings: also users and passwords that have been revoked since"),
-        PauseChoice.Flag,
+        new("--allow-eviction", "", "Goes on although a cache has to evict keys"),
+        RepeatedRestore.Again,
+        PauseChoice.Pause,
+        PauseChoice.NoPause,
         new("--dry-run", "", "Shows the plan, and changes nothing"),
         Consent.Yes,
     ];
@@ -80,6 +84,8 @@ internal static class RestoreVerb
 
     private static int RunRestore(CommandLine line)
     {
+        if (line.Has(PauseChoice.Pause.Name) && line.Has(PauseChoice.NoPause.Name))
+            throw MachineException.Usage($"Choose either {PauseChoice.Pause.Name} or {PauseChoice.NoPause.Name}.");
         MachineDirectory machine = line.Machine;
         // A time such as "15s" must not move while the command waits for the backup.
         long? untilMs = line.Value("--until") is { } time ? TimeText.UnixMsOf(time) : null;
@@ -88,7 +94,7 @@ internal static class RestoreVerb
         node.RequireCluster();
         string place = line.Argument ?? OwnTarget(line, node, untilMs);
         if (SetAside.LogIn(place) is { } setAside) place = setAside;
-        var options = RestoreOptions.Read(name =>
+        var options = RestoreOptions.Read([.. line.Values("--pattern").Distinct()], name =>
             name == "database" && line.Has("--database") ? string.Join(',', line.Values("--database")) : line.Value($"--{name}"));
         return new RestoreSubmission(line, node, place, options) { UntilUnixMs = untilMs }.Run();
     }

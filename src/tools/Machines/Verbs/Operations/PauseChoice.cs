@@ -1,22 +1,23 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-
 using Hexad.Backup;
 using Hexad.Client;
-using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>Decides whether a restore pauses applications: by its options, by a question at a terminal, or else not.</summary>
-internal sealed class PauseChoice(CommandLine line, ClusterLog log)
+/// <summary>What a restore says about the pause of applications.</summary>
+internal static class PauseChoice
 {
-    public static readonly Flag Flag = new("--pause-clients", "", "Makes applications wait until the restore is complete");
+    public static readonly Flag Pause = new("--pause-clients", "", "Makes applications wait until the restore is complete (default)");
 
-    private const string Risk = "*** Applications that are running see partial data until the restore ends, and workers can lose jobs.";
+    public static readonly Flag NoPause = new("--no-pause", "", "Lets applications run meanwhile, and see partial data");
 
-    public const string RiskOfTerminal = "*** Keep this terminal open. If it closes, applications are resumed with partial data.";
+    public const string Risk = "*** Applications that are running see partial data until the restore ends, and workers can lose jobs.";
+
+    public const string RiskOfTerminal =
+        "*** Keep this terminal open. If it closes, applications stay paused until you repeat or cancel the restore.";
 
     /// <summary>For the end of a verb: names the operations that still pause applications, and how to end that.</summary>
     /// <remarks>If the verb's own operation, <paramref name="pausing"/>, has lost its pause halfway, it prints that too.</remarks>
@@ -46,25 +47,12 @@ internal sealed class PauseChoice(CommandLine line, ClusterLog log)
     }
 
     /// <summary>Adds the pause to a plan that has yet to be shown; false after an error, which is printed.</summary>
-    public bool AddTo(RestoreAttempt attempt)
+    public static bool AddTo(RestoreAttempt attempt, RestoreOptions options)
     {
         if (DurationOf(attempt) is not { } duration) return false;
-        attempt.Announce("pause-clients", $"Pause applications until the restore is complete, for {duration}");
+        string paused = options.Patterns.Count > 0 ? "the calls on these keys" : "applications";
+        attempt.Announce("pause-clients", $"Pause {paused} until the restore is complete, for {duration}");
         return true;
-    }
-
-    /// <summary>For an accepted plan without a pause: whether the operator wants one. Null after an error, which is printed.</summary>
-    public bool? Offer(RestoreAttempt attempt)
-    {
-        if (!Consent.Asks(line) || line.Has("--dry-run"))
-        {
-            log.Warn($"{Risk} {Flag.Name} prevents that.");
-            return false;
-        }
-
-        log.Warn(Risk);
-        return DurationOf(attempt) is not { } duration ? null
-            : Consent.Ask(line, $"Pause them for {duration}? Otherwise it restores while they run. (type 'yes' to pause): ") == "yes";
     }
 
     private static string? DurationOf(RestoreAttempt attempt)

@@ -6,10 +6,10 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Core;
 
-namespace Hexad.Backup;
+namespace Hexad.Reconciling;
 
-/// <summary>Names of keys. A long list is in a temporary file, for whose path it asks <paramref name="newFile"/>.</summary>
-internal sealed class KeyList(Func<string> newFile)
+/// <summary>Names of keys. A long list is in a temporary file.</summary>
+public sealed class KeyList(Budget budget)
 {
     private const int BufferBytes = 16 << 10;
 
@@ -17,15 +17,6 @@ internal sealed class KeyList(Func<string> newFile)
     private string? _file;
 
     public long Count { get; private set; }
-
-    public void Add(SourceKey key)
-    {
-        _buffer.Write(BitConverter.GetBytes(key.Database));
-        _buffer.Write(BitConverter.GetBytes(key.Name.Length));
-        _buffer.Write(key.Name);
-        Count++;
-        if (_buffer.WrittenCount >= BufferBytes) Flush();
-    }
 
     public IEnumerable<SourceKey> Read()
     {
@@ -35,38 +26,43 @@ internal sealed class KeyList(Func<string> newFile)
         for (long i = 0; i < Count; i++) yield return new SourceKey(reader.ReadInt32(), reader.ReadBytes(reader.ReadInt32()));
     }
 
+    internal void Add(SourceKey key)
+    {
+        _buffer.Write(BitConverter.GetBytes(key.Database));
+        _buffer.Write(BitConverter.GetBytes(key.Name.Length));
+        _buffer.Write(key.Name);
+        Count++;
+        if (_buffer.WrittenCount >= BufferBytes) Flush();
+    }
+
     private void Flush()
     {
-        PartFiles.Append(_file ??= newFile(), _buffer.WrittenSpan);
+        if (_buffer.WrittenCount == 0) return;
+        using (Stream file = Files.Open(_file ??= budget.NewFile(), FileMode.Append, FileAccess.Write)) file.Write(_buffer.WrittenSpan);
         _buffer.ResetWrittenCount();
     }
 }
 
 /// <summary>The keys that are included and not excluded. They are sorted into buckets by hash, of which one is in memory.</summary>
-internal sealed class KeyDifference(long mostIncluded, Func<string> newFile)
+internal sealed class KeyDifference(long mostIncluded, Budget budget)
 {
-    private const int KeysPerBucket = 200_000;
-
     private readonly (KeyList Included, KeyList Excluded)[] _buckets =
-        [.. Enumerable.Range(0, 2 + (int)(mostIncluded / KeysPerBucket)).Select(_ => (new KeyList(newFile), new KeyList(newFile)))];
+        [.. Enumerable.Range(0, 2 + (int)(mostIncluded / budget.NameCount)).Select(_ => (new KeyList(budget), new KeyList(budget)))];
 
     public void Include(SourceKey key) => _buckets[BucketOf(key)].Included.Add(key);
 
     public void Exclude(SourceKey key) => _buckets[BucketOf(key)].Excluded.Add(key);
 
-    public KeyList ToList()
+    public IEnumerable<SourceKey> Read()
     {
-        var list = new KeyList(newFile);
         HashSet<SourceKey> keys = [];
         foreach ((KeyList included, KeyList excluded) in _buckets)
         {
             keys.Clear();
             keys.UnionWith(included.Read());
             keys.ExceptWith(excluded.Read());
-            foreach (SourceKey key in keys) list.Add(key);
+            foreach (SourceKey key in keys) yield return key;
         }
-
-        return list;
     }
 
     private int BucketOf(SourceKey key) => (int)(Crc64.Of(key.Name) % (ulong)_buckets.Length);

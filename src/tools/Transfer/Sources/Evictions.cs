@@ -4,7 +4,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
 
-namespace Hexad.Backup;
+namespace Hexad.Transfer;
 
 /// <summary>The keys that the primaries of a cluster have evicted since this was created.</summary>
 internal sealed class Evictions(ClusterMap map)

@@ -11,20 +11,29 @@ namespace Hexad.Backup;
 /// <param name="Server">The connection to it.</param>
 /// <param name="Databases">Those of the chosen ones that have keys.</param>
 /// <param name="Index">The number of the part.</param>
+/// <param name="Count">The number of parts.</param>
 /// <param name="DumpKeyCount">The number of keys in all parts.</param>
-internal sealed record LoadedPart(ClusterNode Server, List<int> Databases, int Index, long DumpKeyCount);
+internal sealed record LoadedPart(ClusterNode Server, List<int> Databases, int Index, int Count, long DumpKeyCount);
 
 /// <summary>
 /// Loads the dumps of a restore, part by part. All parts of a large dump are loaded once on trial, since only that shows whether they
 /// fit, and whether their changes can be replayed. <paramref name="commandElsewhere"/> is the same restore for another machine.
 /// </summary>
-internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, ClusterLog log, Replay? replay, string commandElsewhere)
-    : IDisposable
+internal sealed class DumpLoader(
+    ClusterRequest request, ClusterMap map, ClusterLog log, PreparedDumps prepared, Replay? replay, string commandElsewhere)
 {
     private const int DefaultDatabases = 16;
 
-    private readonly Dictionary<BackupDump, (DumpParts Parts, Contents Contents)> _prepared = [];
+    private readonly Dictionary<BackupDump, (DumpParts Parts, DumpContents Contents)> _prepared = prepared.All;
     private int _clusterDatabases;
+
+    /// <summary>The saved settings that the cluster gets, if any. Their encodings decide the memory of the keys.</summary>
+    public byte[]? Settings { get; set; }
+
+    /// <inheritdoc cref="RestoreMemory.BudgetBytes"/>
+    public long BudgetBytes => RestoreMemory.BudgetBytes(LimitBytes);
+
+    private long LimitBytes => RestoreMemory.LimitBytes(map.Nodes.Any(IsLocal));
 
     private string Advice => $"Run this on a machine {(log.Commands.UsesVerbs ? "of the cluster " : "")}"
         + $"that has more free memory, and can read the backup:\n{commandElsewhere}";
@@ -32,45 +41,46 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     /// <summary>Divides and tries a dump, before the cluster is changed; false after an error, which is printed.</summary>
     public bool Prepare(BackupDump dump)
     {
-        if (_prepared.ContainsKey(dump)) return true;
         if (_clusterDatabases == 0) _clusterDatabases = map.Masters.Min(static master => master.Databases() ?? 0);
         if (_clusterDatabases == 0) return false;
-        string? options = dump is { Changes: not null, Options: null } ? ReplayOptions.Of(map.Masters.First()) : dump.Options;
+        if (_prepared.ContainsKey(dump)) return true;
+        string options = ReplayOptions.For(dump, map.Masters.First(), Settings);
         // A restore of a pattern needs an empty database.
         int databases = Math.Max(DefaultDatabases, _clusterDatabases + 1);
-        var parts = new DumpParts(dump with { Options = options }, databases, RestoreMemory.LimitBytes(map.Nodes.Any(IsLocal)), log);
-        var contents = new Contents(request, map.Masters.First());
+        var parts = new DumpParts(dump with { Options = options }, databases, LimitBytes, log);
+        var contents = new DumpContents(request);
         _prepared[dump] = (parts, contents);
         if (request.OnlyDefinitions) parts.KeepOnlyDefinitions();
         var progress = new Progress(log, "parts tried", parts.Count);
         if (parts.IsSmall || parts.ForEach(Try)) return true;
         if (parts.IsTooLarge) log.Bad($"Nothing was changed. {Advice}");
+        _prepared.Remove(dump);
+        parts.Dispose();
         return false;
 
         bool Try(DumpServer server, ClusterNode source)
         {
             progress.Advance(1);
-            return contents.Add(server, source);
+            return contents.Add(server, source, map.Masters.First());
         }
     }
 
     /// <summary>Runs an action with each part of a dump; false after an error, which is printed.</summary>
-    public bool ForEachPart(BackupDump dump, Func<LoadedPart, bool> action) => ForEachPart(dump, log, action);
+    public bool ForEachPart(BackupDump dump, Func<LoadedPart, bool> action) => ForEachPart(dump, log, static _ => true, action);
 
-    /// <summary>The same with another log for the line that announces it.</summary>
-    public bool ForEachPart(BackupDump dump, ClusterLog stepLog, Func<LoadedPart, bool> action)
+    /// <summary>The same for some of the parts, with another log for the line that announces it.</summary>
+    public bool ForEachPart(BackupDump dump, ClusterLog stepLog, Func<int, bool> isWanted, Func<LoadedPart, bool> action)
     {
         stepLog.Step($">>> Loading {dump.File}{(dump.Changes is null ? "" : " and the changes after it")}");
         if (!Prepare(dump)) return false;
-        (DumpParts parts, Contents contents) = _prepared[dump];
-        int index = 0;
-        bool isDone = parts.ForEach((server, source) =>
+        (DumpParts parts, DumpContents contents) = _prepared[dump];
+        bool isDone = parts.ForEach(isWanted, (index, server, source) =>
         {
-            if (!contents.IsKnown && !contents.Add(server, source)) return false;
+            if (!contents.IsKnown && !contents.Add(server, source, map.Masters.First())) return false;
             if (!AcceptsReplay(dump, contents) || !HasDatabases(dump, contents)) return false;
             if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
             if (!request.OnlyDefinitions && !new ExpiredFields(source, new ClusterClock(map.Nodes[0])).Remove(info.Text)) return false;
-            return action(new LoadedPart(source, InfoText.Databases(info.Text).FindAll(request.Chooses), index++, contents.KeyCount));
+            return action(new(source, InfoText.Databases(info.Text).FindAll(request.Chooses), index, parts.Count, contents.KeyCount));
         });
         if (parts.IsTooLarge) log.Bad(Advice);
         return isDone;
@@ -83,8 +93,8 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
         foreach (BackupDump dump in dumps)
         {
             if (!Prepare(dump)) return null;
-            (DumpParts parts, Contents contents) = _prepared[dump];
-            if (!contents.IsKnown && !parts.ForEach(contents.Add)) return null;
+            (DumpParts parts, DumpContents contents) = _prepared[dump];
+            if (!contents.IsKnown && !parts.ForEach((server, source) => contents.Add(server, source, map.Masters.First()))) return null;
             databases.UnionWith(contents.Databases);
         }
 
@@ -95,6 +105,14 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     public long? EstimateMs(List<BackupDump> dumps) =>
         DatabasesOf(dumps) is null ? null : dumps.Sum(dump => _prepared[dump].Contents.Estimate.DurationMs);
 
+    /// <summary>The same for the memory of all their keys.</summary>
+    public long? MemoryBytesOf(List<BackupDump> dumps) =>
+        DatabasesOf(dumps) is null ? null : dumps.Sum(dump => _prepared[dump].Contents.Estimate.MemoryBytes);
+
+    /// <summary>A text that differs if a prepared dump has other parts.</summary>
+    public string DivisionOf(BackupDump dump) =>
+        $"{dump.File} {dump.Version} {dump.Slots.Describe(',')} {_prepared[dump].Parts.Count} {_prepared[dump].Parts.PartBytes}";
+
     /// <summary>Follows that, and returns what the largest possible number of conflicts adds to it.</summary>
     public long EstimateConflictsMs(List<BackupDump> dumps) => !request.KeepConflicts ? 0 : RestoreEstimate.DurationOfConflictsMs(
         Math.Min(dumps.Sum(dump => _prepared[dump].Contents.KeyCount), map.Masters.Sum(master => request.CountChosenKeys(master))));
@@ -103,15 +121,10 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     public bool ConfirmReplay(List<BackupDump> dumps) =>
         DatabasesOf(dumps) is not null && dumps.TrueForAll(dump => AcceptsReplay(dump, _prepared[dump].Contents));
 
-    public void Dispose()
-    {
-        foreach ((DumpParts parts, _) in _prepared.Values) parts.Dispose();
-    }
-
     private static bool IsLocal(ClusterNode node) =>
         node.Connection.Local is not { Address: var own } || IPAddress.IsLoopback(own) || own.ToString() == node.Endpoint.Host;
 
-    private bool HasDatabases(BackupDump dump, Contents contents)
+    private bool HasDatabases(BackupDump dump, DumpContents contents)
     {
         if (request.OnlyDefinitions || contents.LastDatabase < _clusterDatabases) return true;
         log.Bad($"[ERR] {dump.File} has keys in database {contents.LastDatabase}, and the cluster has {_clusterDatabases}. Start its nodes "
@@ -120,45 +133,12 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     }
 
     // Most keys are right, so the restore goes on. It overwrites none without a question, which a pattern asks later.
-    private bool AcceptsReplay(BackupDump dump, Contents contents)
+    private bool AcceptsReplay(BackupDump dump, DumpContents contents)
     {
         if (contents.Failures.Count == 0 || replay?.FailedDumps.Add(dump.File) != true) return true;
         log.Bad($"[ERR] Changes after {dump.File} could not be replayed, so their keys may have wrong values:\n"
             + string.Join('\n', contents.Failures));
-        return request is not { Replace: true, Pattern: null, Yes: false, DryRun: false }
+        return request is not { Replace: true, Patterns: [], Yes: false, DryRun: false }
             || Question.IsAccepted(log, "Overwrite keys of the cluster with those of this shard? (type 'yes' to accept): ");
-    }
-
-    /// <summary>What the parts of a dump have together.</summary>
-    private sealed class Contents(ClusterRequest request, ClusterNode cluster)
-    {
-        private readonly long _startMs = Ambient.NowMs;
-
-        /// <summary>The first load follows the preparation at once where a plan is only proposed.</summary>
-        public RestoreEstimate Estimate { get; private set; }
-
-        public bool IsKnown { get; private set; }
-
-        public HashSet<string> Failures { get; } = [];
-
-        public long KeyCount { get; private set; }
-
-        public SortedSet<int> Databases { get; } = [];
-
-        public int LastDatabase => Databases.Max;
-
-        public bool Add(DumpServer server, ClusterNode source)
-        {
-            if (!source.Ask(out Reply info, "INFO", "keyspace") || !source.Ask(out Reply memory, "INFO", "memory")) return false;
-            Failures.UnionWith(server.Failures);
-            KeyCount += request.CountChosenKeys(source);
-            Databases.UnionWith(InfoText.Databases(info.Text).Where(request.Chooses));
-            long bytes = InfoText.Number(memory.Text, "used_memory");
-            long loadMs = Ambient.NowMs - _startMs, transferMs = InfoText.Databases(info.Text).Where(request.Chooses).Take(1).Sum(
-                first => RestoreEstimate.MeasureTransferMs(source, first, InfoText.Number(memory.Text, "used_memory_dataset"), cluster));
-            Estimate = new RestoreEstimate(loadMs, KeyCount, Estimate.MemoryBytes + bytes, Estimate.TransferMs + transferMs);
-            IsKnown = true;
-            return true;
-        }
     }
 }

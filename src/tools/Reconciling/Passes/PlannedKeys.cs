@@ -2,8 +2,9 @@ using System;
 using System.Buffers.Binary;
 using System.Linq;
 using System.Security.Cryptography;
+using Hexad.Client;
 
-namespace Hexad.Backup;
+namespace Hexad.Reconciling;
 
 /// <summary>The keys that a shown plan writes and deletes. No later attempt changes others.</summary>
 public sealed record PlannedChanges(PlannedKeys Writes, PlannedKeys Deletions)
@@ -28,7 +29,7 @@ public sealed class PlannedKeys
         (_hashes, _isComplement) = (hashes, isComplement);
     }
 
-    public static PlannedKeys None { get; } = Of();
+    public static PlannedKeys None { get; } = new([], isComplement: false);
 
     public int HashCount => _hashes.Length;
 
@@ -44,13 +45,17 @@ public sealed class PlannedKeys
 
     public string Encode() => (_isComplement ? ComplementMark : "") + string.Concat(_hashes.Select(static hash => $"{hash:x16}"));
 
-    internal static PlannedKeys Of(params KeyList[] lists) => new(HashesOf(lists), isComplement: false);
+    internal static PlannedKeys Of(KeyList keys) => new(HashesOf(keys), isComplement: false);
 
-    internal static PlannedKeys AllBut(params KeyList[] lists) => new(HashesOf(lists), isComplement: true);
+    internal static PlannedKeys AllBut(KeyList keys) => new(HashesOf(keys), isComplement: true);
 
-    internal bool Contains(SourceKey key) => (HashCount > 0 && Array.BinarySearch(_hashes, HashOf(key)) >= 0) != _isComplement;
+    internal bool Contains(SourceKey key) => Contains(key.Database, key.Name);
 
-    private static ulong[] HashesOf(KeyList[] lists) => [.. lists.SelectMany(static list => list.Read()).Select(HashOf)];
+    internal bool Contains(int database, ReadOnlySpan<byte> name) =>
+        (HashCount > 0 && Array.BinarySearch(_hashes, HashOf(database, name)) >= 0) != _isComplement;
 
-    private static ulong HashOf(SourceKey key) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(key.Name)) ^ (uint)key.Database;
+    private static ulong[] HashesOf(KeyList keys) => [.. keys.Read().Select(static key => HashOf(key.Database, key.Name))];
+
+    private static ulong HashOf(int database, ReadOnlySpan<byte> name) =>
+        BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(name)) ^ (uint)database;
 }
