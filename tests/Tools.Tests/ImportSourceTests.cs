@@ -223,8 +223,9 @@ public sealed class ImportSourceTests
         Ask(scene.Cluster, "FLUSHALL", "FUNCTION FLUSH");
         Assert.DoesNotContain("as of 1970", Finish(scene.Start($"{import} {exported} --cluster-follow --cluster-dry-run")));
 
-        // Killed between the first shard's opening and that of the others.
-        ITool killed = scene.Start($"{import} {folder} --cluster-follow");
+        // Killed between the first shard's opening and that of the others. Its requests are far slower than the questions here.
+        var killed = (VirtualTool)scene.Start($"{import} {folder} --cluster-follow");
+        killed.BeforeSend = static (_, _) => Ambient.Sleep(20);
         using var first = Connection.Open(scene.Nodes[0].Endpoint);
         foreach (bool isImporting in (bool[])[true, false])
         {
