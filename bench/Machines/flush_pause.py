@@ -36,7 +36,12 @@ def load_seconds(redis: str, dump: pathlib.Path, socket: pathlib.Path) -> float:
     arguments = [redis, "--port", "0", "--unixsocket", socket, "--save", "", "--dir", dump.parent, "--dbfilename", dump.name]
     with subprocess.Popen(arguments, stdout=subprocess.PIPE, text=True) as server:
         try:
-            return next(float(match[1]) for line in server.stdout if (match := re.search(r"DB loaded from disk: ([\d.]+)", line)))
+            log = ""
+            for line in server.stdout:
+                if match := re.search(r"DB loaded from disk: ([\d.]+)", line):
+                    return float(match[1])
+                log += line
+            sys.exit(f"Redis has not loaded the dump:\n{log}")
         finally:
             server.kill()
 
@@ -47,21 +52,24 @@ def measure(program: str, options: argparse.Namespace) -> None:
         shard, history = Shard(machines), machines.root / "history"
         shard.await_writes(1)
         data_bytes = shard.fill(options.megabytes * MEGABYTE)
+        if options.redis and program == options.programs[0]:
+            # Redis cannot read the key groups in a backup's dump.
+            shard.command("export", dump := machines.root / "dump.rdb")
+            print(f"Redis loads the dump in {load_seconds(options.redis, dump, machines.root / 'redis'):.1f} s.", flush=True)
         shard.command("backup", history)
         shard.await_backup(history)
         assert (reply := shard.ask(1, "FLUSHALL")) == "+OK", reply
-        redis_seconds = load_seconds(options.redis, next(history.rglob("*.rdb")), machines.root / "redis")
         start = time.monotonic()
         pause_seconds = longest_wait_seconds(shard, "restore", "--before-flush", "--merge")
         print(f"{program}: {data_bytes / MEGABYTE:.0f} MB, applications wait {pause_seconds:.1f} s of the command's "
-              f"{time.monotonic() - start:.1f} s. Redis loads the dump in {redis_seconds:.1f} s.", flush=True)
+              f"{time.monotonic() - start:.1f} s.", flush=True)
         shard.check(machines.first_primary())
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("programs", nargs="+", type=os.path.abspath)
-    parser.add_argument("--redis", type=os.path.abspath, default=".servers/redis-8.8/bin/redis-server")
+    parser.add_argument("--redis", default=".servers/redis-8.8/bin/redis-server", help="empty to leave it out")
     parser.add_argument("--megabytes", type=int, default=2048)
     parser.add_argument("--port", type=int, default=7379)
     options = parser.parse_args()
