@@ -1,7 +1,9 @@
 using System;
+using System.IO;
 using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Life;
+using Hexad.Machines;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -24,6 +26,24 @@ public sealed class ContainerDefaultsTests
         pods.Deployment.Options[^1] = Bucket;
         pods.StartAll();
         Assert.Equal("1", pods.Type(0, "cli get key"));
+    });
+
+    [Fact]
+    public void A_container_waits_for_the_end_of_a_service_that_was_killed() => Play(1, static pods =>
+    {
+        pods.StartAll();
+        pods.Stop(0);
+        _ = new VirtualTool(pods.Machines.World, HoldLock) { Machine = pods[0] };
+        Ambient.Sleep(100);
+        Assert.False(pods.Start(0).WaitForExit(3000), pods.Log(0));
+        pods.AwaitReady(0);
+
+        int HoldLock(Stream _)
+        {
+            using Stream held = ServiceLock.Acquire(new MachineDirectory(SimulatedMachines.Root));
+            Ambient.Sleep(2000);
+            return 0;
+        }
     });
 
     [Fact]

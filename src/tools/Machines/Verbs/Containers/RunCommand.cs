@@ -10,13 +10,14 @@ using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Core;
 
 namespace Hexad.Machines;
 
 internal sealed class RunCommand(CommandLine line)
 {
-    private const int AddressMs = 120_000, PollEveryMs = 500, ApplyAgainMs = 5000;
+    private const int AddressMs = 120_000, PollEveryMs = 500, ApplyAgainMs = 5000, ExitMs = 5000;
 
     public static readonly MachineCommand Command = new("run", "", $"""
         Runs a machine in a container, with the defaults of 'hexad create'. Use the same command at every start.
@@ -86,7 +87,8 @@ internal sealed class RunCommand(CommandLine line)
         try
         {
             if (!machine.Exists) new NewMachine(line).RequireUnusedDirectory();
-            if (machine.Exists && ServiceLock.IsRunning(machine) && !_folder.IsRunning)
+            // A service that was killed together with the last container has its lock until its memory is freed.
+            if (machine.Exists && !Polling.Until(() => !ServiceLock.IsRunning(machine) || _folder.IsRunning, ExitMs))
                 throw new MachineException($"The service of {machine.Root} is running already.");
             return _folder.Acquire();
         }
