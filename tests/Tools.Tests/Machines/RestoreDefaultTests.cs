@@ -63,6 +63,8 @@ public sealed class RestoreDefaultTests
         var scene = new RestoreScene(machines, isSharded: flush.EndsWith("all", StringComparison.Ordinal), isBucket: false);
         string[] queues = [.. Enumerable.Range(0, 9).Select(static i => $"queue:{i}")];
         Send(scene, [.. queues.Select(static queue => $"lpush {queue} finished"), "-n 1 set flushed 1", flush]);
+        // The clocks of the machines differ a little.
+        Ambient.Sleep(500);
         string spared = queues.First(queue => scene.Call($"rpop {queue}") == "finished");
         Send(scene, $"lpush {spared} new");
         Assert.Contains(widening, machines.Type(1, Merge));

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.ClusterTool;
+using Hexad.Wire.Bus;
 
 namespace Hexad.Backup;
 
@@ -125,6 +126,13 @@ public sealed record RestoreOptions
     };
 
     public bool IsSameAs(RestoreOptions other) => Given.SequenceEqual(other.Given);
+
+    /// <summary>Whether both may select one key. Patterns count only if they are the same.</summary>
+    public bool Overlaps(RestoreOptions other) =>
+        (OnlySlots is null || other.OnlySlots is null || SlotSet.Parse(other.OnlySlots, ',') is not { } slots
+            || SlotSet.Parse(OnlySlots, ',')?.Overlaps(slots.Bits) != false)
+        && (ToRequest().ChosenNumbers() is not { } own || other.ToRequest().ChosenNumbers()?.Overlaps(own) != false)
+        && (Patterns.Count == 0 || other.Patterns.Count == 0 || Patterns.Intersect(other.Patterns).Any());
 
     /// <summary>Whether it selects at least the keys that another restore selects.</summary>
     public bool Includes(RestoreOptions other) => (OnlySlots is null || OnlySlots == other.OnlySlots)

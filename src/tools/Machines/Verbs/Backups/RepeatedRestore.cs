@@ -34,6 +34,6 @@ internal static class RepeatedRestore
         return false;
 
         bool Overlaps(PastRestore other) => (other.Order.Backup, other.Order.Version) == (order.Backup, order.Version)
-            && (order.Options.Includes(other.Order.Options) || other.Order.Options.Includes(order.Options));
+            && order.Options.Overlaps(other.Order.Options);
     }
 }
