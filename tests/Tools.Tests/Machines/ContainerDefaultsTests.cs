@@ -40,7 +40,7 @@ public sealed class ContainerDefaultsTests
 
         int HoldLock(Stream _)
         {
-            using Stream held = ServiceLock.Acquire(new MachineDirectory(SimulatedMachines.Root));
+            using Stream held = ServiceLock.Acquire(new MachineDirectory(MachineDirectory.ContainerPath));
             Ambient.Sleep(2000);
             return 0;
         }
