@@ -26,6 +26,7 @@ from trial import PATIENCE_SECONDS, await_all, await_progress, common_parser, ru
 NAMES = ["bullmq", "sidekiq", "celery"]
 BACKLOG = 200
 # These keys make the restore last for seconds.
+FINISHED_JOBS = 20
 FILLER_KEYS, KEYS_PER_CALL = 100_000, 5000
 FILL = "for i = 1, ARGV[1] do redis.call('SET', KEYS[1] .. i, string.rep('x', 100)) end"
 
@@ -111,6 +112,7 @@ def play(options: argparse.Namespace, machines: list[Machine]) -> None:
         machine.hexad("cli", "-e", "eval", FILL, "1", f"{{filler{number}}}", str(KEYS_PER_CALL))
     start_backup(machine, options.bucket_port)
     writers, workers = start_clients(machine, NAMES)
+    await_all(workers, lambda it: len(it.successes) >= FINISHED_JOBS, "finish jobs before the flush")
     finished = {worker.name: {number for number, _ in worker.successes} for worker in workers}
     overlaps = flush_with_backlog(machine, writers, workers)
     await_progress(writers, [*writers.values(), *workers], "go on after the flush")
@@ -140,7 +142,7 @@ def play(options: argparse.Namespace, machines: list[Machine]) -> None:
 
 if __name__ == "__main__":
     parser = common_parser(__doc__)
-    parser.add_argument("--restore", default="--merge", help="the options of the restore, as in --restore=--only-missing")
+    parser.add_argument("--restore", default="--merge --put-back tail", help="the options of the restore, as in --restore=--only-missing")
     parser.add_argument("--crash", action="store_true", help="kills the machine that restores, halfway")
     parser.add_argument("--bucket-port", type=int, default=18333, help="the first of four; trials that run at once need different ones")
     parser.set_defaults(setups=["create", "create --sharded"])
