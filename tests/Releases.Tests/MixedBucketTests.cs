@@ -37,5 +37,8 @@ public sealed class MixedBucketTests
             terminal.Require($"{restore} --before-flush");
             Assert.Equal("2", terminal.Require("hexad cli exists before after"));
         }
+
+        // The machines of the last release would read the order differently, so none of them may take it over.
+        Assert.Contains("place one-machine", terminal.Require("hexad cli -p 6380 cluster facts get operation:"));
     }
 }

@@ -22,6 +22,9 @@ internal sealed record RestoreOrder(string Place, RestoreOptions Options)
     /// <summary>The argument with which a worker reports <see cref="RestoreResult.CouldNotBegin"/>.</summary>
     public const string CouldNotBegin = "could-not-begin";
 
+    /// <summary>A service that lacks this kind would read only the first pattern, and end all shards at a flush's first stamp.</summary>
+    public const string Edition = "Restore2";
+
     private const string OptionPrefix = "option.", VariablePrefix = "variable.", HasBegun = "has-begun";
 
     /// <inheritdoc cref="RestoreSource.Position"/>

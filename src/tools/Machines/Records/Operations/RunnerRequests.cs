@@ -26,10 +26,10 @@ internal static class RunnerRequests
 
     /// <summary>By the address of each machine.</summary>
     public static Dictionary<string, RunnerSupport> Ask(MachineDirectory machine, IEnumerable<string> addresses, OperationKind kind) =>
-        AskAll(addresses, address => AskOne(machine, machine.Settings.ServiceAt(address), kind));
+        AskAll(addresses, address => AskOne(machine, machine.Settings.ServiceAt(address), $"{kind}"));
 
-    /// <summary>For services of any region, which may have other ports.</summary>
-    public static bool IsAnyTooOld(MachineDirectory machine, IEnumerable<Endpoint> services, OperationKind kind) =>
+    /// <summary>For services of any region, which may have other ports. It takes a word of the reply to <see cref="Kinds"/>.</summary>
+    public static bool IsAnyTooOld(MachineDirectory machine, IEnumerable<Endpoint> services, string kind) =>
         AskAll(services, service => AskOne(machine, service, kind)).ContainsValue(RunnerSupport.TooOld);
 
     /// <summary>Sends a request to several services at once, and joins the replies of those that take it in time.</summary>
@@ -60,12 +60,12 @@ internal static class RunnerRequests
             static it => it.Value.IsCompleted ? Ambient.ResultOf(it.Value) : RunnerSupport.Silent);
     }
 
-    private static RunnerSupport AskOne(MachineDirectory machine, Endpoint service, OperationKind kind)
+    private static RunnerSupport AskOne(MachineDirectory machine, Endpoint service, string kind)
     {
         try
         {
             string[] kinds = Peers.Call(machine, service, Kinds);
-            return kinds.Contains($"{kind}") ? RunnerSupport.Supported : RunnerSupport.TooOld;
+            return kinds.Contains(kind) ? RunnerSupport.Supported : RunnerSupport.TooOld;
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {

@@ -10,7 +10,7 @@ internal static class OperationWorks
 {
     /// <summary>The reply to <see cref="RunnerRequests.Kinds"/>.</summary>
     public static string[] Kinds =>
-        [.. Enum.GetValues<OperationKind>().Where(static it => Of(it) is not null).Select(static it => $"{it}")];
+        [.. Enum.GetValues<OperationKind>().Where(static it => Of(it) is not null).Select(static it => $"{it}"), RestoreOrder.Edition];
 
     /// <summary>Null if this release cannot run the kind.</summary>
     public static OperationWork? Of(OperationKind kind) => kind switch

@@ -20,6 +20,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private readonly ClusterLog _log = line.Log(line.Commands);
     private string[] _flushWarnings = [];
     private StateFile? _marker;
+    private bool? _hasOlderMachine;
     private PlannedChanges _planned = PlannedChanges.None;
 
     /// <summary>What <c>--until</c> meant when the command began; null if it is not a time.</summary>
@@ -161,8 +162,14 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         BackupAssignment? own = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
         bool hasAccess = own is { IsOn: true } && own.Target == Typed.Backup && HttpVariables.AreInService(line.Machine)
             && BackupTarget.IsStoredAccess(line.Machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name));
-        // A machine with the previous release would read only the first pattern.
-        return !hasAccess ? OperationPlace.Terminal : options.Patterns.Count > 1 ? OperationPlace.OneMachine : OperationPlace.AnyMachine;
+        return !hasAccess ? OperationPlace.Terminal : (_hasOlderMachine ??= HasOlderMachine()) ? OperationPlace.OneMachine
+            : OperationPlace.AnyMachine;
+    }
+
+    private bool HasOlderMachine()
+    {
+        IEnumerable<Endpoint> services = (node.KnownGoal()?.Machines ?? []).Select(member => line.Machine.Settings.ServiceAt(member.Name));
+        return RunnerRequests.IsAnyTooOld(line.Machine, services, RestoreOrder.Edition);
     }
 
     // The command that means the same data at any time, and in any directory.
