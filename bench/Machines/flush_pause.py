@@ -11,7 +11,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
-from large_shard import MEGABYTE, PATIENCE_SECONDS, Shard
+from large_shard import MEGABYTE, PATIENCE_SECONDS, WRITE, WRITE_EXPIRING, Shard
 from machines import Machines, encode
 
 
@@ -51,7 +51,7 @@ def measure(program: str, options: argparse.Namespace) -> None:
         machines = Machines(stack, program, options.port, "--single-shard", "--node-memory", f"{options.megabytes * 3 // 2}mb")
         shard, history = Shard(machines), machines.root / "history"
         shard.await_writes(1)
-        data_bytes = shard.fill(options.megabytes * MEGABYTE)
+        data_bytes = shard.fill(options.megabytes * MEGABYTE, WRITE_EXPIRING if options.expiring else WRITE)
         if options.redis and program == options.programs[0]:
             # Redis cannot read the key groups in a backup's dump.
             shard.command("export", dump := machines.root / "dump.rdb")
@@ -71,6 +71,7 @@ def main() -> None:
     parser.add_argument("programs", nargs="+", type=os.path.abspath)
     parser.add_argument("--redis", default=".servers/redis-8.8/bin/redis-server", help="empty to leave it out")
     parser.add_argument("--megabytes", type=int, default=2048)
+    parser.add_argument("--expiring", action="store_true", help="keys with deadlines, which need a command each")
     parser.add_argument("--port", type=int, default=7379)
     options = parser.parse_args()
     for program in options.programs:

@@ -23,6 +23,7 @@ PLACEHOLDER = "#######"
 KEYS = [f"key:{PLACEHOLDER}:{number:03}" for number in range(BATCH_KEYS)]
 VALUES = [(key + os.urandom(VALUE_BYTES).hex())[:VALUE_BYTES] for key in KEYS]
 WRITE = encode("MSET", *(word for pair in zip(KEYS, VALUES) for word in pair)), b"+OK\r\n"
+WRITE_EXPIRING = encode("MSETEX", BATCH_KEYS, *(word for pair in zip(KEYS, VALUES) for word in pair), "EX", 86400), b":1\r\n"
 READ = encode("MGET", *KEYS), encode(*VALUES)
 DELETE = encode("DEL", *KEYS), b":%d\r\n" % BATCH_KEYS
 
@@ -77,10 +78,10 @@ class Shard:
                     assert not replies.peek(1).startswith(b"-"), replies.readline()
                     assert replies.read(len(reply)) == reply.replace(PLACEHOLDER.encode(), name), f"batch {name} differs"
 
-    def fill(self, wanted_bytes: int) -> int:
+    def fill(self, wanted_bytes: int, write: tuple[bytes, bytes] = WRITE) -> int:
         primary = self.machines.first_primary()
         while (used := self.used_bytes()) < wanted_bytes:
-            self.exchange(primary, range(self.batches, self.batches + 100), *WRITE)
+            self.exchange(primary, range(self.batches, self.batches + 100), *write)
             self.batches += 100
         return used
 

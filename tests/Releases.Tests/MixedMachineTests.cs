@@ -81,6 +81,32 @@ public sealed class MixedMachineTests
     }
 
     [Fact, Trait("stage", "soak")]
+    public void A_restore_that_the_last_release_has_begun_is_finished_after_the_upgrade()
+    {
+        Terminal.SkipUnlessAvailable();
+        using var terminal = new Terminal(LastRelease);
+        terminal.Require("three_of create --backup history && hexad status --wait 120");
+        terminal.Require("""
+            seq 100000 | sed 's/.*/SET key:& old\r/' | hexad cli --pipe && hexad cli -e rpush queue:mail old && hexad cli -e flushall &&
+                hexad cli -e rpush queue:mail new && eventually sh -c 'hexad backup --list | grep -e --until'
+            """);
+        terminal.Require("HEXAD_RESTORE_PART_BYTES=500000 hexad restore --before-flush --merge --pause-clients >said 2>&1 &");
+        terminal.Require("""
+            find_worker() { worker=$(grep -l 'operatio[n]:' /proc/[0-9]*/cmdline | cut -d / -f 3); test -n "$worker"; }
+            eventually find_worker &&
+                hexad cli -r -1 -i 0.005 dbsize | (while read -r keys && [ "$keys" -le 10000 ]; do :; done; kill -STOP $worker) &&
+                test $(hexad cli dbsize) -lt 100000
+            """);
+
+        terminal.Install(SourceTree.Hexad);
+        terminal.Require("hexad service restart --dir b && hexad service restart --dir c && kill -9 $worker $(cat a/pid)");
+        terminal.Require("eventually hexad service start --dir a && eventually sh -c 'hexad operations | grep restore.*done'");
+        Assert.Equal("100000", terminal.Require("hexad cli --scan --pattern 'key:*' --count 10000 | sort -u | wc -l"));
+        Assert.Equal("new\nold", terminal.Require("hexad cli lrange queue:mail 0 -1"));
+        terminal.Require("hexad status --wait 120");
+    }
+
+    [Fact, Trait("stage", "soak")]
     public void Two_regions_are_upgraded_and_switch_without_losing_a_write()
     {
         Terminal.SkipUnlessAvailable();

@@ -87,7 +87,7 @@ public sealed class BackupTests : IDisposable
         File.Delete(DumpOf(_b));
         (int code, string output) = ScriptedCluster.Run("restore", "--dry-run", "--only-slots", "7,100-200", _other.Address, _folder);
         Assert.Equal(0, code);
-        Assert.Contains($"1. Copy the keys of {DumpOf(_a)} in slots 7,100-200 to 1 masters\nNothing", output, StringComparison.Ordinal);
+        Assert.Contains($"2. Copy the keys of {DumpOf(_a)} in slots 7,100-200 to 1 masters\nNothing", output, StringComparison.Ordinal);
     }
 
     [Fact]

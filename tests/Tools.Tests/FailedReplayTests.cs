@@ -4,7 +4,9 @@ using System.Linq;
 using System.Text;
 using Hexad.Backup;
 using Hexad.ChangeRules;
+using Hexad.Client;
 using Hexad.Core;
+using Hexad.Life;
 using Hexad.Processes;
 using Xunit;
 
@@ -44,6 +46,22 @@ public sealed class FailedReplayTests : IDisposable
             return outcome.Output;
         }
     }
+
+    [Fact, Trait("length", "long"), Trait("stage", "soak")]
+    public void The_next_worker_reports_a_failed_change_of_a_dump_that_the_last_has_finished() => SimulatedMachines.Play(machines =>
+    {
+        // These keys are in the second and the third dump.
+        var scene = new RestoreScene(machines, isSharded: true, isBucket: false);
+        scene.Call("set a 1");
+        Ambient.Sleep(3000);
+        machines.Type(1, "backup off --yes");
+        Ambient.Sleep(5000);
+        RestoreScene.RunOn(machines, 1, static () => Append(RestoreScene.Folder, "c", ["SET c a", "LPUSH c b"]));
+        scene.Call("flushall");
+        VirtualTool verb = scene.BeginAndHold($"restore {RestoreScene.Folder} --until latest", "RESTORE\r\n$1\r\na\r", skippedCount: 0);
+        scene.Worker.Kill();
+        Assert.Contains("but some changes could not be replayed", SimulatedMachines.AssertExit(1, verb));
+    });
 
     [Fact]
     public void A_restore_that_loses_a_primary_before_its_first_key_says_so_once_and_how_to_finish()
@@ -92,11 +110,13 @@ public sealed class FailedReplayTests : IDisposable
         }
     }
 
-    private void Append(params string[] lines)
+    private void Append(params string[] lines) => Append(History, Key, lines);
+
+    private static void Append(string history, string key, string[] lines)
     {
-        using var writer = new HistoryWriter(new HistoryFolder(History));
+        using var writer = new HistoryWriter(new HistoryFolder(history));
         writer.Resume();
-        (long stamp, int slot) = (writer.Span!.End.Position.Stamp + 1, SlotIndex.Of(Encoding.ASCII.GetBytes(Key)).Value);
+        (long stamp, int slot) = (writer.Span!.End.Position.Stamp + 1, SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value);
         writer.Append([.. lines.Select(line => new SavedChange(stamp, slot, 0, ChangeKind.Write,
             SavedChange.Encode(Array.ConvertAll(line.Split(' '), Encoding.ASCII.GetBytes))))], ChangePosition.EndOf(stamp));
         writer.Commit();

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
 using Hexad.Backup;
 using Hexad.Client;
 using Hexad.Core;
@@ -130,6 +131,60 @@ public sealed class RestoreInPartsTests
         Assert.Equal(expected, shard.Contents());
     });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Short_strings_of_a_slot_share_a_command_and_keep_their_values(bool isSingleShard) => Play(isSingleShard, shard =>
+    {
+        string[] values = ["", "7", "-70000", "007", "text", new('z', 900), new('z', 5000), "\0\xff\r\n"], deadline = ["EX", "9999"];
+        shard.Send(Enumerable.Range(0, 800).Select(i =>
+            (string[])["SET", $"{{{i % 10}}}{i}", values[i / 10 % values.Length], .. i % 97 == 0 ? deadline : []]));
+        shard.BeginBackup();
+        string[] expected = shard.EndBackup();
+        Ambient.SetVariable(PartBytes, "50000");
+
+        shard.Write("FLUSHALL");
+        shard.Restore();
+        Assert.Equal(expected, shard.Contents());
+        Assert.InRange(shard.CallsOf("restore"), 100, 250);
+
+        // One key that exists must not keep the others of its command out.
+        shard.Write("FLUSHALL", "SET {1}41 newer", "RPUSH {2}42 newer");
+        Assert.Contains("with 2 conflicts", shard.Restore("--cluster-keep-conflicts"));
+        Assert.Equal(("newer", 2), (shard.Ask("GET {1}41"), expected.Except(shard.Contents()).Count()));
+        shard.Send(Enumerable.Range(0, 800).Select(static i => (string[])["SET", $"{{{i % 10}}}{i}", "newer", "EX", "5000"]));
+        shard.Restore("--cluster-exact");
+        Assert.Equal(expected, shard.Contents());
+
+        shard.Write("FLUSHALL");
+        shard.AskAll("ACL SETUSER default -msetnx");
+        shard.Restore();
+        Assert.Equal(expected, shard.Contents());
+    });
+
+    [Fact]
+    public void No_part_is_loaded_during_the_pause_even_for_conflicts_and_queues() => Play(isSingleShard: true, static shard =>
+    {
+        shard.Send(Enumerable.Range(0, 200).Select(static i => (string[])["HSET", $"bull:q:{i}", "data", new('a', 100)]));
+        shard.Write("SET bull:q:id 199", "ZADD bull:q:delayed 1 1 2 150", "RPUSH queue:mail old", "SADD same a b", "SET lost 1");
+        shard.BeginBackup();
+        shard.EndBackup();
+        shard.Write("FLUSHALL", "SET bull:q:id 1", "HSET bull:q:1 data new", "RPUSH queue:mail new", "SADD same b a");
+        Ambient.SetVariable(PartBytes, "8000");
+
+        List<string> requests = shard.RequestsOfRestore("--cluster-keep-conflicts --cluster-put-back tail");
+        int pauseAt = requests.FindIndex(static it => it.Contains("\nPAUSE\r"));
+        Assert.InRange(requests[..pauseAt].Count(static it => it.Contains("DUMP-SCAN")), 5, 500);
+        Assert.DoesNotContain(requests[pauseAt..], static it => it.Contains("DUMP-SCAN"));
+        Assert.Equal(("new old", "150", "200", "1"), (shard.Ask("LRANGE queue:mail 0 -1"), shard.Ask("ZRANGE bull:q:delayed 0 -1"),
+            shard.Ask("GET bull:q:id"), shard.Ask("GET lost")));
+        Assert.Equal("", shard.Ask("KEYS *conflict*same*"));
+    });
+
+    [Fact]
+    public void The_parts_stay_the_same_when_the_free_memory_varies_a_little() => Assert.Single(
+        Enumerable.Range(130, 100).Select(static megabytes => RestoreMemory.PartBytes(1L << 30, (long)megabytes << 20)).Distinct());
+
     private static void Play(bool isSingleShard, Action<Shard> test) =>
         ImportScene.Play(scene => test(new Shard(scene)), replicas: isSingleShard ? 2 : 0, isSingleShard);
 
@@ -162,6 +217,22 @@ public sealed class RestoreInPartsTests
         private ITool? _backup;
 
         public string Ask(string command) => ImportScene.Ask(scene.Cluster, command);
+
+        public string[] AskAll(string command) => Array.ConvertAll(scene.Nodes, node => ImportScene.Ask(node.Endpoint, command));
+
+        /// <summary>The sum over the primaries.</summary>
+        public long CallsOf(string command) => AskAll("INFO replication commandstats").Where(static info => info.Contains("role:master"))
+            .Sum(info => long.Parse("0" + Regex.Match(info, $@"cmdstat_{command}:calls=(\d+)").Groups[1].Value));
+
+        /// <summary>Also those to its temporary servers.</summary>
+        public List<string> RequestsOfRestore(string options)
+        {
+            List<string> requests = [];
+            var tool = (VirtualTool)scene.Start($"restore {scene.Nodes[0]} {_history.Root} --cluster-until latest {options}");
+            tool.BeforeSend = (_, request) => requests.Add(Encoding.Latin1.GetString(request));
+            ImportScene.Finish(tool);
+            return requests;
+        }
 
         public List<Reply> Send(IEnumerable<string[]> commands)
         {

@@ -6,12 +6,7 @@ namespace Hexad.Guide;
 /// <summary>HEXAD_RESTORE_MB is the size of the values, 1000 by default. The machine needs about six times that as memory.</summary>
 public sealed class LargeRestoreTests : MachinesScene
 {
-    private protected override int LimitMs => 1_800_000;
-
-    [Fact, Trait("stage", "soak")]
-    [Trait("length", "long")]
-    public void A_restore_outlasts_a_failover_and_a_rotation_with_equal_data() => Run(
-        Await, $"megabytes={Environment.GetEnvironmentVariable("HEXAD_RESTORE_MB") ?? "1000"}", """
+    private const string Flushed = """
         hexad create --dir 1 --address 127.0.0.1 --node-memory $((2 * megabytes + 100))mb
         for n in 2 3; do hexad join "$(hexad token --dir 1)" --dir $n --address 127.0.0.$n; done
         export HEXAD_DIR=$PWD/1
@@ -34,6 +29,35 @@ public sealed class LargeRestoreTests : MachinesScene
             test $held -lt $count
         }
         find_worker() { worker=$(grep -l 'operatio[n]:' /proc/[0-9]*/cmdline | cut -d / -f 3); test -n "$worker"; }
+        """;
+
+    private const string AllAreBack = """
+        test $(hexad cli dbsize) = $count
+        seq $count | sed 's/^/key:/' | xargs -n 500 echo MGET | hexad cli | cmp - values
+        """;
+
+    private protected override int LimitMs => 1_800_000;
+
+    private static string Size => $"megabytes={Environment.GetEnvironmentVariable("HEXAD_RESTORE_MB") ?? "1000"}";
+
+    [Fact, Trait("stage", "soak")]
+    [Trait("length", "long")]
+    public void A_merge_whose_worker_is_killed_near_its_end_repeats_at_most_one_part() => Run(Await, Size, Flushed, """
+        HEXAD_RESTORE_PART_BYTES=$((50000 * megabytes)) hexad restore --before-flush --merge > said &
+        verb=$!
+        await find_worker
+        hold_above $((count * 9 / 10))
+        kill -9 $worker
+        wait $verb
+        grep 'continues after the last part' said
+        # A key that comes again is compared with DUMP. A part has less than a twentieth.
+        repeated=$(HEXAD_DIR=$primary hexad cli -p 6380 info commandstats | sed -n 's/^cmdstat_dump:calls=\([0-9]*\).*/\1/p')
+        test ${repeated:-0} -le $((count / 20))
+        """, AllAreBack);
+
+    [Fact, Trait("stage", "soak")]
+    [Trait("length", "long")]
+    public void A_restore_outlasts_a_failover_and_a_rotation_with_equal_data() => Run(Await, Size, Flushed, """
         HEXAD_RESTORE_PART_BYTES=$((100000 * megabytes)) hexad restore --before-flush &
         verb=$!
         await find_worker
@@ -45,9 +69,7 @@ public sealed class LargeRestoreTests : MachinesScene
         hexad rotate secrets
         kill -CONT $worker
         wait $verb
-
-        test $(hexad cli dbsize) = $count
-        seq $count | sed 's/^/key:/' | xargs -n 500 echo MGET | hexad cli | cmp - values
+        """, AllAreBack, """
         hexad service start --dir $primary
         hexad status --wait 600     # prints OK
         """);

@@ -356,6 +356,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         if (node.Cluster is { IsStarted: true, Machine.Layout.Stage: >= Hexad.Cluster.ShardStage.Converting })
             text.Line("cluster_converting", true);
         if (node.Serving.ClosedSlots.Count is > 0 and var closedCount) text.Line("cluster_closed_slots", closedCount);
+        node.Facts?.AddClusterInfo(text);
         long conflictCount = 0;
         foreach (Database db in node.State.Databases.Visible) conflictCount += db.ConflictCount;
         if (conflictCount > 0) text.Line(ConflictName.CountField, conflictCount);

@@ -6,6 +6,7 @@ using Hexad.Calls;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Control;
+using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
@@ -84,17 +85,30 @@ public static class EntryCommand
         : entries.All(static name => name.StartsWith(SharedDocument.ToolPrefix + "manager", StringComparison.Ordinal)) ? null
         : FactsCommands.WhyNoRightToUsers(session, node, isRead);
 
-    // PAUSE [milliseconds]. It needs the same right as the record of an operation, but also works before the node admits clients.
+    // PAUSE [milliseconds | NONE | POPS pattern* | ALL pattern*]
+    // It needs the same right as the record of an operation, but also works before the node admits clients.
     private static void Pause(ref CommandContext call, Session session, NodeState node, FactsModule facts)
     {
-        // Without a duration, it replies whether the last such pause still holds.
-        if (call.Count == 3) call.Reply.Integer(facts.Pauses.IsPausedLocally ? 1 : 0);
-        else if (call.Count != 4 || !int.TryParse(call[3], out int durationMs) || durationMs < 0) call.Reply.Error(ErrorReplies.Syntax);
+        // Without an argument, it replies whether the last pause with a duration still holds.
+        if (call.Count == 3)
+        {
+            call.Reply.Integer(facts.Pauses.IsPausedLocally ? 1 : 0);
+            return;
+        }
+
+        PauseStage? stage = call.IsKeyword(3, "ALL"u8) ? PauseStage.All : call.IsKeyword(3, "POPS"u8) ? PauseStage.Pops
+            : call.Count == 4 && call.IsKeyword(3, "NONE"u8) ? PauseStage.None : null;
+        int durationMs = 0;
+        if (stage is null && (call.Count != 4 || !int.TryParse(call[3], out durationMs) || durationMs < 0))
+            call.Reply.Error(ErrorReplies.Syntax);
         else if (FactsCommands.WhyNoRightToUsers(session, node, false) is { } refusal) call.Reply.Error(refusal);
         else
         {
-            facts.Pauses.PauseLocally(durationMs);
-            call.Reply.Simple("OK"u8);
+            List<string> patterns = [];
+            for (int i = 4; i < call.Count; i++) patterns.Add(LosslessUtf8.GetString(call[i]));
+            if (stage is null) facts.Pauses.PauseLocally(durationMs);
+            else facts.Pauses.PauseForTool(stage.Value, patterns);
+            call.Reply.Ok();
         }
     }
 

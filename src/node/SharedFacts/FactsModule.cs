@@ -232,6 +232,12 @@ public sealed class FactsModule : IModule
         _manager.AddTo(text);
     }
 
+    /// <summary>Lines of INFO cluster, which each tool reads first.</summary>
+    public void AddClusterInfo(InfoText text)
+    {
+        if (Pauses.IsPausedByTool) text.Line(Control.FactFindings.ToolPauseField, true);
+    }
+
     /// <summary>CLUSTER READERS CHECK, with the readers that the cluster has now.</summary>
     internal void CheckReaders(Action<string?> done)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Control;
 using Hexad.Core;
@@ -14,12 +15,15 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
     private const string Resumed = "Applications are no longer paused.";
 
     private Operation[] _pausing = [];
+    private Operation[] _ofTool = [];
     private string _notice = Resumed;
     private MonotonicMs? _localUntil;
 
     public bool IsPaused => pause.IsOn;
 
     public bool IsPausedLocally => _localUntil is not null;
+
+    public bool IsPausedByTool => _ofTool.Length > 0;
 
     public void Follow(SharedDocument document)
     {
@@ -39,6 +43,14 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
         Apply();
     }
 
+    /// <summary>For a restore of the cluster tool, which has no record. It lasts until the next such call.</summary>
+    public void PauseForTool(PauseStage stage, IReadOnlyList<string> patterns)
+    {
+        var restore = new Operation("", OperationKind.Restore) { Pause = stage };
+        _ofTool = stage == PauseStage.None ? [] : [restore.With(PauseScope.ArgumentsOf(patterns))];
+        Apply();
+    }
+
     public void Upkeep()
     {
         if (_localUntil <= node.Now.Monotonic) PauseLocally(0);
@@ -47,7 +59,8 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
     private void Apply()
     {
         (PauseScope pops, PauseScope data) = (ScopeFrom(PauseStage.Pops), ScopeFrom(PauseStage.All));
-        string notice = data.Patterns.Count > 0 ? $"Applications are paused{data.Suffix} until an operation has ended. See 'hexad status'."
+        string command = IsPausedByTool ? "hexad cli --cluster doctor" : "hexad status";
+        string notice = data.Patterns.Count > 0 ? $"Applications are paused{data.Suffix} until an operation has ended. See '{command}'."
             : pops.Patterns.Count > 0 ? $"Applications are about to be paused{pops.Suffix}, and their workers get no further jobs."
             : Resumed;
         if (notice != _notice) node.Host.Log(LogLevel.Notice, _notice = notice);
@@ -55,5 +68,5 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
     }
 
     private PauseScope ScopeFrom(PauseStage stage) =>
-        IsPausedLocally ? PauseScope.All : PauseScope.Of(_pausing.Where(operation => operation.Pause >= stage));
+        IsPausedLocally ? PauseScope.All : PauseScope.Of(_pausing.Concat(_ofTool).Where(operation => operation.Pause >= stage));
 }

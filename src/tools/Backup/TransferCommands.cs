@@ -57,8 +57,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     private int Backup(ClusterMap map, string folder)
     {
-        byte[]? settings = null;
-        if (request.WithSettings && (settings = SavedSettings.Export(map.Nodes[0], log)) is null) return 1;
+        if (!SavedSettings.TryExport(map.Nodes[0], request, log, out byte[]? settings, out string? lack)) return 1;
         int before = log.Errors;
         bool isHealthy = new ClusterCheck(map, log, request).Run(quiet: false);
         int errors = isHealthy ? 0 : log.Errors - before;
@@ -109,7 +108,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         if (missing.Count > 0 || map.HasClosedSlots) return 1;
         if (request.DryRun) return 0;
         if (!isHealthy) log.Warn("*** Cluster seems to have some problems, please be aware of it if you're going to restore this backup.");
-        if (settings is null) log.Console.WriteError($"{SavedSettings.NoteOfAbsence(log)}\n");
+        if (lack is not null) log.Console.WriteError($"{SavedSettings.Absence} {lack}\n");
         log.Good($"[OK] Backup created into: {folder}");
         return 0;
     }
@@ -197,7 +196,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     /// <summary>restore host:port path — see <see cref="RestoreCommand"/>; returns the exit code.</summary>
     public int Restore(Endpoint endpoint, string folder) =>
-        Read(folder, (path, files) => new RestoreCommand(request, log) { Storage = files }.Run(endpoint, path));
+        Read(folder, (path, files) => new RestoreCommand(request, log) { Storage = files, Pauses = !request.NoPause }.Run(endpoint, path));
 
     /// <summary>The <see cref="SlotRestore"/> of <c>recover</c>.</summary>
     public static bool RestoreSlots(ClusterRequest request, ClusterLog log, Endpoint cluster, string dump) =>

@@ -85,7 +85,7 @@ public sealed class ClusterMap : IDisposable
             return null;
         }
 
-        if (start.HasClosedSlots) map._nodes.ForEach(static node => node.UseClosedSlots());
+        if (start.HasClosedSlots || start.IsPausedForRestore) map._nodes.ForEach(static node => node.DeclareTool());
         map.CountReplicas(log);
         return map;
 

@@ -62,6 +62,9 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether applications are kept from slots that have lost their keys. Set by <see cref="NodeLoader"/>.</summary>
     public bool HasClosedSlots { get; private set; }
 
+    /// <summary>Whether applications wait for a restore of the cluster tool. Set by <see cref="NodeLoader"/>.</summary>
+    public bool IsPausedForRestore { get; private set; }
+
     /// <summary>Unlike an empty primary of a sharded cluster, such a node refuses all commands that use data.</summary>
     public bool IsSpareOfSingleShard => IsSingleShard && !IsReplica && Slots.Count == 0 && Others.Any(static view => view.Slots.Count > 0);
 
@@ -525,8 +528,8 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether it is a Hexad node: replicas of those vote where there are too few primaries.</summary>
     public bool IsHexad() => TryRequest(out Reply info, out _, "INFO", "server") && InfoText.Field(info.Text, "hexad_version") is not null;
 
-    /// <summary>A user without this right can still observe the node, and gets the error of the closed slots for a call on them.</summary>
-    internal void UseClosedSlots() => TryRequest(out _, out _, "CLIENT", "CAPA", "cluster");
+    /// <summary>Lets it use closed slots and paused keys. A user without this right can still observe the node.</summary>
+    public bool DeclareTool() => TryRequest(out _, out _, "CLIENT", "CAPA", "cluster");
 
     /// <summary><paramref name="behind"/>: the node of a sharded cluster whose <c>primary-port</c> this is, instead of an error.</summary>
     internal bool IsClusterNode(out NodeView? behind)
@@ -539,7 +542,8 @@ public sealed class ClusterNode : IDisposable
         }
 
         HasClosedSlots = InfoText.Number(info.Text, "cluster_closed_slots") > 0;
-        if (HasClosedSlots) UseClosedSlots();
+        IsPausedForRestore = InfoText.Number(info.Text, FactFindings.ToolPauseField) == 1;
+        if (HasClosedSlots || IsPausedForRestore) DeclareTool();
         if (InfoText.Number(info.Text, "cluster_enabled") == 1 || InfoText.Number(info.Text, "cluster_single_shard") == 1) return true;
         if (TryRequest(out Reply nodes, out _, "CLUSTER", "NODES") && NodeView.TryParse(nodes.Text, out List<NodeView> views))
             behind = views.Find(static view => view.IsMyself);

@@ -65,8 +65,14 @@ public sealed record ClusterRequest
     /// <summary>The number of its snapshots that stay whatever their age; null for as many as before.</summary>
     public int? MinSnapshots { get; init; }
 
-    /// <summary>Whether backup saves the shared users and options, and restore brings them back.</summary>
+    /// <summary>Whether backup fails unless it can save the shared users and options, and restore brings them back.</summary>
     public bool WithSettings { get; init; }
+
+    /// <summary>Whether backup leaves them out even if it could save them.</summary>
+    public bool WithoutSettings { get; init; }
+
+    /// <summary>Whether applications go on during a restore.</summary>
+    public bool NoPause { get; init; }
 
     /// <summary>Whether that also brings back logins that the cluster no longer has.</summary>
     public bool RevivesLogins { get; init; }

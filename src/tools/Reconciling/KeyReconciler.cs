@@ -37,11 +37,13 @@ public sealed class KeyReconciler(Reconciliation work)
             throw new FailureException(new(FailureKind.KeyExists, $"The cluster has keys, such as {key}."));
     });
 
-    /// <summary>Whether the policy lets any shard take this much memory, so that no survey has to find out what each one gets.</summary>
-    public Failure? FindRoom(long bytes, out bool hasRoom)
+    /// <summary>Whether any shard may take all of the source, so that no survey has to find out what each one gets.</summary>
+    /// <remarks>It asks for the source's memory only if a shard could evict. Null is an error, which the source has reported.</remarks>
+    public Failure? FindRoom(Func<long?> sourceBytes, out bool hasRoom)
     {
         bool found = false;
-        Failure? failure = Attempt(() => found = Room.HasEachShard(work, bytes));
+        Failure? failure = Attempt(() => found = !Room.IsLimited(work)
+            || Room.HasEachShard(work, sourceBytes() ?? throw new FailureException(new(FailureKind.Unreadable, Message: null))));
         hasRoom = found;
         return failure;
     }

@@ -68,6 +68,29 @@ public sealed class RestoreOperationTests
         Assert.Equal(stage == RestoreStage.Changes, StreamOf(scene) != stream);
     });
 
+    [Theory]
+    [InlineData("", KeyCount, KeyCount)]
+    [InlineData("--only-missing", KeyCount - 1, KeyCount + 1)]
+    [InlineData("--merge", KeyCount - 1, KeyCount + 2)]
+    [InlineData("--replace", KeyCount, KeyCount + 1)]
+    [InlineData("--pattern key:* --delete-keys", KeyCount, KeyCount)]
+    [InlineData("--exact", KeyCount, KeyCount)]
+    public void Each_mode_outlasts_the_loss_of_its_machine_with_the_primary(string mode, int savedCount, int keyCount) => Play(machines =>
+    {
+        var scene = new RestoreScene(machines);
+        if (!IsPrimary()) machines.Type(1, "cli -p 6380 -e cluster failover");
+        Assert.True(Polling.Until(() => IsPrimary() && machines.Type(2, "cli flushall") == "OK", 30_000));
+        if (mode != "") scene.Call("mset key:1 newer key:new newer");
+        scene.BeginAndHold($"{scene.Restore} {mode} --yes".Replace("  ", " "), "RESTORE\r\n$6\r\nkey:", skippedCount: 1);
+        machines[1].PowerFailure();
+        scene.Release();
+
+        Assert.True(Polling.Until(() => machines.Type(2, "cli -p 6380 info facts").Contains("facts_clients_paused:0"), 120_000, 3000));
+        Assert.Equal((savedCount, $"{keyCount}"), (scene.CountOf("saved"), scene.Call("dbsize")));
+
+        bool IsPrimary() => machines.Type(1, "cli -p 6380 info replication").Contains("role:master");
+    });
+
     [Theory, Trait("stage", "soak")]
     [InlineData(false, "")]
     [InlineData(true, "")]

@@ -53,16 +53,18 @@ internal sealed class ModelSource(Dictionary<SourceKey, ModelValue> keys, ModelT
         public IReadOnlySet<SourceKey> Withheld { get; } = new HashSet<SourceKey>();
 
         public IEnumerable<List<Entry>> Pages(long pageBytes) => keys.Chunk(4).Select(static page => page
-            .Select(static it => new Entry(it.Key.Name, it.Value.DeadlineMs, it.Value.Letters[0] == 'L' ? [] : it.Value.Payload)).ToList());
-
-        public long[] SizesOf(List<Entry> some) => [.. some.Select(key => ModelTarget.BytesOf(keys[key.In(number)]))];
+            .Select(static it => new Entry(it.Key.Name, it.Value.DeadlineMs, it.Value.Letters[0] == 'L' ? [] : it.Value.Payload)
+            {
+                MemoryBytes = ModelTarget.BytesOf(it.Value),
+            }).ToList());
 
         public List<Entry> Load(List<Entry> some) => some.ConvertAll(key => key with { Payload = keys[key.In(number)].Payload });
 
         public bool Migrate(Entry key, ReadOnlyMemory<byte> name, bool replaces) =>
             target.Write(new SourceKey(number, name.ToArray()), keys[key.In(number)], replaces) == WriteOutcome.Written;
 
-        public bool[] AreEqual(List<Entry> others) => [.. others.Select(it => ModelValue.Of(it).Meaning == keys[it.In(number)].Meaning)];
+        public bool[] AreEqual(List<Entry> own, List<Entry> others) =>
+            [.. own.Zip(others, (key, other) => ModelValue.Of(key).Meaning == ModelValue.Of(other).Meaning)];
 
         public byte[]?[] NameCopies(List<Entry> some) => [.. some.Select(key => CopyOf(key.In(number)).Name)];
     }

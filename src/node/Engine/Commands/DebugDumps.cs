@@ -29,8 +29,8 @@ internal static class DebugDumps
     }
 
     /// <summary>
-    /// DUMP-SCAN cursor count: SCAN, PEXPIRETIME and DUMP in one call. The reply is the next cursor, and then strings with any number
-    /// of <see cref="DumpedKey"/>. A payload is left out for a large value, or when the reply is full.
+    /// DUMP-SCAN cursor count: SCAN, PEXPIRETIME, MEMORY USAGE and DUMP in one call. The reply is the next cursor, and then strings
+    /// with any number of <see cref="DumpedKey"/>. A payload is left out for a large value, or when the reply is full.
     /// </summary>
     public static void Scan(ref CommandContext call, StorageModule storage)
     {
@@ -51,7 +51,7 @@ internal static class DebugDumps
                 long size = call.Db.MemoryUsage(entry);
                 bool fits = size <= MaxValueBytes && (bytes += size) <= MaxReplyBytes;
                 ReadOnlySpan<byte> payload = fits ? ValueCapture.Dump(call.Db.Collections, entry, writer) : default;
-                new DumpedKey(keys[i], entry.TryGetExpiry(out UnixMs deadline) ? deadline.Value : -1, payload).WriteTo(last);
+                new DumpedKey(keys[i], entry.TryGetExpiry(out UnixMs deadline) ? deadline.Value : -1, size, payload).WriteTo(last);
                 if (last.WrittenCount < StringBytes) continue;
                 full.Add(last.WrittenSpan.ToArray());
                 last.ResetWrittenCount();

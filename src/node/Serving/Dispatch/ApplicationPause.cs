@@ -14,7 +14,7 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
-/// <summary>Pauses all clients but those of <see cref="SessionTable.ManagementUser"/>.</summary>
+/// <summary>Pauses all clients but tools.</summary>
 public sealed class ApplicationPause
 {
     private readonly ServingModule _serving;
@@ -57,7 +57,7 @@ public sealed class ApplicationPause
 
     /// <summary>Whether the user of a session may not make a call now. It also holds for one that runs the calls of another node.</summary>
     public bool KeepsFromData(Session session, CommandRow row, in Arguments call) =>
-        IsOn && session.User is not null && !_serving.Sessions.IsManagement(session) && ReachesData(row, call);
+        IsOn && session.User is not null && !IsTool(session) && ReachesData(row, call);
 
     internal bool IsHolding(Session session) => IsOn && _held.Contains(session);
 
@@ -78,7 +78,10 @@ public sealed class ApplicationPause
         (row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0 && !row.Has(Traits.TakesFirstJob | Traits.TakesLastJob);
 
     private bool IsApplication(Session session) => session is { IsClient: true, User: not null, Link: not null }
-        && (session.Flags & SessionFlags.Unauthenticated) == 0 && !_serving.Sessions.IsManagement(session);
+        && (session.Flags & SessionFlags.Unauthenticated) == 0 && !IsTool(session);
+
+    // In a cluster that is configured by hand, tools have no user of their own.
+    private bool IsTool(Session session) => _serving.Sessions.IsManagement(session) || (session.Flags & SessionFlags.SeesCluster) != 0;
 
     private bool ReachesData(CommandRow row, in Arguments call) => _data.AreReachedBy(row, call, _serving.State.KeySlots);
 

@@ -9,7 +9,14 @@ public static class FactFindings
     /// <summary>The field of INFO of a primary whose region has restarted, and gets no answer from its standby.</summary>
     public const string AwaitsStandbyField = "facts_awaits_standby", MayBeSupersededField = "facts_may_be_superseded";
 
+    /// <summary>The field of INFO of a node that pauses applications for a restore of the cluster tool.</summary>
+    public const string ToolPauseField = "cluster_paused_for_restore";
+
     private const long SilenceMs = 120_000;
+
+    /// <summary>The command that ends that pause on all nodes.</summary>
+    public static AdvisedCommand EndOfToolPause(CommandText commands, string address) =>
+        commands.ForCluster("call", address, "cluster", "facts", "pause", "none").If(Precondition.Chosen);
 
     public static IEnumerable<Finding> Of(IReadOnlyList<ObservedNode> nodes, CommandText commands)
     {
@@ -33,6 +40,14 @@ public static class FactFindings
                 "This region has restarted, and refuses writes until its standby says that it was not promoted.",
                 "Otherwise both regions could take writes.", "restore the link to the standby. If you know that it was not promoted: "
                 + commands.ForNode(asking.Host, asking.Port, "CLUSTER", "FACTS", "OPEN").If(Precondition.Chosen));
+        }
+
+        if (nodes.Where(static node => node.Info[ToolPauseField] == "1").ToArray() is [var pausing, ..] paused)
+        {
+            yield return Finding.Fault(FindingCode.ClientsPaused, Diagnosis.Addresses(paused),
+                "Applications are paused until a restore of the cluster tool is complete.", "Their reads and writes wait.",
+                "wait for that restore, or repeat it if it has stopped. To resume them with the data as it is: "
+                + EndOfToolPause(commands, pausing.Address));
         }
 
         if (nodes.FirstOrDefault(static node => node.Serves && node.LogsChanges) is not { } first) yield break;

@@ -171,6 +171,16 @@ public ref struct PayloadReader
     /// <summary>After <see cref="PayloadFault.BadFormat"/>: the name of the type, if another server has it and Hexad does not.</summary>
     public string? UnsupportedType { get; private set; }
 
+    /// <summary>The value of a payload that is a short string, which may lie in <paramref name="scratch"/>; false for any other.</summary>
+    public static bool TryReadString(ReadOnlySpan<byte> payload, GrowableBuffer scratch, out ReadOnlySpan<byte> text)
+    {
+        text = default;
+        if (payload.Length <= FooterBytes || payload[0] != RdbType.String) return false;
+        var cursor = new RdbCursor(payload[1..^FooterBytes]) { HasAll = true };
+        text = cursor.Value(scratch, out int expandedBytes);
+        return cursor.IsGood && cursor.IsAtEnd && expandedBytes == 0;
+    }
+
     /// <summary>
     /// Adds the next part of the value to a batch; false when there is none: the value is whole, or <see cref="Fault"/> says why not.
     /// </summary>

@@ -42,7 +42,7 @@ public sealed class SlotMirror(ClusterRequest request, ClusterMap map, SlotSet s
 
         using var prepared = new PreparedDumps();
         var loader = new DumpLoader(request, map, log, prepared, replay, log.Repetition);
-        if (!dumps.TrueForAll(loader.Prepare)) return false;
+        if (!dumps.TrueForAll(loader.PrepareForWrites)) return false;
         (var scope, var definitions) = (new KeyScope(groups) { Slots = slots }, new MirroredDefinitions(request, map, slots, log));
         using var keys = new DumpKeys(request, map, loader, dumps, log) { OnOpening = Open };
         // The source has held the same keys within the same limit.

@@ -22,28 +22,21 @@ internal sealed class BullQueues(ConflictStore store, List<Conflict> conflicts, 
     private static readonly string[] States =
         ["wait", "paused", "active", "delayed", "prioritized", "priority", "waiting-children", "completed", "failed"];
 
-    private List<(int Database, string Name)> _queues = [];
+    // Those that have a counter in the cluster. They are found at their first use, when applications are paused.
+    private List<(int Database, string Name)>? _queues;
 
     /// <summary>The number of keys that <see cref="ReturnMissingStates"/> has created.</summary>
     public long ReturnedCount { get; private set; }
 
     private HashSet<(int, string)> Conflicting => field ??= [.. conflicts.Select(static it => (it.Database, it.Key))];
 
-    /// <summary>Finds the queues that have a counter in the cluster.</summary>
-    public bool FindQueues()
-    {
-        HashSet<(int, string)> counted = [];
-        if (!store.Scan($"*:{Counter}", key => counted.Add((key.Database, Conflict.TextOf(key.Name)[..^Counter.Length])))) return false;
-        if (QueuesAmong([.. counted]) is not { } queues) return false;
-        _queues = queues;
-        return true;
-    }
-
-    /// <summary>The lists and sorted sets of those queues that a temporary server has in its database, and the cluster lacks.</summary>
+    /// <summary>The lists and sorted sets of its queues that a temporary server has in its database, and the cluster lacks.</summary>
     public List<byte[]>? MissingStates(DumpDatabase source)
     {
+        if (FindQueues() is not { } queues) return null;
         int database = source.Number;
-        List<string> names = [.. from queue in _queues where queue.Database == database from state in States select queue.Name + state];
+        List<string> names = [.. from queue in queues where queue.Database == database from state in States select queue.Name + state];
+        source.Provide(names.Select(Conflict.BytesOf));
         List<Reply> types = source.Call(names.Select(static name => Conflict.Command("TYPE", name)));
         List<string> saved = [.. names.Where((_, i) => types[i].Text is "list" or "zset")];
         if (store.Call(saved.ConvertAll(name => (database, (string[])["EXISTS", name]))) is not { } counts) return null;
@@ -51,8 +44,8 @@ internal sealed class BullQueues(ConflictStore store, List<Conflict> conflicts, 
     }
 
     /// <summary>Gives their copies the names of their keys, without the reused numbers.</summary>
-    public bool ReturnMissingStates() => conflicts
-        .Where(it => PartsOf(it) is var (queue, name) && States.Contains(name) && _queues.Contains((it.Database, queue)))
+    public bool ReturnMissingStates() => FindQueues() is { } queues && conflicts
+        .Where(it => PartsOf(it) is var (queue, name) && States.Contains(name) && queues.Contains((it.Database, queue)))
         .All(ReturnIfMissing);
 
     /// <summary>Adds the backup's count to each counter that is below it. A repetition therefore adds nothing.</summary>
@@ -74,6 +67,14 @@ internal sealed class BullQueues(ConflictStore store, List<Conflict> conflicts, 
 
     private static long? CountIn(Reply reply) =>
         long.TryParse(reply.Text, NumberStyles.None, CultureInfo.InvariantCulture, out long count) ? count : null;
+
+    private List<(int Database, string Name)>? FindQueues()
+    {
+        if (_queues is not null) return _queues;
+        HashSet<(int, string)> counted = [];
+        return store.Scan($"*:{Counter}", key => counted.Add((key.Database, Conflict.TextOf(key.Name)[..^Counter.Length])))
+            ? _queues = QueuesAmong([.. counted]) : null;
+    }
 
     // Under another prefix than the default, a queue is known by a field that BullMQ always sets.
     private List<(int Database, string Name)>? QueuesAmong(List<(int Database, string Name)> candidates)

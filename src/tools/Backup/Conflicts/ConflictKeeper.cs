@@ -51,7 +51,7 @@ internal sealed class ConflictKeeper(RestoreAttempt attempt, KeyGroups groups)
         _earlierLists.UnionWith(stored.Receipts.Except(outdated).Union(stored.Copies.Where((_, i) => types[i].Text == "list")));
         CanContinue = continues || stored.Copies.Count == 0;
         if (continues) _conflicts.AddRange(stored.Copies);
-        return Queues.FindQueues();
+        return true;
     }
 
     /// <summary>
@@ -62,8 +62,9 @@ internal sealed class ConflictKeeper(RestoreAttempt attempt, KeyGroups groups)
     {
         Conflict[] lists = [.. _earlierLists.Where(it => it.Database == source.Number)];
         byte[][] names = Array.ConvertAll(lists, static it => Conflict.BytesOf(it.Key));
-        IEnumerable<byte[]> same = names.Zip(lists, source.DigestsOf(names))
-            .Where(static it => it.Second.Version == Conflict.VersionOf(it.Third.Text)).Select(static it => it.First);
+        source.Provide(names);
+        byte[][] same = [.. names.Zip(lists, source.DigestsOf(names))
+            .Where(static it => it.Second.Version == Conflict.VersionOf(it.Third.Text)).Select(static it => it.First)];
         List<byte[]> states = Queues.MissingStates(source) ?? throw new FailureException(new(FailureKind.Rejected, Message: null));
         return [.. same.Concat(states).Select(name => new SourceKey(source.Number, name))];
     }

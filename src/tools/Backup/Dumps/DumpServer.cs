@@ -18,7 +18,7 @@ internal sealed class DumpServer : IDisposable
     /// <summary>The limit of cluster-databases.</summary>
     public const int MaxDatabases = 32768;
 
-    private const int PollEveryMs = 50;
+    private const int FirstPollMs = 5, PollEveryMs = 50;
     private const int LogEndBytes = 2000;
 
     private readonly IScratchFolder _scratch;
@@ -33,6 +33,9 @@ internal sealed class DumpServer : IDisposable
             .. ReplayOptions.ArgumentsOf(dump.Options, databases),
             .. dump is { Changes: null, MayHaveOtherKeys: false } ? Provide(dump.Fetch()) : Provide(dump)]);
     }
+
+    /// <summary>An RDB file without keys.</summary>
+    public static byte[] EmptyDump => [.. "REDIS0009"u8, 0xFF, .. new byte[sizeof(ulong)]];
 
     private string Socket => Path.Combine(_folder, "socket");
 
@@ -76,7 +79,7 @@ internal sealed class DumpServer : IDisposable
             return null;
         }
 
-        while (true)
+        for (int pollMs = FirstPollMs; ; pollMs = Math.Min(pollMs + FirstPollMs, PollEveryMs))
         {
             bool isLoaded = server.IsLoaded(log, out long usedBytes);
             if (admits?.Invoke(usedBytes) == false)
@@ -86,7 +89,7 @@ internal sealed class DumpServer : IDisposable
             }
 
             if (isLoaded) break;
-            if (!scratch.WaitForExit(PollEveryMs)) continue;
+            if (!scratch.WaitForExit(pollMs)) continue;
             string text = Files.Exists(server.LogFile) ? Files.ReadAllText(server.LogFile) : "";
             log.Bad($"[ERR] {file} cannot be loaded:\n{text[Math.Max(0, text.Length - LogEndBytes)..]}");
             server.Dispose();

@@ -6,27 +6,30 @@ using Hexad.Control;
 
 namespace Hexad.Backup;
 
-/// <summary>The shared users and options of a cluster, which a backup has only on request.</summary>
+/// <summary>The shared users and options of a cluster, which a backup has if it may read them.</summary>
 internal static class SavedSettings
 {
+    public const string Absence = "Users and options are not in this backup.";
+
     /// <summary>The command that returns them, or null while they are not shared.</summary>
     public static string[] Question { get; } = ["CLUSTER", "SETTINGS", "EXPORT"];
-
-    public static string NoteOfAbsence(ClusterLog log) =>
-        $"Users and options are not in this backup. If the cluster shares them, backup saves them with {log.Option("with-settings")}.";
 
     /// <summary>Why the reply to <see cref="Question"/> does not have them; null if it does.</summary>
     public static string? FaultOf(Reply reply, CommandText commands, string address) => reply.IsError
         ? $"The shared settings cannot be read: {reply.Text}"
         : reply.IsNull ? $"The cluster shares no settings. To switch that on: {commands.Tool($"shared-settings {address} on")}" : null;
 
-    /// <summary>Reads them; null after an error, which is printed.</summary>
-    public static byte[]? Export(ClusterNode node, ClusterLog log)
+    /// <summary>Reads them, or else says why the backup lacks them; false after an error, which is printed.</summary>
+    public static bool TryExport(ClusterNode node, ClusterRequest request, ClusterLog log, out byte[]? settings, out string? lack)
     {
-        if (!node.Ask(out Reply reply, Question)) return null;
-        if (FaultOf(reply, log.Commands, node.Address) is not { } fault) return reply.Bytes;
-        log.Bad($"[ERR] Nothing was changed. {fault}");
-        return null;
+        (settings, lack) = (null, null);
+        if (request.WithoutSettings) return true;
+        bool isAnswered = node.TryRequest(out Reply reply, out string fault, Question) || node.MissingAnswer is null;
+        lack = isAnswered ? FaultOf(reply, log.Commands, node.Address) : $"The shared settings cannot be read: {fault}";
+        if (lack is null) settings = reply.Bytes;
+        if (lack is null || (isAnswered && !request.WithSettings)) return true;
+        log.Bad($"[ERR] Nothing was changed. {lack}");
+        return false;
     }
 
     /// <summary>The step that replaces those of a cluster. It comes last, since the tool's own user may have other rights then.</summary>

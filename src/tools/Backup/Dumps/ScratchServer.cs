@@ -24,7 +24,7 @@ internal sealed class ScratchServer : IDisposable
         string file = Files.CreateTemporary();
         try
         {
-            Files.WriteAllBytes(file, definitions ?? [.. "REDIS0009"u8, 0xFF, .. new byte[sizeof(ulong)]]);
+            Files.WriteAllBytes(file, definitions ?? DumpServer.EmptyDump);
             _server = DumpServer.Load(new BackupDump(file, 0, Slots.All) { Options = options }, databases, log, out ClusterNode? node)
                 ?? throw new ImportException("The temporary server does not start.");
             Node = node!;

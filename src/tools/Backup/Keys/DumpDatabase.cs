@@ -10,13 +10,14 @@ using Hexad.Reconciling;
 
 namespace Hexad.Backup;
 
-/// <summary>A database of a <see cref="DumpServer"/>, which it selects. The server makes the next page while the last is in use.</summary>
+/// <summary>
+/// A database of a <see cref="DumpServer"/>, which it selects. The server makes the next page while the last is in use. If an extract has
+/// the keys, the server gets only those about which there is a question.
+/// </summary>
 internal sealed class DumpDatabase : ISourceDatabase
 {
     // Pages begin small and double, so that a refusal comes before much has been written.
     private const int FirstPageKeys = 10, MaxPageKeys = 8192;
-
-    private static readonly byte[][] Usage = SourceCommand.Words("MEMORY USAGE"), AllSamples = SourceCommand.Words("SAMPLES 0");
 
     private readonly ClusterRequest _request;
     private readonly ClusterMap _map;
@@ -33,7 +34,9 @@ internal sealed class DumpDatabase : ISourceDatabase
     public int Number { get; }
 
     /// <summary>Takes the number of keys in each page.</summary>
-    public required Action<long> Advance { get; init; }
+    public Action<long>? Advance { get; init; }
+
+    public PartExtract? Extract { get; init; }
 
     public ConflictKeeper? Conflicts { get; init; }
 
@@ -51,28 +54,19 @@ internal sealed class DumpDatabase : ISourceDatabase
 
     public IEnumerable<List<Entry>> Pages(long pageBytes)
     {
-        int pageKeys = FirstPageKeys;
-        for (string? cursor = Request("0"); cursor is not null;)
+        foreach (List<Entry> page in Extract is null ? ScannedPages(pageBytes) : ExtractedPages(Extract, pageBytes))
         {
-            _ = Server;
-            IReadOnlyList<Reply> page = _page!.Elements;
-            List<Entry> keys = KeysIn(page);
-            long bytes = page.Sum(static part => (long)part.Bytes.Length);
-            pageKeys = (int)Math.Clamp(keys.Count * pageBytes / bytes, FirstPageKeys, Math.Min(2 * pageKeys, MaxPageKeys));
-            cursor = page[0].Text == "0" ? null : Request(page[0].Text);
-            yield return keys;
-            Advance(keys.Count);
-        }
-
-        string Request(string cursor)
-        {
-            _isPageDue = Server.TrySend(["DEBUG", "DUMP-SCAN", cursor, $"{pageKeys}"]) ? true : throw LastError();
-            return cursor;
+            yield return page;
+            Advance?.Invoke(page.Count);
         }
     }
 
-    public long[] SizesOf(List<Entry> keys) =>
-        [.. Call(keys.Select(static key => (byte[][])[.. Usage, key.Name.ToArray(), .. AllSamples])).Select(static size => size.Integer)];
+    /// <summary>Precedes a question about keys that the part may have.</summary>
+    public void Provide(IEnumerable<byte[]> names)
+    {
+        HashSet<SourceKey> wanted = [.. names.Select(name => new SourceKey(Number, name))];
+        if (Extract is not null && wanted.Count > 0) Hold([.. Extract.Read(Number).Where(key => wanted.Contains(key.In(Number)))]);
+    }
 
     // DUMP refuses a payload of 2 GB.
     public List<Entry> Load(List<Entry> keys) =>
@@ -96,45 +90,70 @@ internal sealed class DumpDatabase : ISourceDatabase
     }
 
     /// <summary>The server gets the other values too, in an empty database, and digests both.</summary>
-    public bool[] AreEqual(List<Entry> others)
+    public bool[] AreEqual(List<Entry> keys, List<Entry> others)
     {
+        Hold(keys);
         List<int> used = InfoText.Databases(Call([SourceCommand.Words("INFO keyspace")])[0].Text);
         byte[][] names = [.. others.Select(static key => key.Name.ToArray())];
         (string Type, string Text)[] own = DigestsOf(names);
         Call([SourceCommand.Words($"SELECT {Enumerable.Range(0, used.Count + 1).Except(used).First()}")]);
-        ILookup<bool, byte[][]> byIsLarge = others.ToLookup(static key => key.Payload.Length > ValueParts.WholeBytes,
-            static key => key.ToRestore(replaces: false));
         // A payload that it refuses leaves no key, and so differs.
-        Require(Server.CallEach(byIsLarge[false]));
-        foreach (byte[][] restore in byIsLarge[true]) Require(ValueParts.Restore(restore, Server.CallEach));
+        Restore(others);
         (string Type, string Text)[] other = DigestsOf(names);
         Call([SourceCommand.Words("FLUSHDB"), SourceCommand.Words($"SELECT {Number}")]);
         // The digests of other types leave out parameters.
         return [.. own.Zip(other, static (a, b) => a == b && a.Type is "string" or "list" or "set" or "zset" or "hash" or "stream")];
     }
 
-    public byte[]?[] NameCopies(List<Entry> keys) => Conflicts!.NameCopies(this, [.. keys.Select(static key => key.Name.ToArray())]);
+    public byte[]?[] NameCopies(List<Entry> keys)
+    {
+        Hold(keys);
+        return Conflicts!.NameCopies(this, [.. keys.Select(static key => key.Name.ToArray())]);
+    }
 
     public (string Type, string Text)[] DigestsOf(byte[][] names) => Require(ValueDigests.Of(Server, names));
 
     public List<Reply> Call(IEnumerable<byte[][]> commands) => Require(Server.CallAll([.. commands]));
 
-    private static List<Entry> KeysIn(IReadOnlyList<Reply> page)
+    private IEnumerable<List<Entry>> ScannedPages(long pageBytes)
     {
-        List<Entry> keys = [];
-        foreach (byte[] bytes in page.Skip(1).Select(static part => part.Bytes))
+        int pageKeys = FirstPageKeys;
+        for (string? cursor = Request("0"); cursor is not null;)
         {
-            for (int end = 0; end < bytes.Length;)
-            {
-                var key = DumpedKey.Read(bytes.AsSpan(end));
-                end += key.Length;
-                int payloadAt = end - key.Payload.Length;
-                Memory<byte> name = bytes.AsMemory(payloadAt - key.Name.Length, key.Name.Length);
-                keys.Add(new Entry(name, key.DeadlineMs, bytes.AsMemory(payloadAt..end)));
-            }
+            _ = Server;
+            (IReadOnlyList<Reply> page, List<Entry> keys) = (_page!.Elements, []);
+            foreach (Reply part in page.Skip(1)) PartExtract.AddKeysIn(part.Bytes, keys);
+            long bytes = page.Sum(static part => (long)part.Bytes.Length);
+            pageKeys = (int)Math.Clamp(keys.Count * pageBytes / bytes, FirstPageKeys, Math.Min(2 * pageKeys, MaxPageKeys));
+            cursor = page[0].Text == "0" ? null : Request(page[0].Text);
+            yield return keys;
         }
 
-        return keys;
+        string Request(string cursor)
+        {
+            _isPageDue = Server.TrySend(["DEBUG", "DUMP-SCAN", cursor, $"{pageKeys}"]) ? true : throw LastError();
+            return cursor;
+        }
+    }
+
+    private IEnumerable<List<Entry>> ExtractedPages(PartExtract extract, long pageBytes) => Runs.Of(
+        Math.Min(pageBytes, ISourceDatabase.MaxPageMemoryBytes),
+        extract.Read(Number).Select(key => (key, Math.Max(key.MemoryBytes, pageBytes / MaxPageKeys))));
+
+    private void Hold(List<Entry> keys)
+    {
+        if (Extract is null || keys.Count == 0) return;
+        Call([SourceCommand.Words("FLUSHDB")]);
+        if (Restore(keys).Find(static reply => reply.IsError) is { } error)
+            throw new FailureException(new(FailureKind.Unreadable, $"A temporary file is damaged: {error.Text}"));
+    }
+
+    private List<Reply> Restore(List<Entry> keys)
+    {
+        ILookup<bool, byte[][]> byIsLarge = keys.ToLookup(static key => key.Payload.Length > ValueParts.WholeBytes,
+            static key => key.ToRestore(replaces: false));
+        List<Reply> replies = Require(Server.CallEach(byIsLarge[false]));
+        return [.. replies, .. byIsLarge[true].Select(restore => Require(ValueParts.Restore(restore, Server.CallEach)))];
     }
 
     private T Require<T>(T? result) where T : class => result ?? throw LastError();

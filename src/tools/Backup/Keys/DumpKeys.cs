@@ -61,6 +61,7 @@ internal sealed class DumpKeys(ClusterRequest request, ClusterMap map, DumpLoade
             part.Server.ReportTo(ClusterLog.Quiet());
             take(part.Index, part.Databases.Select(number => new DumpDatabase(request, map, part.Server, number)
             {
+                Extract = part.Extract,
                 Advance = progress.Advance,
                 Conflicts = pass == Pass.Write ? Conflicts : null,
             }));

@@ -27,6 +27,9 @@ internal sealed class DumpContents(ClusterRequest request)
 
     public bool IsKnown { get; private set; }
 
+    /// <summary>Whether each part that can have a <see cref="PartExtract"/> has one.</summary>
+    public bool IsExtracted { get; set; }
+
     public HashSet<string> Failures { get; } = [];
 
     public long KeyCount { get; private set; }

@@ -19,6 +19,7 @@ internal sealed class DumpParts : IDisposable
     private readonly ClusterLog _log;
     private readonly int _databases;
     private readonly List<BackupDump> _parts;
+    private readonly Dictionary<int, PartExtract> _extracts = [];
     private long _limitBytes;
     private IScratchFolder? _folder;
 
@@ -81,7 +82,7 @@ internal sealed class DumpParts : IDisposable
     /// <summary>The same for some of the parts, with their numbers.</summary>
     public bool ForEach(Func<int, bool> isWanted, Func<int, DumpServer, ClusterNode, bool> action)
     {
-        foreach ((int index, BackupDump part) in _parts.Index().Where(it => isWanted(it.Index)))
+        foreach ((int index, BackupDump part) in _parts.Index().Where(it => isWanted(it.Index)).ToList())
         {
             using DumpServer? server = DumpServer.Load(part, _databases, _log, out ClusterNode? node, bytes => Admits(part, bytes));
             using (node)
@@ -93,6 +94,33 @@ internal sealed class DumpParts : IDisposable
         // A later pass must not fail halfway because it sees a peak that this one has missed.
         _limitBytes = long.MaxValue;
         return true;
+    }
+
+    /// <summary>Null if the server of that part has its keys.</summary>
+    public PartExtract? ExtractOf(int index) => _extracts.GetValueOrDefault(index);
+
+    /// <summary>Lets a function fill an extract of a loaded part. After true, that has the keys, and the part's files are empty.</summary>
+    public void Extract(int index, Func<PartExtract, bool> tryFill)
+    {
+        if (_folder is null || index == KeyPartition.Definitions) return;
+        (BackupDump part, var extract) = (_parts[index], new PartExtract(Path.Combine(_folder.Root, $"{index}")));
+        string empty = Path.Combine(_folder.Root, $"{index}.empty.rdb");
+        try
+        {
+            if (!tryFill(extract)) return;
+            Files.WriteAllBytes(empty, DumpServer.EmptyDump);
+            (_parts[index], _extracts[index]) = (part with { PartFile = empty, Changes = null }, extract);
+            Files.Delete(part.Fetch());
+            if (part.Changes is not null) Files.Delete(part.Changes);
+        }
+        catch (IOException e)
+        {
+            _log.Warn($"*** A part of {part.File} is loaded again later, since its keys cannot be stored in TMPDIR: {e.Message}");
+        }
+        finally
+        {
+            if (!_extracts.ContainsKey(index)) extract.Delete();
+        }
     }
 
     public void KeepOnlyDefinitions() => _parts.RemoveRange(1, _parts.Count - 1);

@@ -148,8 +148,8 @@ public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, Clu
     /// <inheritdoc cref="DumpLoader.EstimateConflictsMs"/>
     public long EstimateConflictsMs() => Loader.EstimateConflictsMs(source.Dumps);
 
-    /// <summary>Begins a proposal with a step that the operation carries out itself.</summary>
-    public void Announce(string action, string text) => _plan = _plan! with { Steps = [new Step(action, text), .. _plan.Steps] };
+    /// <summary>Puts a step before all others.</summary>
+    public void BeginWith(Step step) => _plan = _plan! with { Steps = [step, .. _plan.Steps] };
 
     /// <inheritdoc cref="PlanRun.Propose"/>
     public bool Propose() => Run.Propose(_plan!);
@@ -189,7 +189,7 @@ public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, Clu
     /// <summary>Tries the dumps, if it will write; false after an error, which is printed.</summary>
     internal bool Prepare(List<BackupDump> dumps)
     {
-        if (Phases.HasFlag(RestorePhases.Execution) && !dumps.TrueForAll(Loader.Prepare)) return false;
+        if (Phases.HasFlag(RestorePhases.Execution) && !dumps.TrueForAll(Loader.PrepareForWrites)) return false;
         AfterTrial?.Invoke();
         // Only now, since the trial can take minutes.
         HadKeys = Earlier.HadKeys ?? Map.Masters.Any(static master => master.CountKeys() != 0);

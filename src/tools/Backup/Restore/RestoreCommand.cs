@@ -20,6 +20,9 @@ public sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     /// <inheritdoc cref="RestoreSource.AddsToKeys"/>
     public bool AddsToKeys { get; init; }
 
+    /// <summary>Whether applications wait until the keys are complete.</summary>
+    public bool Pauses { get; init; }
+
     public BackupFiles Storage { get; init; } = BackupFiles.OnDisk;
 
     /// <summary>Returns the exit code.</summary>
@@ -43,9 +46,13 @@ public sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         {
             Phases = request.DryRun ? RestorePhases.Proposal : RestorePhases.Proposal | RestorePhases.Execution,
         };
-        if (!attempt.Plan(endpoint) || !attempt.Propose()) return attempt.Conclude(areStepsDone: false).ExitCode;
+        if (!attempt.Plan(endpoint)) return attempt.Conclude(areStepsDone: false).ExitCode;
+        ToolPause? pause = Pauses && !request.OnlyDefinitions ? new ToolPause(attempt.Map, request, log) : null;
+        if (pause is not null && attempt.HasSteps) attempt.BeginWith(pause.FirstStep);
+        if (!attempt.Propose()) return attempt.Conclude(areStepsDone: false).ExitCode;
         if (request.DryRun) return source.HasFailedReplay ? 1 : 0;
         using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, log.Interrupted);
-        return attempt.Conclude(attempt.Execute()).ExitCode;
+        RestoreResult result = attempt.Conclude(attempt.Execute());
+        return pause?.TryEnd(result) == false ? 1 : result.ExitCode;
     }
 }

@@ -77,14 +77,9 @@ internal sealed class RestoreCopy : IDisposable
     public void Limit(PlannedChanges planned) => Engine = new KeyReconciler(_work with { Planned = _attempt.Planned = planned });
 
     /// <summary>Refuses before the pause what would stop halfway. It surveys the keys only if a shard may lack room for all.</summary>
-    public bool CheckRoom()
-    {
-        if (!_attempt.Accepts(Engine.FindRoom(long.MaxValue, out bool hasRoom))) return false;
-        if (hasRoom) return true;
-        if (_attempt.Loader.MemoryBytesOf(_attempt.Source.Dumps) is not { } bytes || !_attempt.Accepts(Engine.FindRoom(bytes, out hasRoom)))
-            return false;
-        return hasRoom || (Survey(SurveyDepth.Values) is { } survey && CheckRoom(survey));
-    }
+    public bool CheckRoom() =>
+        _attempt.Accepts(Engine.FindRoom(() => _attempt.Loader.MemoryBytesOf(_attempt.Source.Dumps), out bool hasRoom))
+        && (hasRoom || (Survey(SurveyDepth.Values) is { } survey && CheckRoom(survey)));
 
     public bool CheckRoom(Survey survey)
     {

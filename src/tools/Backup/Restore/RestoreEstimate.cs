@@ -9,16 +9,17 @@ namespace Hexad.Backup;
 /// <summary>What a trial load of a dump has measured. <paramref name="TransferMs"/> is extrapolated from a sample of its keys.</summary>
 internal readonly record struct RestoreEstimate(long LoadMs, long KeyCount, long MemoryBytes, long TransferMs)
 {
-    // A plan writes nothing, so it cannot measure commits. Three machines on two shared cores took 6.2 s for 200,000 strings of 100 bytes.
-    private const int KeysPerMs = 40, BytesPerMs = 20_000;
+    // A plan writes nothing, so it cannot measure commits. These are the rates of three machines on two shared cores, with one key in
+    // each command.
+    private const int KeysPerMs = 100, BytesPerMs = 40_000;
 
     // They are compared and copied a hundred at a time. On those machines, 60,000 small hashes took six times as long as their plain copy.
     private const int ConflictsPerMs = 3;
 
     private const int SampleKeys = 200, MaxSampleKeyBytes = 64 << 10;
 
-    /// <summary>A restore loads a dump to try or compare it, and again to copy its keys. The transfer or the commits limit that.</summary>
-    public long DurationMs => (2 * LoadMs) + Math.Max(TransferMs, (KeyCount / KeysPerMs) + (MemoryBytes / BytesPerMs));
+    /// <summary>The transfer or the commits limit it.</summary>
+    public long CopyMs => Math.Max(TransferMs, (KeyCount / KeysPerMs) + (MemoryBytes / BytesPerMs));
 
     public static long DurationOfConflictsMs(long count) => count / ConflictsPerMs;
 

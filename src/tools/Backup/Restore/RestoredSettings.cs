@@ -27,7 +27,7 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
             else if (settings is not null)
                 log.Line($"Its users and options are restored only with {log.Option("with-settings")}. "
                     + $"Together with {log.Option("only-definitions")}, that also works afterwards.");
-            else if (request.Patterns.Count == 0) log.Line("Users and options are not in this backup.");
+            else if (request.Patterns.Count == 0) log.Line(SavedSettings.Absence);
             return [];
         }
 
@@ -41,7 +41,7 @@ internal sealed class RestoredSettings(ClusterRequest request, RestoreSource sou
 
         if (settings is null)
         {
-            log.Bad($"[ERR] {SavedSettings.NoteOfAbsence(log)} Nothing was changed.");
+            log.Bad($"[ERR] {SavedSettings.Absence} Nothing was changed.");
             return null;
         }
 

@@ -95,7 +95,6 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             long ageMs = (request.MaxAge is null ? earlier.MaxAgeMs : null) ?? _ageMs!.Value;
             log.Step($">>> Backing up cluster {endpoint.Host}:{endpoint.Port} to {folder.Root}, with a snapshot every "
                 + $"{request.SnapshotEvery ?? "24h"} and a history of {request.MaxAge ?? TextOf(ageMs)}");
-            if (!request.WithSettings) log.Line(SavedSettings.NoteOfAbsence(log));
             if (request.DryRun) return new PlanRun(request, log).Run(new Plan([]) { IsShown = true });
             using Stream? folderLock = BackupFolder.TryLock(folder.Root);
             if (folderLock is null) return Fail($"Another backup is being written to {folder.Root}. Nothing was changed.");

@@ -17,6 +17,10 @@ internal sealed class SnapshotDuty(
     private readonly SettingsRecorder _recorder = new(history, log);
     private long _compareAt, _lastBytes;
     private bool _isOutdated;
+    private string? _lack;
+
+    // Each refusal is an entry in the ACL log, so it then asks only for a snapshot.
+    private bool _isRefused;
     private volatile bool _lacksSettings;
 
     // Those of the asked node before the last snapshot. A replica may have others than all primaries.
@@ -55,7 +59,7 @@ internal sealed class SnapshotDuty(
     private void Compare(HistorySpan span, HistorySnapshot last)
     {
         _compareAt = Ambient.NowMs + CompareEveryMs;
-        CompareSettings(span);
+        if (!_isRefused) CompareSettings(span);
         List<BackupDump> dumps = history.Folder.DumpsOf(last);
         _lastBytes = history.Folder.BytesOf(last);
         _isOutdated = dumps[0].Options is not null && AskForOptions() is { } options && options != _options
@@ -82,11 +86,14 @@ internal sealed class SnapshotDuty(
     // The keys are saved also without them.
     private byte[]? AskForSettings()
     {
-        if (!request.WithSettings) return null;
+        if (request.WithoutSettings) return null;
         Reply reply = source.Request(SavedSettings.Question);
-        if (SavedSettings.FaultOf(reply, Log.AdminCommands, $"{source.Node}") is not { } fault) return reply.Bytes;
-        _lacksSettings = true;
-        Trouble($"Users and options are not in the backup. {fault}");
+        (string? known, _lack) = (_lack, SavedSettings.FaultOf(reply, Log.AdminCommands, $"{source.Node}"));
+        _isRefused = reply.IsError && reply.StartsWith("NOPERM "u8) && !request.WithSettings;
+        if (_lack is null) return reply.Bytes;
+        _lacksSettings = request.WithSettings;
+        if (request.WithSettings) Trouble($"Users and options are not in the backup. {_lack}");
+        else if (_lack != known) Log.Line($"{SavedSettings.Absence} {_lack}");
         return null;
     }
 

@@ -29,31 +29,12 @@ internal sealed class Comparer(Reconciliation work, ISourceDatabase source, Pass
     // Another deadline alone is no reason to refuse a key, or to keep both versions.
     private bool Overwrites => work.Policy.Different == Act.Write;
 
-    /// <summary>Splits items into runs that do not exceed a size, unless one item does.</summary>
-    public static IEnumerable<List<T>> InRunsOf<T>(long limitBytes, IEnumerable<(T Item, long Bytes)> items)
-    {
-        (List<T> run, long runBytes) = ([], 0);
-        foreach ((T item, long bytes) in items)
-        {
-            if (run.Count > 0 && runBytes + bytes > limitBytes)
-            {
-                yield return run;
-                (run, runBytes) = ([], 0);
-            }
-
-            run.Add(item);
-            runBytes += bytes;
-        }
-
-        if (run.Count > 0) yield return run;
-    }
-
     /// <summary>Takes the keys of a page. It loads those that lack their payloads, no more than a page of them at a time.</summary>
     public IEnumerable<List<Comparison>> Compare(List<Entry> keys)
     {
         if (keys.FindAll(static key => !key.Payload.IsEmpty) is [_, ..] loaded) yield return CompareLoaded(loaded);
         if (keys.FindAll(static key => key.Payload.IsEmpty) is not [_, ..] large) yield break;
-        foreach (List<Entry> some in InRunsOf(work.Budget.PageBytes, large.Zip(source.SizesOf(large))))
+        foreach (List<Entry> some in Runs.Of(work.Budget.PageBytes, large.Select(static key => (key, key.MemoryBytes))))
             yield return CompareLoaded(source.Load(some));
     }
 
@@ -67,7 +48,7 @@ internal sealed class Comparer(Reconciliation work, ISourceDatabase source, Pass
             new Comparison(key, it is null ? Verdict.Missing : Verdict.Different, it?.Bytes ?? 0))];
         IEnumerable<(int, long)> readable = Enumerable.Range(0, keys.Count)
             .Where(i => found[i] is { } it && MayBeEqual(keys[i], it)).Select(i => (i, found[i]!.Value.Bytes));
-        foreach (List<int> some in InRunsOf(work.Budget.PageBytes, readable))
+        foreach (List<int> some in Runs.Of(work.Budget.PageBytes, readable))
         {
             foreach (int i in EqualAmong(keys, some)) results[i] = results[i] with { Verdict = Verdict.Equal };
         }
@@ -76,7 +57,7 @@ internal sealed class Comparer(Reconciliation work, ISourceDatabase source, Pass
     }
 
     private bool MayBeEqual(Entry key, Presence present) => !key.Payload.IsEmpty && (!Overwrites || key.DeadlineMs == present.DeadlineMs)
-        && (present.Bytes <= ValueParts.WholeBytes || present.Bytes < UnlikeSizeFactor * source.SizesOf([key])[0]);
+        && (present.Bytes <= ValueParts.WholeBytes || present.Bytes < UnlikeSizeFactor * key.MemoryBytes);
 
     private List<int> EqualAmong(List<Entry> keys, List<int> indexes)
     {
@@ -90,7 +71,7 @@ internal sealed class Comparer(Reconciliation work, ISourceDatabase source, Pass
         }
 
         if (doubtful.Count == 0) return equal;
-        bool[] areEqual = source.AreEqual(doubtful.ConvertAll(static it => it.Other));
+        bool[] areEqual = source.AreEqual(doubtful.ConvertAll(it => keys[it.Index]), doubtful.ConvertAll(static it => it.Other));
         return [.. equal, .. doubtful.Where((_, at) => areEqual[at]).Select(static it => it.Index)];
     }
 

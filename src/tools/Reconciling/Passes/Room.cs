@@ -12,7 +12,10 @@ internal static class Room
             ? new(FailureKind.WouldEvict, "A shard is too close to its maxmemory, and would evict keys that may be newer than the backup.")
             : null;
 
-    /// <summary>The same for a number of bytes that may go to any shard.</summary>
+    /// <summary>Whether any amount of keys could make a shard evict, although the policy forbids that.</summary>
+    public static bool IsLimited(Reconciliation work) => !HasEachShard(work, long.MaxValue);
+
+    /// <summary>Whether each shard can take a number of bytes, or may evict.</summary>
     public static bool HasEachShard(Reconciliation work, long bytes) =>
         LackFor(work, Enumerable.Repeat(bytes, work.Target.ShardCount)) is null;
 }

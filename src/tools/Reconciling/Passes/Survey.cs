@@ -98,16 +98,16 @@ public sealed class Survey
                 _unsaved?.Exclude(key.In(source.Number));
             ExpiredCount += keys.RemoveAll(key => key.HasExpiredAt(nowMs));
             if (!_depth.HasFlag(SurveyDepth.Values)) continue;
-            foreach (List<Comparison> results in comparer.Compare(keys)) Note(dump, source, results);
+            foreach (List<Comparison> results in comparer.Compare(keys)) Note(dump, source.Number, results);
         }
     }
 
-    private void Note(int dump, ISourceDatabase source, List<Comparison> results)
+    private void Note(int dump, int database, List<Comparison> results)
     {
         List<Comparison> changes = [];
         foreach (Comparison result in results)
         {
-            SourceKey key = result.Key.In(source.Number);
+            SourceKey key = result.Key.In(database);
             bool stays = result.Verdict == Verdict.Equal || (result.Verdict == Verdict.Different && _work.Policy.Different == Act.Leave);
             if (stays) _kept.Add(key);
             else if (_work.Planned?.Writes.Contains(key) != false) changes.Add(result);
@@ -115,15 +115,14 @@ public sealed class Survey
         }
 
         _changeCounts[dump] += changes.Count;
-        foreach (((Entry key, Verdict verdict, long presentBytes), long bytes) in
-            changes.Zip(source.SizesOf(changes.ConvertAll(static it => it.Key))))
+        foreach ((Entry key, Verdict verdict, long presentBytes) in changes)
         {
-            (verdict == Verdict.Missing ? Missing : Different).Add(source.Number, key);
-            _changed.Add(key.In(source.Number));
+            (verdict == Verdict.Missing ? Missing : Different).Add(database, key);
+            _changed.Add(key.In(database));
             long freedBytes = _work.Policy.Different == Act.Write ? presentBytes : 0;
             int shard = _work.Target.ShardOf(key.Name.Span);
-            _addedBytes[shard] += Math.Max(0, bytes - freedBytes);
-            _largestBytes[shard] = Math.Max(_largestBytes[shard], bytes);
+            _addedBytes[shard] += Math.Max(0, key.MemoryBytes - freedBytes);
+            _largestBytes[shard] = Math.Max(_largestBytes[shard], key.MemoryBytes);
         }
     }
 }

@@ -14,8 +14,8 @@ namespace Hexad.Reconciling;
 
 internal sealed class Writer(Reconciliation work, ISourceDatabase source, Counts counts)
 {
-    // Payloads are compressed, so this is the most memory that the values of a page can take. A node has the requests too, for a moment.
-    private const long PageMemoryBytes = 2 * (16 << 20);
+    // A node has the requests too, for a moment.
+    private const long PageMemoryBytes = 2 * ISourceDatabase.MaxPageMemoryBytes;
 
     // Close to an eviction, the room is read again after this much.
     private const int GuardedBatchBytes = 512 << 10;
@@ -74,7 +74,7 @@ internal sealed class Writer(Reconciliation work, ISourceDatabase source, Counts
 
     private bool HasRoomForPage()
     {
-        _mayEvict ??= !Room.HasEachShard(work, long.MaxValue);
+        _mayEvict ??= Room.IsLimited(work);
         return _mayEvict == false || Room.HasEachShard(work, PageMemoryBytes);
     }
 
@@ -134,13 +134,12 @@ internal sealed class Writer(Reconciliation work, ISourceDatabase source, Counts
     {
         if (keys.Count == 0) return [];
         bool isGuarded = !HasRoomForPage();
-        bool hasLarge = keys.Exists(static key => key.Payload.Length is 0 or > ValueParts.WholeBytes);
-        long[] sizes = isGuarded || hasLarge ? source.SizesOf(keys) : new long[keys.Count];
         List<Entry> existing = [];
-        foreach (List<int> some in Comparer.InRunsOf(isGuarded ? GuardedBatchBytes : work.Budget.PageBytes, sizes.Index()))
+        IEnumerable<(int, long)> sizes = keys.Select(static (key, index) => (index, key.MemoryBytes));
+        foreach (List<int> some in Runs.Of(isGuarded ? GuardedBatchBytes : work.Budget.PageBytes, sizes))
         {
             long[] bytesOfShards = new long[work.Target.ShardCount];
-            foreach (int i in some) bytesOfShards[work.Target.ShardOf(keys[i].Name.Span)] += 2 * sizes[i];
+            foreach (int i in some) bytesOfShards[work.Target.ShardOf(keys[i].Name.Span)] += 2 * keys[i].MemoryBytes;
             if (Room.LackFor(work, bytesOfShards) is { } lack) throw new FailureException(lack);
             List<Entry> own = some.ConvertAll(i => keys[i]);
             if (own.Exists(static key => key.Payload.IsEmpty)) own = source.Load(own);

@@ -95,7 +95,7 @@ public sealed class ClusterTarget(IReadOnlyList<Shard> shards, KeyGroups groups,
     public IWriteBatch Encode(int database, List<Entry> keys, bool replaces)
     {
         RestoreBatch batch = _spareBatches.TryPop(out RestoreBatch? spare) ? spare : new RestoreBatch(shards, _spareBatches.Push);
-        batch.Fill(database, keys, replaces, ShardOf);
+        batch.Fill(database, keys, replaces, groups, _owners);
         return batch;
     }
 

@@ -8,6 +8,9 @@ namespace Hexad.Reconciling;
 /// <summary>A key with its replies to PEXPIRETIME and DUMP. The payload is empty while it has not been loaded.</summary>
 public readonly record struct Entry(ReadOnlyMemory<byte> Name, long DeadlineMs, ReadOnlyMemory<byte> Payload)
 {
+    /// <summary>The memory that it will take in the target.</summary>
+    public long MemoryBytes { get; init; }
+
     /// <summary>The command that writes it. A payload is copied only if it is a part of an array.</summary>
     public byte[][] ToRestore(bool replaces) =>
     [
@@ -43,6 +46,9 @@ public interface ISourceKeys
 /// <summary>A database in an open part.</summary>
 public interface ISourceDatabase
 {
+    /// <summary>The most memory that the keys of a page take, without those that come without their payloads.</summary>
+    const long MaxPageMemoryBytes = 16 << 20;
+
     int Number { get; }
 
     /// <summary>The keys that go to <see cref="NameCopies"/> whatever the target has, and never get their own names.</summary>
@@ -51,9 +57,6 @@ public interface ISourceDatabase
     /// <summary>All keys, each once. A large value may come without its payload.</summary>
     IEnumerable<List<Entry>> Pages(long pageBytes);
 
-    /// <summary>The memory that the values will take in the target.</summary>
-    long[] SizesOf(List<Entry> keys);
-
     /// <summary>The same keys with their payloads, except those that are too large for one.</summary>
     List<Entry> Load(List<Entry> keys);
 
@@ -61,7 +64,7 @@ public interface ISourceDatabase
     bool Migrate(Entry key, ReadOnlyMemory<byte> name, bool replaces);
 
     /// <summary>Whether other payloads for its keys mean the same values, as when only the order of a hash table differs.</summary>
-    bool[] AreEqual(List<Entry> others);
+    bool[] AreEqual(List<Entry> keys, List<Entry> others);
 
     /// <summary>For <see cref="Act.KeepBoth"/>: the name of each key's copy, or null if it gets none.</summary>
     byte[]?[] NameCopies(List<Entry> keys);

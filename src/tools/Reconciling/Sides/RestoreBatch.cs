@@ -1,17 +1,16 @@
 using System;
-using System.Buffers;
-using System.Buffers.Text;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.InteropServices;
 using Hexad.Client;
-using Hexad.Wire.Resp;
+using Hexad.Core;
 
 namespace Hexad.Reconciling;
 
-/// <summary>The RESTORE commands of some keys, for all shards at once. After <paramref name="release"/>, others use its memory.</summary>
+/// <summary>The writes of some keys, for all shards at once. After <paramref name="release"/>, others use its memory.</summary>
 internal sealed class RestoreBatch(IReadOnlyList<Shard> shards, Action<RestoreBatch> release) : IWriteBatch
 {
-    private const int MaxDigits = 20;
+    private const int MaxBundledKeys = 128;
 
     private readonly Share[] _shares = [.. shards.Select(static shard => new Share(shard))];
     private List<Entry> _keys = [];
@@ -19,26 +18,32 @@ internal sealed class RestoreBatch(IReadOnlyList<Shard> shards, Action<RestoreBa
     private bool _replaces;
     private Failure? _failure;
 
-    public void Fill(int database, List<Entry> keys, bool replaces, Func<ReadOnlySpan<byte>, int> shardOf)
+    /// <summary><paramref name="owners"/> has the shard of each slot.</summary>
+    public void Fill(int database, List<Entry> keys, bool replaces, KeyGroups groups, int[] owners)
     {
         (_database, _keys, _replaces, _failure) = (database, keys, replaces, null);
         foreach (Share share in _shares) share.Clear();
-        for (int i = 0; i < keys.Count; i++)
+        using var scratch = new GrowableBuffer();
+        List<int> slots = keys.ConvertAll(key => (int)groups.SlotOf(key.Name.Span).Value);
+        for (int first = 0, end = 0; first < keys.Count;)
         {
-            Share share = _shares[shardOf(keys[i].Name.Span)];
-            if (keys[i].Payload.Length > ValueParts.WholeBytes) share.Large.Add(i);
-            else share.Add(i, keys[i], replaces);
+            Share share = _shares[owners[slots[first]]];
+            int limit = Math.Min(keys.Count, first + (share.Shard.TakesBundles ? MaxBundledKeys : 1));
+            end = Math.Clamp(end, first + 1, limit);
+            while (end < limit && slots[end] == slots[first]) end++;
+            if (keys[first].Payload.Length > ValueParts.WholeBytes) share.Large.Add(first++);
+            else first += share.Commands.Add(CollectionsMarshal.AsSpan(keys)[first..end], first, replaces, scratch);
         }
     }
 
     public void Send()
     {
-        foreach (Share share in _shares.Where(static it => it.Encoded.Count + it.Large.Count > 0).TakeWhile(_ => _failure is null))
+        foreach (Share share in _shares.Where(static it => !it.IsEmpty).TakeWhile(_ => _failure is null))
         {
             share.IsSent = Try(() =>
             {
                 share.Shard.Select(0, _database);
-                share.Shard.Send(share.Bytes.WrittenMemory);
+                share.Shard.Send(share.Commands.Bytes);
             });
         }
     }
@@ -55,7 +60,18 @@ internal sealed class RestoreBatch(IReadOnlyList<Shard> shards, Action<RestoreBa
     private void Receive(Share share, WriteOutcome[] outcomes)
     {
         (Shard shard, int next) = (share.Shard, 0);
-        shard.Receive(share.Encoded.Count, reply => outcomes[share.Encoded[next++]] = OutcomeOf(reply));
+        List<int> refused = [];
+        shard.Receive(share.Commands.Keys.Count, reply =>
+        {
+            (int first, int count) = share.Commands.Keys[next++];
+            bool isRefusedBundle = count > 1 && (reply.IsError ? !CallError.IsTransient(reply) : !_replaces && reply.Integer == 0);
+            if (isRefusedBundle) refused.AddRange(Enumerable.Range(first, count));
+            else outcomes.AsSpan(first, count).Fill(OutcomeOf(reply));
+            if (isRefusedBundle && reply.IsError) shard.TakesBundles = false;
+        });
+        // That shows which of them exist, or fit.
+        foreach ((int i, Reply reply) in refused.Zip(shard.Call(refused.Select(i => _keys[i].ToRestore(_replaces)))))
+            outcomes[i] = OutcomeOf(reply);
         foreach (int i in share.Large.TakeWhile(_ => _failure is null))
             outcomes[i] = OutcomeOf(ValueParts.Restore(_keys[i].ToRestore(_replaces), shard.Call)!);
         shard.Select(_database, 0);
@@ -88,44 +104,19 @@ internal sealed class RestoreBatch(IReadOnlyList<Shard> shards, Action<RestoreBa
     {
         public Shard Shard => shard;
 
-        public ArrayBufferWriter<byte> Bytes { get; } = new();
-
-        public List<int> Encoded { get; } = [];
+        public WriteCommands Commands { get; } = new();
 
         public List<int> Large { get; } = [];
 
         public bool IsSent { get; set; }
 
+        public bool IsEmpty => Commands.Keys.Count + Large.Count == 0;
+
         public void Clear()
         {
-            Bytes.ResetWrittenCount();
-            Encoded.Clear();
+            Commands.Clear();
             Large.Clear();
             IsSent = false;
-        }
-
-        public void Add(int index, in Entry key, bool replaces)
-        {
-            bool expires = key.DeadlineMs >= 0;
-            Encoded.Add(index);
-            Bytes.Write(expires && replaces ? "*6\r\n"u8 : expires || replaces ? "*5\r\n"u8 : "*4\r\n"u8);
-            AddArgument("RESTORE"u8);
-            AddArgument(key.Name.Span);
-            Span<byte> deadline = stackalloc byte[MaxDigits];
-            Utf8Formatter.TryFormat(Math.Max(0, key.DeadlineMs), deadline, out int digits);
-            AddArgument(deadline[..digits]);
-            AddArgument(key.Payload.Span);
-            if (expires) AddArgument("ABSTTL"u8);
-            if (replaces) AddArgument("REPLACE"u8);
-        }
-
-        private void AddArgument(ReadOnlySpan<byte> argument)
-        {
-            Span<byte> to = Bytes.GetSpan(ReplyWriter.MaxBulkHeaderBytes + argument.Length + 2);
-            int header = ReplyWriter.BulkHeader(to, argument.Length);
-            argument.CopyTo(to[header..]);
-            "\r\n"u8.CopyTo(to[(header + argument.Length)..]);
-            Bytes.Advance(header + argument.Length + 2);
         }
     }
 }

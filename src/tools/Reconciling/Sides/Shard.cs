@@ -15,6 +15,9 @@ public sealed class Shard(Connection connection, string address, SlotSet slots)
 
     public SlotSet Slots => slots;
 
+    /// <summary>False after it has refused MSET or MSETNX, as for a user who lacks them.</summary>
+    internal bool TakesBundles { get; set; } = true;
+
     internal static byte[] Word(object text) => Encoding.ASCII.GetBytes($"{text}");
 
     internal Reply Ask(params string[] command) => Require(Call([Array.ConvertAll(command, Word)])[0]);

@@ -1,3 +1,4 @@
+using Hexad.Backup;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -6,9 +7,6 @@ namespace Hexad.Machines;
 /// <summary>Pauses applications for the rest of an operation. Its record has the pause, so both end in one commit.</summary>
 internal static class ClientPausing
 {
-    /// <summary>Celery and RQ record a job with further commands after the pop, and drop it if those time out.</summary>
-    public const int RecordingMs = 1000;
-
     private const int PatienceMs = 60_000, RetryMs = 250;
 
     /// <summary>Returns when all nodes that have not failed are paused. It can be repeated, and throws after a cancellation.</summary>
@@ -28,7 +26,7 @@ internal static class ClientPausing
             AdvisedCommand cancel = OperationStatus.CancelOf(context.Operation, context.Log.Commands);
             context.Log.Step($">>> Pausing applications. To call it off: {cancel}");
             Enter(PauseStage.Pops, context, nodes);
-            Ambient.Sleep(RecordingMs);
+            Ambient.Sleep(RestorePause.RecordingMs);
         }
 
         Enter(PauseStage.All, context, nodes);

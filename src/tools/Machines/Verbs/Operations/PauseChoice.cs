@@ -50,14 +50,14 @@ internal static class PauseChoice
     public static bool AddTo(RestoreAttempt attempt, RestoreOptions options)
     {
         if (DurationOf(attempt) is not { } duration) return false;
-        string paused = options.Patterns.Count > 0 ? "the calls on these keys" : "applications";
-        attempt.Announce("pause-clients", $"Pause {paused} until the restore is complete, for {duration}");
+        // The operation carries it out.
+        attempt.BeginWith(new Step(RestorePause.Action, $"{RestorePause.TextFor(options.Patterns)}, for {duration}"));
         return true;
     }
 
     private static string? DurationOf(RestoreAttempt attempt)
     {
-        if (attempt.EstimateMs() + ClientPausing.RecordingMs is not { } ms) return null;
+        if (attempt.EstimateMs() + RestorePause.RecordingMs is not { } ms) return null;
         long conflictsMs = attempt.EstimateConflictsMs();
         return conflictsMs < ms / 2 ? TextOf(ms) : $"{TextOf(ms)}, or {TextOf(ms + conflictsMs)} if all existing keys are conflicts";
 
