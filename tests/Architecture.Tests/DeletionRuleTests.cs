@@ -13,6 +13,8 @@ public sealed partial class DeletionRuleTests
     private static readonly Dictionary<string, int> Others = new()
     {
         ["DumpDivision.cs"] = 2, // parts in the scratch folder
+        ["DumpParts.cs"] = 2, // the same, when an extract has their keys
+        ["PartExtract.cs"] = 1, // an unfinished extract in that folder
         ["PruneCommand.cs"] = 2, // its empty request
         ["RebuildPlan.cs"] = 1, // the plan, when it is done
         ["ScratchServer.cs"] = 1, // a dump in the scratch folder

@@ -59,8 +59,8 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
     private void Apply()
     {
         (PauseScope pops, PauseScope data) = (ScopeFrom(PauseStage.Pops), ScopeFrom(PauseStage.All));
-        string command = IsPausedByTool ? "hexad cli --cluster doctor" : "hexad status";
-        string notice = data.Patterns.Count > 0 ? $"Applications are paused{data.Suffix} until an operation has ended. See '{command}'."
+        string end = IsPausedByTool ? "a restore of the cluster tool is complete." : "an operation has ended. See 'hexad status'.";
+        string notice = data.Patterns.Count > 0 ? $"Applications are paused{data.Suffix} until {end}"
             : pops.Patterns.Count > 0 ? $"Applications are about to be paused{pops.Suffix}, and their workers get no further jobs."
             : Resumed;
         if (notice != _notice) node.Host.Log(LogLevel.Notice, _notice = notice);

@@ -1,4 +1,5 @@
 using System;
+using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Options;
@@ -38,11 +39,12 @@ public sealed class ImportModeTests
     public void A_scan_has_expired_keys_with_their_payloads_and_large_values_without()
     {
         _client.Run("SET a 5 PXAT 7");
-        const string Head = "\u0007\0\0\0\0\0\0\0\u0001\0\0\0";
+        string Head() => "\u0007\0\0\0\0\0\0\0"
+            + Encoding.Latin1.GetString(BitConverter.GetBytes(long.Parse(_client.Run("MEMORY USAGE a")[1..]))) + "\u0001\0\0\0";
         string payload = _client.Run("DUMP a")["$13\r\n".Length..];
-        Assert.Equal($"*2\r\n:0\r\n$30\r\n{Head}\u000d\0\0\0a{payload}", _client.Run("DEBUG DUMP-SCAN 0 10"));
+        Assert.Equal($"*2\r\n:0\r\n$38\r\n{Head()}\u000d\0\0\0a{payload}", _client.Run("DEBUG DUMP-SCAN 0 10"));
         _client.Run("SETRANGE a 300000 x");
-        Assert.EndsWith($"{Head}\0\0\0\0a\r\n", _client.Run("DEBUG DUMP-SCAN 0 10"), StringComparison.Ordinal);
+        Assert.EndsWith($"{Head()}\0\0\0\0a\r\n", _client.Run("DEBUG DUMP-SCAN 0 10"), StringComparison.Ordinal);
         Assert.StartsWith("-ERR", _client.Run("DEBUG DUMP-SCAN x 10"), StringComparison.Ordinal);
         Assert.StartsWith("*", _client.Run("DEBUG DUMP-SCAN -1 -1"), StringComparison.Ordinal);
         _client.Run("TS.CREATE t");
