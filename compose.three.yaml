@@ -11,7 +11,7 @@ x-machine: &machine
   # It hands over, and saves its data.
   stop_grace_period: 2m
   healthcheck:
-    test: [CMD, wget, -qO, /dev/null, "http://127.0.0.1:9121/health/synced"]
+    test: [CMD, wget, -Y, "off", -qO, /dev/null, "http://127.0.0.1:9121/health/synced"]
     interval: 5s
     start_period: 10m
   secrets: [join-key]

@@ -107,7 +107,10 @@ public sealed class ContainerImageTests : IDisposable
             $"USER {config["User"]}", $"WORKDIR {config["WorkingDir"]}", .. config["Env"]!.AsArray().Select(static it => $"ENV {it}"),
             $"ENTRYPOINT {List("Entrypoint")}", $"CMD {List("Cmd")}",
         ]).ToHashSet(), File.ReadLines(SourceTree.PathTo("Dockerfile")).ToHashSet());
-        Assert.Equal([ImageRoot.Variables[0], OfRedisTag], config["Env"]!.AsArray().Select(static it => $"{it}"));
+        Assert.Equal([ImageRoot.Variables[0], OfRedisTag, "HEXAD_RUN_AS=999:999"], config["Env"]!.AsArray().Select(static it => $"{it}"));
+
+        config = Read((string)Read("manifest.json")[0]!["Config"]!)["config"]!;
+        Assert.Equal((User, "[\"run\"]"), ($"{config["User"]}", List("Cmd")));
 
         string List(string name) => $"[{string.Join(", ", config[name]!.AsArray().Select(static it => $"\"{it}\""))}]";
     }

@@ -37,7 +37,7 @@ public sealed class ImageTests : IDisposable
         Assert.StartsWith(root, bundle);
         Assert.Contains("BEGIN CERTIFICATE", File.ReadAllText(bundle));
         Assert.Superset(
-            ((string[])["hexad", "libc6", "busybox-static", "ca-certificates"]).ToHashSet(),
+            ((string[])["hexad", "libc6", "busybox-static", "bash", "ca-certificates"]).ToHashSet(),
             Directory.GetFiles(root + "/usr/share/doc", "copyright", SearchOption.AllDirectories)
                 .Select(static file => Path.GetFileName(Path.GetDirectoryName(file)!)).ToHashSet());
         Assert.Contains(".NET Foundation", File.ReadAllText(root + "/usr/share/doc/hexad/copyright"));

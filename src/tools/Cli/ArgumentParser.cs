@@ -376,7 +376,7 @@ public sealed class ArgumentParser
             ? ProtocolChoice.Resp2
             : _resp3 ? ProtocolChoice.Resp3
             : _resp3Preferred ? ProtocolChoice.Resp3Preferred : ProtocolChoice.Default;
-        _options.Password ??= environment("REDISCLI_AUTH");
+        _options.Password ??= environment("VALKEYCLI_AUTH") ?? environment("REDISCLI_AUTH");
         _options.Tls = _tls.Result;
         if (_tls.Warning is { } warning) _warnings.Append(warning).Append('\n');
         if (_options.Cluster is not null)

@@ -58,6 +58,8 @@ public static class ServerProgram
         // The first hash loads OpenSSL, and ends the process if that fails. It must not be a client's, when no descriptor may be left.
         SHA256.HashData(""u8);
         if (onlyChecks) return Approve(loaded);
+        if (loaded.Select(static one => DataDirectory.RefusalOf(one.Options)).FirstOrDefault(static it => it is not null) is { } unwritable)
+            return Refuse(unwritable);
 
         // As Redis: a supervisor wants the process that it has started, so daemonize does not count.
         bool isSupervised = loaded.Any(one => Supervisor.IsWanted(one.Options.Supervised));

@@ -82,16 +82,18 @@ internal sealed class MachinePorts : IDisposable
         return connection.Local!.Address.ToString();
     }
 
-    /// <summary>The only address of this machine, with IPv4 before IPv6. Among several, a guess could choose the public one.</summary>
-    public static string OnlyAddress()
-    {
-        IPAddress[] all = [.. MachineSystem.Current.Addresses()
-            .Where(static address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal)];
-        IPAddress[] old = Array.FindAll(all, static address => address.AddressFamily == AddressFamily.InterNetwork);
-        return (old.Length > 0 ? old : all) is [var only] ? only.ToString() : throw new MachineException(
-            "Name the address at which the other machines reach this one, with --address. "
-            + $"It has {string.Join(", ", all.DefaultIfEmpty(IPAddress.Loopback))}.");
-    }
+    /// <summary>Those at which other machines may reach this one. A link-local address serves only to leave the host.</summary>
+    public static IPAddress[] Reachable() => Array.FindAll(MachineSystem.Current.Addresses(),
+        static address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal && address.GetAddressBytes() is not [169, 254, _, _]);
+
+    /// <summary>The same, but only those of IPv4 if there are any.</summary>
+    public static IPAddress[] Preferred() =>
+        Array.FindAll(Reachable(), static it => it.AddressFamily == AddressFamily.InterNetwork) is [_, ..] old ? old : Reachable();
+
+    /// <summary>The only preferred address of this machine. Among several, a guess could choose the public one.</summary>
+    public static string OnlyAddress() => Preferred() is [var only] ? only.ToString() : throw new MachineException(
+        "Name the address at which the other machines reach this one, with --address. "
+        + $"It has {string.Join(", ", Reachable().DefaultIfEmpty(IPAddress.Loopback))}.");
 
     /// <summary>
     /// Throws if a port is closed in either direction between this machine and one that answers. Returns the machines that do not: a

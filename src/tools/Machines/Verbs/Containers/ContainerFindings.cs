@@ -15,6 +15,7 @@ internal static class ContainerFindings
         if (ContainerSettings.Of(machine) is not { } container) return [];
         try
         {
+            container.Secrets.RequireFiles();
             return
             [
                 .. OfPeers(container, machine, goal), .. new MountedSecretChange(machine, container.Secrets, node).Findings(line.Commands),

@@ -2,7 +2,6 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Net;
-using System.Net.Sockets;
 using Hexad.Client;
 
 namespace Hexad.Machines;
@@ -113,9 +112,7 @@ internal sealed class ContainerOptions
     {
         if (_line.Value(Address.Name) is { } given)
             return OwnAddress.IsPresent(given) ? given : throw new MachineException($"{given} is not an address of this container.");
-        IPAddress[] all = [.. MachineSystem.Current.Addresses().Where(static it => !IPAddress.IsLoopback(it) && !it.IsIPv6LinkLocal)];
-        IPAddress[] version4 = Array.FindAll(all, static address => address.AddressFamily == AddressFamily.InterNetwork);
-        string[] candidates = [.. (version4.Length > 0 ? version4 : all).DefaultIfEmpty(IPAddress.Loopback).Select(static it => $"{it}")];
+        string[] candidates = [.. MachinePorts.Preferred().DefaultIfEmpty(IPAddress.Loopback).Select(static it => $"{it}")];
         // The name may still lead to the former address, so it only chooses among several.
         return candidates is [var only] ? only : PeerList.AddressesOf(Settings.Name).Intersect(candidates).FirstOrDefault()
             ?? (Settings.Peers.Length == 1 ? candidates[0] : null);

@@ -40,6 +40,7 @@ internal sealed class RunCommand(CommandLine line)
         line.Console.OutlivesOutput = true;
         line.Console.Progress?.Dispose();
         if (!line.Directory.Exists) _options.ReadCertificate();
+        if (!line.Directory.Exists) _options.Settings.Secrets.RequireFiles();
         if (AwaitAddress(stopping.Token) is not { } address) return 0;
         using Stream held = Acquire();
         _options.Settings.Save(line.Directory);
@@ -65,11 +66,14 @@ internal sealed class RunCommand(CommandLine line)
 
     private string? AwaitAddress(CancellationToken stopping)
     {
+        string? logged = null;
         for (long endMs = Ambient.NowMs + AddressMs; !stopping.IsCancellationRequested; Ambient.SleepUnlessCanceled(PollEveryMs, stopping))
         {
             if (_options.FindAddress() is { } address) return address;
-            if (Ambient.NowMs < endMs) continue;
-            throw new MachineException($"This container has several addresses, and {_options.Settings.Name} leads to none. Add --address.");
+            string fault = $"This container has the addresses {string.Join(", ", MachinePorts.Preferred().AsEnumerable())}, "
+                + $"and {_options.Settings.Name} leads to none of them.";
+            if (Ambient.NowMs >= endMs) throw new MachineException($"{fault} Add --address.");
+            if (fault != logged) Log($"{logged = fault} It waits for the DNS. With the host's network, add --address.");
         }
 
         return null;

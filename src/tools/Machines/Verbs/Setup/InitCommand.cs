@@ -238,8 +238,10 @@ internal sealed class InitCommand(CommandLine line)
         RequiresClientTls = settings.RequiresClientTls && !line.Has("--no-client-tls"),
     };
 
+    // The units Mi and Gi of Kubernetes are mb and gb here.
     internal static long NodeBytesOf(string text) =>
-        OptionText.TryMemory(text, out ulong bytes) && bytes is >= CurrentMemory.MinNodeBytes and <= CurrentMemory.MaxNodeBytes
+        OptionText.TryMemory(text is [.. var size, 'i'] ? $"{size}b" : text, out ulong bytes)
+        && bytes is >= CurrentMemory.MinNodeBytes and <= CurrentMemory.MaxNodeBytes
             ? (long)bytes
             : throw new MachineException($"--node-memory needs a size of at least 32mb, such as 4gb, not '{text}'.");
 
