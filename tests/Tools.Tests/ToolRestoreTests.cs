@@ -40,6 +40,55 @@ public sealed class ToolRestoreTests
     });
 
     [Fact]
+    public void An_unfinished_restore_stays_paused_until_its_keys_are_back_and_is_not_copied() => PlayFlushed(static scene =>
+    {
+        BeginAndHold(scene, Restore(scene)).Kill();
+        ITool reader = Cli(scene, "get job");
+        Assert.Contains("does not replace", Finish(scene.Start($"backup {scene.Nodes[0]} {scene.Folder}/backup"), 1));
+        Assert.Contains("restore is unfinished", Finish(scene.Start($"export {scene.Nodes[0]} redis://{scene.Source}"), 1));
+        Assert.Contains("stay paused", Finish(scene.Start($"{Restore(scene)} --cluster-pattern queue")));
+        Assert.Contains("stay paused", Finish(scene.Start($"{Restore(scene)} --cluster-database 0"), 1));
+        Assert.False(reader.WaitForExit(5000), reader.Output);
+
+        Finish(scene.Start($"{Restore(scene)} --cluster-only-missing --cluster-no-pause"));
+        Assert.Equal("data", Finish(reader).Trim());
+    });
+
+    [Fact]
+    public void A_key_that_arrives_just_before_the_pause_refuses_the_restore_and_pauses_nobody() => PlayFlushed(static scene =>
+    {
+        ITool restore = scene.Start(Restore(scene));
+        scene.Until(() => restore.Output.Contains(">>> Pausing"));
+        Ask(scene.Cluster, "SET job newer");
+        Assert.Contains("The cluster has keys", Finish(restore, 1));
+        Assert.Equal("1", Ask(scene.Cluster, "DBSIZE"));
+    });
+
+    [Fact]
+    public void Applications_resume_although_the_restored_users_do_not_admit_the_tool() => Play(static scene =>
+    {
+        Finish(scene.Start($"shared-settings {scene.Nodes[0]} on"));
+        Ask(scene.Cluster, "SET job data", "ACL SETUSER default -cluster|facts");
+        Finish(scene.Start($"backup {scene.Nodes[0]} {scene.Folder}/backup"));
+        Ask(scene.Cluster, "ACL SETUSER default +@all", "FLUSHALL");
+        Finish(scene.Start($"{Restore(scene)} --cluster-with-settings"));
+        Assert.Equal("data", Finish(Cli(scene, "get job")).Trim());
+    }, replicas: 2, isSingleShard: true);
+
+    [Fact]
+    public void A_node_that_has_not_been_resumed_fails_the_command() => PlayFlushed(static scene =>
+    {
+        Machine replica = scene.Nodes.Last(static node => Ask(node.Endpoint, "ROLE").StartsWith("slave"));
+        var restore = (VirtualTool)scene.Start(Restore(scene));
+        restore.BeforeSend = (node, request) =>
+        {
+            if (node.Port != 0 && Encoding.Latin1.GetString(request).Contains("RESTORE\r\n$3\r\njob")) replica.Send(NodeSignal.Pause);
+        };
+        Assert.True(restore.WaitForExit(900_000), restore.Output);
+        Assert.Contains("may still be paused", Finish(restore, 1));
+    }, isSingleShard: true);
+
+    [Fact]
     public void A_pattern_pauses_only_its_keys() => PlayFlushed(static scene =>
     {
         BeginAndHold(scene, $"{Restore(scene)} --cluster-pattern jo?");

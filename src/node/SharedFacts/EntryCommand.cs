@@ -41,7 +41,7 @@ public static class EntryCommand
         for (int i = 3; i < call.Count; i++) arguments[i - 3] = Encoding.Latin1.GetString(call[i]);
         if (call.IsKeyword(2, "PAUSE"u8))
         {
-            Pause(ref call, session, serving.State, facts!);
+            Pause(ref call, session, serving.State, facts!.Pauses, arguments);
             return;
         }
 
@@ -85,31 +85,31 @@ public static class EntryCommand
         : entries.All(static name => name.StartsWith(SharedDocument.ToolPrefix + "manager", StringComparison.Ordinal)) ? null
         : FactsCommands.WhyNoRightToUsers(session, node, isRead);
 
-    // PAUSE [milliseconds | NONE | POPS pattern* | ALL pattern*]
+    // PAUSE [milliseconds | NONE [name] | (POPS | ALL) name pattern*]
     // It needs the same right as the record of an operation, but also works before the node admits clients.
-    private static void Pause(ref CommandContext call, Session session, NodeState node, FactsModule facts)
+    private static void Pause(ref CommandContext call, Session session, NodeState node, PauseOrders pauses, string[] arguments)
     {
         // Without an argument, it replies whether the last pause with a duration still holds.
-        if (call.Count == 3)
-        {
-            call.Reply.Integer(facts.Pauses.IsPausedLocally ? 1 : 0);
-            return;
-        }
-
-        PauseStage? stage = call.IsKeyword(3, "ALL"u8) ? PauseStage.All : call.IsKeyword(3, "POPS"u8) ? PauseStage.Pops
-            : call.Count == 4 && call.IsKeyword(3, "NONE"u8) ? PauseStage.None : null;
-        int durationMs = 0;
-        if (stage is null && (call.Count != 4 || !int.TryParse(call[3], out durationMs) || durationMs < 0))
-            call.Reply.Error(ErrorReplies.Syntax);
+        if (arguments is []) call.Reply.Integer(pauses.IsPausedLocally ? 1 : 0);
         else if (FactsCommands.WhyNoRightToUsers(session, node, false) is { } refusal) call.Reply.Error(refusal);
-        else
+        else if (arguments is [var digits] && int.TryParse(digits, out int durationMs) && durationMs >= 0)
         {
-            List<string> patterns = [];
-            for (int i = 4; i < call.Count; i++) patterns.Add(LosslessUtf8.GetString(call[i]));
-            if (stage is null) facts.Pauses.PauseLocally(durationMs);
-            else facts.Pauses.PauseForTool(stage.Value, patterns);
+            pauses.PauseLocally(durationMs);
             call.Reply.Ok();
         }
+        else if (arguments.Length <= 2 && call.IsKeyword(3, "NONE"u8))
+        {
+            pauses.ResumeForTool(arguments.ElementAtOrDefault(1));
+            call.Reply.Ok();
+        }
+        else if (arguments is [_, var name, .. var rest] && (call.IsKeyword(3, "ALL"u8) || call.IsKeyword(3, "POPS"u8)))
+        {
+            string[] patterns = [.. rest.Select(static it => LosslessUtf8.GetString(Encoding.Latin1.GetBytes(it)))];
+            if (pauses.PauseForTool(name, call.IsKeyword(3, "ALL"u8) ? PauseStage.All : PauseStage.Pops, patterns) is { } former)
+                call.Reply.Integer(former == PauseStage.None ? 1 : 0);
+            else call.Reply.Error($"ERR A node keeps at most {PauseOrders.MaxToolPauses} pauses of unfinished restores");
+        }
+        else call.Reply.Error(ErrorReplies.Syntax);
     }
 
     // LOST losses, with the rights of PAUSE.

@@ -235,6 +235,7 @@ public sealed class FactsModule : IModule
     /// <summary>Lines of INFO cluster, which each tool reads first.</summary>
     public void AddClusterInfo(InfoText text)
     {
+        if (Pauses.IsPaused) text.Line(Control.FactFindings.AnyPauseField, true);
         if (Pauses.IsPausedByTool) text.Line(Control.FactFindings.ToolPauseField, true);
     }
 

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Control;
@@ -12,10 +13,13 @@ namespace Hexad.SharedFacts;
 /// <summary>Sets the node's <see cref="ApplicationPause"/> from the records of operations, and from CLUSTER FACTS PAUSE.</summary>
 internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
 {
+    public const int MaxToolPauses = 64;
+
     private const string Resumed = "Applications are no longer paused.";
 
+    // By the names that the tool gives them.
+    private readonly SortedDictionary<string, Operation> _ofTool = new(StringComparer.Ordinal);
     private Operation[] _pausing = [];
-    private Operation[] _ofTool = [];
     private string _notice = Resumed;
     private MonotonicMs? _localUntil;
 
@@ -23,7 +27,7 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
 
     public bool IsPausedLocally => _localUntil is not null;
 
-    public bool IsPausedByTool => _ofTool.Length > 0;
+    public bool IsPausedByTool => _ofTool.Count > 0;
 
     public void Follow(SharedDocument document)
     {
@@ -43,11 +47,22 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
         Apply();
     }
 
-    /// <summary>For a restore of the cluster tool, which has no record. It lasts until the next such call.</summary>
-    public void PauseForTool(PauseStage stage, IReadOnlyList<string> patterns)
+    /// <summary>For a restore of the cluster tool, which has no record. Returns the former stage; null if there are too many.</summary>
+    /// <remarks>It never goes back to an earlier stage, which would show what an earlier command has left unfinished.</remarks>
+    public PauseStage? PauseForTool(string name, PauseStage stage, IReadOnlyList<string> patterns)
     {
-        var restore = new Operation("", OperationKind.Restore) { Pause = stage };
-        _ofTool = stage == PauseStage.None ? [] : [restore.With(PauseScope.ArgumentsOf(patterns))];
+        PauseStage former = _ofTool.GetValueOrDefault(name)?.Pause ?? PauseStage.None;
+        if (former == PauseStage.None && _ofTool.Count == MaxToolPauses) return null;
+        if (stage > former) _ofTool[name] = new Operation("", OperationKind.Restore).Pausing(stage).With(PauseScope.ArgumentsOf(patterns));
+        Apply();
+        return former;
+    }
+
+    /// <summary>Null ends all pauses of the tool.</summary>
+    public void ResumeForTool(string? name)
+    {
+        if (name is null) _ofTool.Clear();
+        else _ofTool.Remove(name);
         Apply();
     }
 
@@ -68,5 +83,5 @@ internal sealed class PauseOrders(NodeState node, ApplicationPause pause)
     }
 
     private PauseScope ScopeFrom(PauseStage stage) =>
-        IsPausedLocally ? PauseScope.All : PauseScope.Of(_pausing.Concat(_ofTool).Where(operation => operation.Pause >= stage));
+        IsPausedLocally ? PauseScope.All : PauseScope.Of(_pausing.Concat(_ofTool.Values).Where(operation => operation.Pause >= stage));
 }

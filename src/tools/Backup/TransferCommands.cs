@@ -70,10 +70,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
                 + $"{map.Nodes[0].Address} counts it as failed.");
         }
 
-        if (map.HasClosedSlots) log.Bad($"[ERR] The backup lacks the keys of slots that await a restore. See: {log.Commands.Doctor}");
+        if (map.AwaitsRestore) log.Bad($"[ERR] The backup lacks the keys of slots that await a restore. See: {log.Commands.Doctor}");
 
         // The old dump of a primary that is missing now, or was lost, may be the last copy of its keys.
-        if (earlier is not null && (map.HasClosedSlots || map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount))
+        if (earlier is not null && (map.AwaitsRestore || map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount))
         {
             log.Bad($"[ERR] An incomplete backup does not replace the one in {folder}. Use another folder.");
             return 1;
@@ -105,7 +105,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return exitCode;
         }
 
-        if (missing.Count > 0 || map.HasClosedSlots) return 1;
+        if (missing.Count > 0 || map.AwaitsRestore) return 1;
         if (request.DryRun) return 0;
         if (!isHealthy) log.Warn("*** Cluster seems to have some problems, please be aware of it if you're going to restore this backup.");
         if (lack is not null) log.Console.WriteError($"{SavedSettings.Absence} {lack}\n");
@@ -196,7 +196,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     /// <summary>restore host:port path — see <see cref="RestoreCommand"/>; returns the exit code.</summary>
     public int Restore(Endpoint endpoint, string folder) =>
-        Read(folder, (path, files) => new RestoreCommand(request, log) { Storage = files, Pauses = !request.NoPause }.Run(endpoint, path));
+        Read(folder, (path, files) => new RestoreCommand(request, log) { Storage = files, IsOfTool = true }.Run(endpoint, path));
 
     /// <summary>The <see cref="SlotRestore"/> of <c>recover</c>.</summary>
     public static bool RestoreSlots(ClusterRequest request, ClusterLog log, Endpoint cluster, string dump) =>

@@ -26,6 +26,9 @@ public sealed class ClusterMap : IDisposable
     /// <summary>Whether slots await the restore of their lost keys.</summary>
     public bool HasClosedSlots => Nodes.Any(static node => node.HasClosedSlots);
 
+    /// <summary>Whether a restore has yet to bring keys, so that no copy of the data is complete.</summary>
+    public bool AwaitsRestore => HasClosedSlots || Nodes.Any(static node => node.IsPaused);
+
     /// <summary>How the operator makes room for more keys.</summary>
     public string MemoryAdvice => _nodes[0].IsSingleShard ? "Raise maxmemory" : "Raise maxmemory or add shards";
 

@@ -62,7 +62,10 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether applications are kept from slots that have lost their keys. Set by <see cref="NodeLoader"/>.</summary>
     public bool HasClosedSlots { get; private set; }
 
-    /// <summary>Whether applications wait for a restore of the cluster tool. Set by <see cref="NodeLoader"/>.</summary>
+    /// <summary>Whether applications wait for a restore, so that the data may be partial. Set by <see cref="NodeLoader"/>.</summary>
+    public bool IsPaused { get; private set; }
+
+    /// <summary>Whether that is a restore of the cluster tool.</summary>
     public bool IsPausedForRestore { get; private set; }
 
     /// <summary>Unlike an empty primary of a sharded cluster, such a node refuses all commands that use data.</summary>
@@ -542,6 +545,7 @@ public sealed class ClusterNode : IDisposable
         }
 
         HasClosedSlots = InfoText.Number(info.Text, "cluster_closed_slots") > 0;
+        IsPaused = InfoText.Number(info.Text, FactFindings.AnyPauseField) == 1;
         IsPausedForRestore = InfoText.Number(info.Text, FactFindings.ToolPauseField) == 1;
         if (HasClosedSlots || IsPausedForRestore) DeclareTool();
         if (InfoText.Number(info.Text, "cluster_enabled") == 1 || InfoText.Number(info.Text, "cluster_single_shard") == 1) return true;

@@ -108,6 +108,21 @@ public sealed class ApplicationPauseTests
     }
 
     [Fact]
+    public void Each_pause_of_the_cluster_tool_ends_under_its_name_and_lets_a_server_send_parts()
+    {
+        Form(shards: 1);
+        string Pause(string words) => _region.Ask(_region[0], $"CLUSTER FACTS PAUSE {words}");
+        Assert.Equal(":1\r\n:1\r\n:0\r\n", Pause("ALL one b*") + Pause("ALL two") + Pause("POPS one b*"));
+        Assert.Equal(Ok, _region.Ask(_region[0], "RESTORE-PART b BEGIN"));
+        Assert.Equal(Ok, Pause("NONE two"));
+        NetClient writer = Begin(0, "SET b 1");
+        AssertWaiting(writer);
+        Assert.StartsWith("-ERR A node keeps at most", Enumerable.Range(0, 64).Select(i => Pause($"POPS {i}")).ToArray()[^1]);
+        Assert.Equal(Ok, Pause("NONE"));
+        Assert.Equal(Ok, _region.Read(writer));
+    }
+
+    [Fact]
     public void A_pause_of_one_node_ends_by_itself()
     {
         Form(shards: 1);

@@ -39,6 +39,18 @@ public sealed class RestoreDefaultTests
         Assert.Equal("2", scene.Call("llen payments"));
     });
 
+    [Theory]
+    [InlineData("bull:mail:*", "bull:*", true)]
+    [InlineData("*:wait", "bull:*", true)]
+    [InlineData("user:1", "user:?", true)]
+    [InlineData("user:1", "user:12*", false)]
+    [InlineData("bull:mail:*", "bull:sms:*", false)]
+    public void A_restore_repeats_another_if_their_patterns_can_meet(string first, string second, bool canMeet)
+    {
+        (RestoreOptions one, RestoreOptions other) = (new() { Patterns = [first] }, new() { Patterns = [second] });
+        Assert.Equal((canMeet, canMeet), (one.Overlaps(other), other.Overlaps(one)));
+    }
+
     [Fact]
     public void Only_the_undoing_of_a_flush_puts_jobs_back_and_only_into_known_queues() => Play(static machines =>
     {

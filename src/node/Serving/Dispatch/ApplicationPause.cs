@@ -74,8 +74,9 @@ public sealed class ApplicationPause
         return true;
     }
 
-    private static bool UsesData(CommandRow row) =>
-        (row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0 && !row.Has(Traits.TakesFirstJob | Traits.TakesLastJob);
+    // Only another server sends a command that implies ASKING, as the temporary one of a restore does for a huge value.
+    private static bool UsesData(CommandRow row) => (row.Flags & Flags.Asking) == 0
+        && (row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0 && !row.Has(Traits.TakesFirstJob | Traits.TakesLastJob);
 
     private bool IsApplication(Session session) => session is { IsClient: true, User: not null, Link: not null }
         && (session.Flags & SessionFlags.Unauthenticated) == 0 && !IsTool(session);

@@ -9,8 +9,8 @@ public static class FactFindings
     /// <summary>The field of INFO of a primary whose region has restarted, and gets no answer from its standby.</summary>
     public const string AwaitsStandbyField = "facts_awaits_standby", MayBeSupersededField = "facts_may_be_superseded";
 
-    /// <summary>The field of INFO of a node that pauses applications for a restore of the cluster tool.</summary>
-    public const string ToolPauseField = "cluster_paused_for_restore";
+    /// <summary>The fields of INFO of a node that pauses applications, and of one that does so for the cluster tool.</summary>
+    public const string AnyPauseField = "cluster_applications_paused", ToolPauseField = "cluster_paused_for_restore";
 
     private const long SilenceMs = 120_000;
 

@@ -12,6 +12,9 @@ internal interface IRestoreMethod : IDisposable
     /// <summary>Changes nothing in the cluster. Null after an error, which is printed.</summary>
     Plan? MakePlan();
 
+    /// <summary>For a pause that has begun after the plan; false after an error, which is printed.</summary>
+    bool IsPlanStillValid() => true;
+
     /// <summary>Prints the result of a plan that has begun.</summary>
     RestoreResult Conclude(bool areStepsDone);
 }

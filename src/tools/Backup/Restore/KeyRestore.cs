@@ -59,6 +59,14 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         return new Plan(steps) { Question = consequences.Length > 0 ? $"{consequences}Go on? (type 'yes' to accept): " : null };
     }
 
+    public bool IsPlanStillValid()
+    {
+        Failure? failure = _copy!.Engine.Check();
+        if (failure is not { Kind: FailureKind.KeyExists, Message: { } fact }) return attempt.Accepts(failure);
+        Guards.RefuseKeys(fact, attempt.Advice.Time);
+        return false;
+    }
+
     public RestoreResult Conclude(bool areStepsDone)
     {
         long evicted = attempt.CountEvictions();
@@ -137,19 +145,8 @@ internal sealed class KeyRestore(ClusterRequest request, RestoreSource source, R
         return !asksInAdvance || attempt.Loader.ConfirmReplay(source.Dumps);
     }
 
-    private bool CheckKeys(RestoreCopy copy)
-    {
-        Failure? failure = copy.Engine.Check();
-        if (failure is { Kind: FailureKind.KeyExists, Message: { } fact })
-        {
-            Guards.RefuseKeys(fact, attempt.Advice.Time);
-            return false;
-        }
-
-        if (!attempt.Accepts(failure)) return false;
-        return !attempt.Phases.HasFlag(RestorePhases.Proposal)
-            || ((Resumes || Guards.ConfirmDatabases(attempt.Loader)) && copy.CheckRoom());
-    }
+    private bool CheckKeys(RestoreCopy copy) => IsPlanStillValid()
+        && (!attempt.Phases.HasFlag(RestorePhases.Proposal) || ((Resumes || Guards.ConfirmDatabases(attempt.Loader)) && copy.CheckRoom()));
 
     // The step surveys anew, since clients write until it begins. The keys go before the copy, which may need their memory.
     private PlanStep[]? PlanDeletion(RestoreCopy copy)

@@ -96,6 +96,8 @@ public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, Clu
     /// <summary>The file that marks an unfinished restore where the cluster has no record of it.</summary>
     public StateFile? Marker { get; internal set; }
 
+    internal bool IsConnected => _map is not null;
+
     internal ClusterMap Map => _map ?? throw new InvalidOperationException("The attempt is not connected");
 
     /// <summary>Why the keys have not all been surveyed or copied.</summary>
@@ -195,6 +197,9 @@ public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, Clu
         HadKeys = Earlier.HadKeys ?? Map.Masters.Any(static master => master.CountKeys() != 0);
         return true;
     }
+
+    /// <inheritdoc cref="IRestoreMethod.IsPlanStillValid"/>
+    internal bool IsPlanStillValid() => Method.IsPlanStillValid();
 
     /// <summary>Precedes each batch of writes.</summary>
     internal void Enter(RestoreStage stage)

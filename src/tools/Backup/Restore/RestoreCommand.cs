@@ -20,8 +20,8 @@ public sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     /// <inheritdoc cref="RestoreSource.AddsToKeys"/>
     public bool AddsToKeys { get; init; }
 
-    /// <summary>Whether applications wait until the keys are complete.</summary>
-    public bool Pauses { get; init; }
+    /// <summary>Whether it is the tool's command <c>restore</c>, which pauses applications, and no step of other work.</summary>
+    public bool IsOfTool { get; init; }
 
     public BackupFiles Storage { get; init; } = BackupFiles.OnDisk;
 
@@ -42,17 +42,26 @@ public sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
     private int Run(Endpoint endpoint, RestoreSource source)
     {
+        ToolPause? pause = IsOfTool && !request.OnlyDefinitions ? new ToolPause(source.Request, log) : null;
         using var attempt = new RestoreAttempt(source, log, log)
         {
             Phases = request.DryRun ? RestorePhases.Proposal : RestorePhases.Proposal | RestorePhases.Execution,
+            // The keys are complete by then, and the restored users may not let this tool end the pause.
+            BeforeWrite = (stage, _) =>
+            {
+                if (stage == RestoreStage.Settings) pause?.Resume();
+            },
         };
-        if (!attempt.Plan(endpoint)) return attempt.Conclude(areStepsDone: false).ExitCode;
-        ToolPause? pause = Pauses && !request.OnlyDefinitions ? new ToolPause(attempt.Map, request, log) : null;
-        if (pause is not null && attempt.HasSteps) attempt.BeginWith(pause.FirstStep);
-        if (!attempt.Propose()) return attempt.Conclude(areStepsDone: false).ExitCode;
-        if (request.DryRun) return source.HasFailedReplay ? 1 : 0;
+        bool isPlanned = attempt.Plan(endpoint);
+        if (attempt.IsConnected) pause?.Use(attempt.Map);
+        if (isPlanned && pause is not null && !request.NoPause && attempt.HasSteps)
+            attempt.BeginWith(new PlanStep(RestorePause.Action, RestorePause.TextFor(request.Patterns), Pause));
+        bool isAccepted = isPlanned && attempt.Propose();
+        if (isAccepted && request.DryRun) return source.HasFailedReplay ? 1 : 0;
         using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, log.Interrupted);
-        RestoreResult result = attempt.Conclude(attempt.Execute());
-        return pause?.TryEnd(result) == false ? 1 : result.ExitCode;
+        RestoreResult result = attempt.Conclude(isAccepted && attempt.Execute());
+        return pause?.TryEnd(result.Outcome) == false ? 1 : result.ExitCode;
+
+        bool Pause() => pause.Begin() && attempt.IsPlanStillValid();
     }
 }

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.ClusterTool;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Backup;
@@ -127,12 +128,12 @@ public sealed record RestoreOptions
 
     public bool IsSameAs(RestoreOptions other) => Given.SequenceEqual(other.Given);
 
-    /// <summary>Whether both may select one key. Patterns count only if they are the same.</summary>
+    /// <summary>Whether both may select one key.</summary>
     public bool Overlaps(RestoreOptions other) =>
         (OnlySlots is null || other.OnlySlots is null || SlotSet.Parse(other.OnlySlots, ',') is not { } slots
             || SlotSet.Parse(OnlySlots, ',')?.Overlaps(slots.Bits) != false)
         && (ToRequest().ChosenNumbers() is not { } own || other.ToRequest().ChosenNumbers()?.Overlaps(own) != false)
-        && (Patterns.Count == 0 || other.Patterns.Count == 0 || Patterns.Intersect(other.Patterns).Any());
+        && (Patterns.Count == 0 || other.Patterns.Count == 0 || Patterns.Any(mine => other.Patterns.Any(it => MayMeet(mine, it))));
 
     /// <summary>Whether it selects at least the keys that another restore selects.</summary>
     public bool Includes(RestoreOptions other) => (OnlySlots is null || OnlySlots == other.OnlySlots)
@@ -140,4 +141,14 @@ public sealed record RestoreOptions
         && (Patterns.Count == 0 || (other.Patterns.Count > 0 && !other.Patterns.Except(Patterns).Any()))
         && (!OnlyRegrouped || (other.OnlyRegrouped && RegroupedBy == other.RegroupedBy))
         && (!OnlyDefinitions || other.OnlyDefinitions);
+
+    // Only the letters before their first wildcards can tell them apart.
+    private static bool MayMeet(string pattern, string other)
+    {
+        (byte[] first, byte[] second) = (LosslessUtf8.GetBytes(pattern), LosslessUtf8.GetBytes(other));
+        (int firstLength, int secondLength) = (Glob.LiteralLength(first), Glob.LiteralLength(second));
+        if (firstLength == first.Length) return Glob.Matches(second, first);
+        if (secondLength == second.Length) return Glob.Matches(first, second);
+        return first.AsSpan().CommonPrefixLength(second) >= Math.Min(firstLength, secondLength);
+    }
 }

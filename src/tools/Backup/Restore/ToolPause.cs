@@ -3,61 +3,42 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Core;
 
 namespace Hexad.Backup;
 
 /// <summary>
 /// Pauses applications for a restore of the cluster tool. That has no record, so each node keeps the pause by itself. It outlasts a
-/// command that stops halfway, and ends with the next one that succeeds.
+/// command that stops halfway, and ends when the same keys, or all, have been restored.
 /// </summary>
-internal sealed class ToolPause(ClusterMap map, ClusterRequest request, ClusterLog log)
+internal sealed class ToolPause(ClusterRequest request, ClusterLog log)
 {
-    private readonly bool _isInherited = map.Nodes.Any(static node => node.IsPausedForRestore);
-    private bool _hasBegun;
+    // Those that may have a pause which this command can end.
+    private readonly List<ClusterNode> _paused = [];
+    private readonly List<string> _faults = [];
+    private ClusterMap? _map;
+    private bool _isInherited, _hasEnded;
 
-    public PlanStep FirstStep => new(RestorePause.Action, RestorePause.TextFor(request.Patterns), Begin);
+    // Empty for all keys.
+    private string Selection => string.Join('\n',
+        [request.Databases, request.OnlySlots, request.OnlyRegrouped ? $"by {request.RegroupedBy}" : null, .. request.Patterns]).Trim('\n');
 
-    private AdvisedCommand Resumption => FactFindings.EndOfToolPause(log.Commands, map.Nodes[0].Address);
+    private string Name => $"{Crc64.Of(LosslessUtf8.GetBytes(Selection)):x}";
 
-    /// <summary>Resumes applications, unless they would see a part of the data; false after an error, which is printed.</summary>
-    public bool TryEnd(RestoreResult result)
-    {
-        if (!_hasBegun && !_isInherited) return true;
-        if (result.Outcome == RestoreOutcome.Partial || (result.Outcome == RestoreOutcome.Refused && _isInherited))
-        {
-            log.Warn($"*** Applications stay paused until a restore is complete. To resume them with the data as it is: {Resumption}");
-            return true;
-        }
+    private AdvisedCommand Resumption => FactFindings.EndOfToolPause(log.Commands, _map!.Nodes[0].Address);
 
-        // Idle connections may have timed out.
-        using ClusterMap? present = ClusterMap.Load(map.Nodes[0].Endpoint, request.Credentials, out ClusterError? error, IsGone);
-        string? fault = present is null ? error!.Message
-            : present.Nodes.Where(static node => node.IsHexad()).Select(Resume).OfType<string>().ToList().FirstOrDefault();
-        if (fault is not null) log.Bad($"[ERR] Applications may still be paused. {fault}\nThis resumes them: {Resumption}");
-        return fault is null;
+    /// <summary>Takes the connections of the restore.</summary>
+    public void Use(ClusterMap map) => _map = map;
 
-        static bool IsGone(NodeView view) => view.IsGone;
-    }
-
-    private static string[] Command(PauseStage stage, params IEnumerable<string> patterns) =>
-        ["CLUSTER", "FACTS", "PAUSE", Codes.Of(stage), .. patterns];
-
-    // A node that does not know the command has no such pause.
-    private static string? Resume(ClusterNode node) =>
-        node.TryRequest(out Reply reply, out string fault, Command(PauseStage.None)) || IsUnknown(reply) ? null
-        : $"{node.Address}: {fault}";
-
-    private static bool IsUnknown(Reply reply) => reply.IsError && reply.StartsWith("ERR "u8);
-
-    private bool Begin()
+    /// <summary>False after an error, which is printed.</summary>
+    public bool Begin()
     {
         log.Step($">>> Pausing applications. If this command stops halfway, repeat it, or resume them with: {Resumption}");
-        List<ClusterNode> nodes = [.. map.Nodes];
-        // Going back to the first stage would show the partial data of the earlier command.
-        if (!_isInherited && !Enter(PauseStage.Pops, nodes)) return false;
-        if (_hasBegun) Ambient.Sleep(RestorePause.RecordingMs);
+        List<ClusterNode> nodes = [.. _map!.Nodes];
+        if (!Enter(PauseStage.Pops, nodes)) return false;
+        if (nodes.Count > 0) Ambient.Sleep(RestorePause.RecordingMs);
         if (!Enter(PauseStage.All, nodes)) return false;
-        if (map.Nodes.Except(nodes).FirstOrDefault() is { } other)
+        if (_map.Nodes.Except(nodes).FirstOrDefault() is { } other)
         {
             log.Warn($"*** {other.Address} is no Hexad of this release, and cannot pause applications. Those that are running see "
                 + "partial data until the restore ends.");
@@ -66,15 +47,38 @@ internal sealed class ToolPause(ClusterMap map, ClusterRequest request, ClusterL
         return true;
     }
 
+    /// <summary>For when all chosen keys have arrived. <see cref="TryEnd"/> reports its failures.</summary>
+    public void Resume() => End(_map!.Nodes[0].IsPausedForRestore ? _map.Nodes : _paused, Selection == "" ? [] : [Name]);
+
+    /// <summary>Resumes applications, unless they would see a part of the data; false after an error, which is printed.</summary>
+    public bool TryEnd(RestoreOutcome outcome)
+    {
+        if (_map is null) return true;
+        if (outcome == RestoreOutcome.Whole) Resume();
+        else if (outcome == RestoreOutcome.Refused && !_isInherited) End(_paused, [Name]);
+        if (_faults is [var fault, ..]) log.Bad($"[ERR] Applications may still be paused. {fault}\nThis resumes them: {Resumption}");
+        else if (_paused.Count > 0 || (_map.Nodes[0].IsPausedForRestore && IsPaused(_map.Nodes[0])))
+            log.Warn($"*** Applications stay paused, since a restore is unfinished. To resume them with the data as it is: {Resumption}");
+        return _faults.Count == 0;
+    }
+
+    private static bool IsPaused(ClusterNode node) =>
+        node.TryRequest(out Reply info, out _, "INFO", "cluster") && InfoText.Number(info.Text, FactFindings.ToolPauseField) == 1;
+
+    // Redis lacks the subcommand, and the previous release its arguments.
+    private static bool IsUnknown(Reply reply) => reply.IsError && (reply.StartsWith("ERR unknown"u8) || reply.StartsWith("ERR Unknown"u8)
+        || reply.StartsWith("ERR syntax"u8));
+
     // It removes the nodes that do not know the command.
     private bool Enter(PauseStage stage, List<ClusterNode> nodes)
     {
-        // An earlier command may have left other keys unfinished.
-        IEnumerable<string> patterns = _isInherited ? [] : request.Patterns;
+        string[] command = ["CLUSTER", "FACTS", "PAUSE", Codes.Of(stage), Name, .. request.Patterns];
         foreach (ClusterNode node in nodes.ToList())
         {
-            if (node.TryRequest(out Reply reply, out string fault, "CLIENT", "CAPA", "cluster")
-                && node.TryRequest(out reply, out fault, Command(stage, patterns))) _hasBegun = true;
+            bool isPaused = node.TryRequest(out Reply reply, out string fault, "CLIENT", "CAPA", "cluster")
+                && node.TryRequest(out reply, out fault, command);
+            if (stage == PauseStage.Pops && (isPaused || !reply.IsError)) _paused.Add(node);
+            if (isPaused) _isInherited |= stage == PauseStage.Pops && reply.Integer == 0;
             else if (IsUnknown(reply)) nodes.Remove(node);
             else
             {
@@ -85,5 +89,24 @@ internal sealed class ToolPause(ClusterMap map, ClusterRequest request, ClusterL
         }
 
         return true;
+    }
+
+    private void End(IEnumerable<ClusterNode> nodes, string[] name)
+    {
+        if (_hasEnded) return;
+        string[] command = ["CLUSTER", "FACTS", "PAUSE", Codes.Of(PauseStage.None), .. name];
+        _faults.AddRange(nodes.Select(node => FaultOf(node, command)).OfType<string>());
+        _paused.Clear();
+        _hasEnded = true;
+    }
+
+    // An idle connection may have timed out. A node that no longer runs has lost its pause.
+    private string? FaultOf(ClusterNode node, string[] command)
+    {
+        if (node.TryRequest(out Reply reply, out string fault, command) || IsUnknown(reply)) return null;
+        if (reply.IsError) return $"{node.Address}: {fault}";
+        using ClusterNode? again = NodeLoader.Load(node.Endpoint, request.Credentials, out ClusterError? error);
+        return again is null ? (error!.IsAbsent ? null : error.Message)
+            : again.TryRequest(out _, out fault, command) ? null : $"{node.Address}: {fault}";
     }
 }

@@ -129,6 +129,9 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
     // Only machines record operations, and reading those needs more rights than an export has otherwise.
     private void RequireNoConflict(ClusterMap map)
     {
+        // That one has no record.
+        if (map.Nodes.Any(static node => node.IsPausedForRestore))
+            throw new ImportException($"A restore is unfinished, so the cluster may lack keys. See: {log.Commands.Doctor}");
         ClusterNode first = map.Masters.FirstOrDefault(static primary => primary.Slots.Has(0)) ?? throw Failure();
         InfoFields info = InfoOf(first, "facts");
         if (!log.Commands.IsOnMachine && ManagerStatus.In(info) is null) return;

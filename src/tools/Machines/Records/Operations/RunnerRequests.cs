@@ -28,9 +28,14 @@ internal static class RunnerRequests
     public static Dictionary<string, RunnerSupport> Ask(MachineDirectory machine, IEnumerable<string> addresses, OperationKind kind) =>
         AskAll(addresses, address => AskOne(machine, machine.Settings.ServiceAt(address), $"{kind}"));
 
-    /// <summary>For services of any region, which may have other ports. It takes a word of the reply to <see cref="Kinds"/>.</summary>
-    public static bool IsAnyTooOld(MachineDirectory machine, IEnumerable<Endpoint> services, string kind) =>
-        AskAll(services, service => AskOne(machine, service, kind)).ContainsValue(RunnerSupport.TooOld);
+    /// <summary>For services of any region, which may have other ports.</summary>
+    public static bool IsAnyTooOld(MachineDirectory machine, IEnumerable<Endpoint> services, OperationKind kind) =>
+        AskAll(services, service => AskOne(machine, service, $"{kind}")).ContainsValue(RunnerSupport.TooOld);
+
+    /// <summary>Whether each machine answers, and has a word in its reply to <see cref="Kinds"/>.</summary>
+    public static bool DoAllSupport(MachineDirectory machine, IEnumerable<string> addresses, string kind) =>
+        AskAll(addresses, it => AskOne(machine, machine.Settings.ServiceAt(it), kind))
+            .All(static it => it.Value == RunnerSupport.Supported);
 
     /// <summary>Sends a request to several services at once, and joins the replies of those that take it in time.</summary>
     public static string[] CallAll(MachineDirectory machine, IEnumerable<string> addresses, string request, params string[] arguments)

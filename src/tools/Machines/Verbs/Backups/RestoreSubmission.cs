@@ -20,7 +20,7 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
     private readonly ClusterLog _log = line.Log(line.Commands);
     private string[] _flushWarnings = [];
     private StateFile? _marker;
-    private bool? _hasOlderMachine;
+    private bool? _canAllRunIt;
     private PlannedChanges _planned = PlannedChanges.None;
 
     /// <summary>What <c>--until</c> meant when the command began; null if it is not a time.</summary>
@@ -162,15 +162,13 @@ internal sealed class RestoreSubmission(CommandLine line, NodeSession node, stri
         BackupAssignment? own = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
         bool hasAccess = own is { IsOn: true } && own.Target == Typed.Backup && HttpVariables.AreInService(line.Machine)
             && BackupTarget.IsStoredAccess(line.Machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name));
-        return !hasAccess ? OperationPlace.Terminal : (_hasOlderMachine ??= HasOlderMachine()) ? OperationPlace.OneMachine
-            : OperationPlace.AnyMachine;
+        if (!hasAccess) return OperationPlace.Terminal;
+        return (_canAllRunIt ??= CanAllRunIt()) ? OperationPlace.AnyMachine : OperationPlace.OneMachine;
     }
 
-    private bool HasOlderMachine()
-    {
-        IEnumerable<Endpoint> services = (node.KnownGoal()?.Machines ?? []).Select(member => line.Machine.Settings.ServiceAt(member.Name));
-        return RunnerRequests.IsAnyTooOld(line.Machine, services, RestoreOrder.Edition);
-    }
+    // A machine that is silent may return with the previous release.
+    private bool CanAllRunIt() => node.KnownGoal() is { } goal
+        && RunnerRequests.DoAllSupport(line.Machine, goal.Machines.Select(static it => it.Name), RestoreOrder.Edition);
 
     // The command that means the same data at any time, and in any directory.
     private string[] ArgumentsFor(RestoreOrder order)

@@ -93,5 +93,5 @@ internal sealed class SwitchOperation(CommandLine line, RegionRoles roles)
 
     // OperationRun asks the machines of this region.
     private bool HasOlderRegion(params KnownRegion[] regions) => RunnerRequests.IsAnyTooOld(line.Machine,
-        regions.Where(it => it.Id != line.Machine.Settings.Cluster).SelectMany(static it => it.Services), $"{OperationKind.Switch}");
+        regions.Where(it => it.Id != line.Machine.Settings.Cluster).SelectMany(static it => it.Services), OperationKind.Switch);
 }
