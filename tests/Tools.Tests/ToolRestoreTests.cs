@@ -43,14 +43,18 @@ public sealed class ToolRestoreTests
     public void An_unfinished_restore_stays_paused_until_its_keys_are_back_and_is_not_copied() => PlayFlushed(static scene =>
     {
         BeginAndHold(scene, Restore(scene)).Kill();
-        ITool reader = Cli(scene, "get job");
-        Assert.Contains("does not replace", Finish(scene.Start($"backup {scene.Nodes[0]} {scene.Folder}/backup"), 1));
+        ITool reader = scene.World.StartTool(["-h", scene.Nodes[1].Host, "-p", $"{scene.Cluster.Port}", "get", "job"], "");
+        // As after its restart, the node on the command line knows nothing of the pause.
+        Ask(scene.Nodes[0].Endpoint, "CLUSTER FACTS PAUSE NONE");
+        Assert.Contains("Nothing was saved", Finish(scene.Start($"backup {scene.Nodes[0]} {scene.Folder}/other"), 1));
+        string file = Files.ListFiles($"{scene.Folder}/backup").First(static name => name.Contains("10.0.1.2"));
+        Assert.Contains("stay paused", Finish(scene.Start($"restore {scene.Nodes[0]} {file} --cluster-only-missing")));
         Assert.Contains("restore is unfinished", Finish(scene.Start($"export {scene.Nodes[0]} redis://{scene.Source}"), 1));
         Assert.Contains("stay paused", Finish(scene.Start($"{Restore(scene)} --cluster-pattern queue")));
         Assert.Contains("stay paused", Finish(scene.Start($"{Restore(scene)} --cluster-database 0"), 1));
         Assert.False(reader.WaitForExit(5000), reader.Output);
 
-        Finish(scene.Start($"{Restore(scene)} --cluster-only-missing --cluster-no-pause"));
+        Finish(scene.Start($"{Restore(scene)} --cluster-only-missing --cluster-only-slots 0-16383 --cluster-no-pause"));
         Assert.Equal("data", Finish(reader).Trim());
     });
 

@@ -42,6 +42,7 @@ public sealed class ReplacedImageTests : IDisposable
     [InlineData("/data", 999, 0, "", "redis-server|/private.conf")]
     [InlineData(Bitnami, 1001, 1001, $"{Password}|REDIS_DISABLE_COMMANDS=FLUSHDB,FLUSHALL", "redis-server")]
     [InlineData(Bitnami, 1001, 1001, "REDIS_PASSWORD_FILE=/secret", "/opt/bitnami/scripts/redis/run.sh|--maxmemory|100mb")]
+    [InlineData("/data", 0, 1001, $"{Password}|ALLOW_EMPTY_PASSWORD=no|REDIS_DATA_DIR=/data/", "redis-server")]
     [InlineData("/bitnami/valkey/data", 1001, 1001, "VALKEY_PASSWORD=word|ALLOW_EMPTY_PASSWORD=yes", "redis-server")]
     public void It_serves_the_same_keys_behind_the_same_password(string volume, int owner, int user, string variables, string command)
     {
@@ -56,6 +57,7 @@ public sealed class ReplacedImageTests : IDisposable
 
     [Theory]
     [InlineData($"{Password}|HEXAD_REPLACES=redis", "redis-server")]
+    [InlineData(Password, "server")]
     [InlineData($"{Password}|REDIS_REPLICATION_MODE=master", "redis-server|--save|60|1")]
     public void A_password_that_the_image_of_Redis_has_ignored_is_named_and_locks_nobody_out(string variables, string command)
     {
@@ -75,6 +77,10 @@ public sealed class ReplacedImageTests : IDisposable
     [Theory]
     [InlineData(Password, "redis-server", "HEXAD_REPLACES=bitnami")]
     [InlineData("REDIS_AOF_ENABLED=yes|ALLOW_EMPTY_PASSWORD=yes", "redis-server", "REDIS_AOF_ENABLED is set")]
+    [InlineData("ALLOW_EMPTY_PASSWORD=yes", "redis-server", "Say which one it replaces")]
+    [InlineData("REDIS_EXTRA_FLAGS=--requirepass word", "redis-server", "REDIS_EXTRA_FLAGS is set")]
+    [InlineData($"{Password}|REDIS_ARGS=--appendonly yes", "redis-server", "REDIS_PASSWORD is set")]
+    [InlineData("", "sh|-c|chmod 777 .; chmod -R go+rX .; exec gosu 1234 redis-server --appendonly yes", "saved in /data/appendonlydir")]
     [InlineData("REDIS_PASSWORD_FILE=/absent|ALLOW_EMPTY_PASSWORD=yes", "/run.sh", "/absent is no readable file")]
     [InlineData("REDIS_PASSWORD=", "/run.sh", "set REDIS_PASSWORD")]
     [InlineData($"{Password}|REDIS_NODES=a b c", "/run.sh", "use 'hexad run'")]

@@ -43,6 +43,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     {
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !StandbyGuard.MayBackUp(map, log)) return 1;
+        if (map.FindPaused() is [_, ..])
+            return log.Fail($"A restore is unfinished, so the cluster may lack keys. Nothing was saved. See: {log.Commands.Doctor}");
         if (request.DryRun) return OrdinaryUpload.Run(request, log, folder, map.Identity, () => Backup(map, folder));
         Stream? folderLock = null;
         if (!Change(folder, () => folderLock = BackupFolder.TryLock(folder))) return 1;
@@ -70,10 +72,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
                 + $"{map.Nodes[0].Address} counts it as failed.");
         }
 
-        if (map.AwaitsRestore) log.Bad($"[ERR] The backup lacks the keys of slots that await a restore. See: {log.Commands.Doctor}");
+        if (map.HasClosedSlots) log.Bad($"[ERR] The backup lacks the keys of slots that await a restore. See: {log.Commands.Doctor}");
 
         // The old dump of a primary that is missing now, or was lost, may be the last copy of its keys.
-        if (earlier is not null && (map.AwaitsRestore || map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount))
+        if (earlier is not null && (map.HasClosedSlots || map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount))
         {
             log.Bad($"[ERR] An incomplete backup does not replace the one in {folder}. Use another folder.");
             return 1;
@@ -105,7 +107,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return exitCode;
         }
 
-        if (missing.Count > 0 || map.AwaitsRestore) return 1;
+        if (missing.Count > 0 || map.HasClosedSlots) return 1;
         if (request.DryRun) return 0;
         if (!isHealthy) log.Warn("*** Cluster seems to have some problems, please be aware of it if you're going to restore this backup.");
         if (lack is not null) log.Console.WriteError($"{SavedSettings.Absence} {lack}\n");

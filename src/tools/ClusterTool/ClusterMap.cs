@@ -26,9 +26,6 @@ public sealed class ClusterMap : IDisposable
     /// <summary>Whether slots await the restore of their lost keys.</summary>
     public bool HasClosedSlots => Nodes.Any(static node => node.HasClosedSlots);
 
-    /// <summary>Whether a restore has yet to bring keys, so that no copy of the data is complete.</summary>
-    public bool AwaitsRestore => HasClosedSlots || Nodes.Any(static node => node.IsPaused);
-
     /// <summary>How the operator makes room for more keys.</summary>
     public string MemoryAdvice => _nodes[0].IsSingleShard ? "Raise maxmemory" : "Raise maxmemory or add shards";
 
@@ -141,6 +138,14 @@ public sealed class ClusterMap : IDisposable
         }
 
         return owners;
+    }
+
+    /// <summary>Returns those that pause applications. It asks all, since a node forgets the tool's pause when it restarts.</summary>
+    public List<ClusterNode> FindPaused()
+    {
+        _nodes.ForEach(static node => node.ReadPause());
+        if (_nodes.Exists(static node => node.IsPausedForRestore)) _nodes.ForEach(static node => node.DeclareTool());
+        return _nodes.FindAll(static node => node.IsPaused);
     }
 
     public void Dispose()

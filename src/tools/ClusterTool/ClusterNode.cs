@@ -62,7 +62,7 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether applications are kept from slots that have lost their keys. Set by <see cref="NodeLoader"/>.</summary>
     public bool HasClosedSlots { get; private set; }
 
-    /// <summary>Whether applications wait for a restore, so that the data may be partial. Set by <see cref="NodeLoader"/>.</summary>
+    /// <summary>Whether applications wait for a restore, so that the data may be partial. See <see cref="ReadPause"/>.</summary>
     public bool IsPaused { get; private set; }
 
     /// <summary>Whether that is a restore of the cluster tool.</summary>
@@ -534,6 +534,12 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Lets it use closed slots and paused keys. A user without this right can still observe the node.</summary>
     public bool DeclareTool() => TryRequest(out _, out _, "CLIENT", "CAPA", "cluster");
 
+    /// <summary><see cref="NodeLoader"/> does that only for the node that it is given.</summary>
+    public void ReadPause()
+    {
+        if (TryRequest(out Reply info, out _, "INFO", "cluster")) TakePause(info.Text);
+    }
+
     /// <summary><paramref name="behind"/>: the node of a sharded cluster whose <c>primary-port</c> this is, instead of an error.</summary>
     internal bool IsClusterNode(out NodeView? behind)
     {
@@ -545,8 +551,7 @@ public sealed class ClusterNode : IDisposable
         }
 
         HasClosedSlots = InfoText.Number(info.Text, "cluster_closed_slots") > 0;
-        IsPaused = InfoText.Number(info.Text, FactFindings.AnyPauseField) == 1;
-        IsPausedForRestore = InfoText.Number(info.Text, FactFindings.ToolPauseField) == 1;
+        TakePause(info.Text);
         if (HasClosedSlots || IsPausedForRestore) DeclareTool();
         if (InfoText.Number(info.Text, "cluster_enabled") == 1 || InfoText.Number(info.Text, "cluster_single_shard") == 1) return true;
         if (TryRequest(out Reply nodes, out _, "CLUSTER", "NODES") && NodeView.TryParse(nodes.Text, out List<NodeView> views))
@@ -554,4 +559,7 @@ public sealed class ClusterNode : IDisposable
         if (behind is null) Fail(new ClusterError($"Node {Address} is not configured as a cluster node."));
         return false;
     }
+
+    private void TakePause(string info) => (IsPaused, IsPausedForRestore) =
+        (InfoText.Number(info, FactFindings.AnyPauseField) == 1, InfoText.Number(info, FactFindings.ToolPauseField) == 1);
 }

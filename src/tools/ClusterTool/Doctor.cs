@@ -14,6 +14,8 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
     public int Run(Endpoint endpoint)
     {
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        // Otherwise its own questions about keys would wait.
+        map?.FindPaused();
         if (map is null || Diagnose(map) is not var (cluster, all)) return 1;
         if (map.Nodes.FirstOrDefault(static node => node.HasClosedSlots) is { } closed)
         {

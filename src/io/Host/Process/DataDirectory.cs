@@ -16,7 +16,12 @@ internal static class DataDirectory
     public static string? RefusalOf(NodeOptions options)
     {
         if (Environment.GetEnvironmentVariable(Variable) != "yes" || options is { AppendOnly: false, Save.Rules: [] }) return null;
-        string folder = Path.GetFullPath(options.Directory);
+        string folder = Path.GetFullPath(options.Directory), ofLog = Path.Join(folder, options.AppendDirName);
+        return RefusalOf(folder) ?? (options.AppendOnly && Directory.Exists(ofLog) ? RefusalOf(ofLog) : null);
+    }
+
+    private static string? RefusalOf(string folder)
+    {
         try
         {
             File.Create(Path.Join(folder, Path.GetRandomFileName()), bufferSize: 0, FileOptions.DeleteOnClose).Dispose();
@@ -26,8 +31,8 @@ internal static class DataDirectory
         {
             // On a full disk, it can still serve what it has.
             if (e.HResult == NoSpace) return null;
-            return $"Nothing can be saved in {folder}. {e.Message}\nMount a volume there, and give it to the container's user with chown. "
-                + "For a server that keeps nothing, add: --save '' --appendonly no";
+            return $"Nothing can be saved in {folder}. {e.Message}\nRun the container as the owner of these files, "
+                + "or give them to its user with chown -R. For a server that keeps nothing, add: --save '' --appendonly no";
         }
     }
 }

@@ -50,6 +50,9 @@ public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, Clu
     /// <summary>The options. They must choose the keys that those of the source choose.</summary>
     public ClusterRequest Request { get; init; } = source.Request;
 
+    /// <summary>Is called before it asks anything about keys.</summary>
+    public Action<ClusterMap>? AfterConnect { get; init; }
+
     /// <summary>Is called when the files have been tried, and before the cluster's keys are looked at.</summary>
     public Action? AfterTrial { get; init; }
 
@@ -96,7 +99,8 @@ public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, Clu
     /// <summary>The file that marks an unfinished restore where the cluster has no record of it.</summary>
     public StateFile? Marker { get; internal set; }
 
-    internal bool IsConnected => _map is not null;
+    /// <summary>Is called when all keys have arrived, if users and options follow.</summary>
+    internal Action? BeforeSettings { get; set; }
 
     internal ClusterMap Map => _map ?? throw new InvalidOperationException("The attempt is not connected");
 
@@ -207,6 +211,7 @@ public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, Clu
         Stage = stage;
         if (Ambient.NowMs - _evictions.ReadAtMs >= ReadEvictionsEveryMs) CountEvictions();
         BeforeWrite?.Invoke(stage, Progress);
+        if (stage == RestoreStage.Settings) BeforeSettings?.Invoke();
     }
 
     /// <summary>Follows a part. Null keeps the next attempt from leaving out any.</summary>
@@ -260,6 +265,7 @@ public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, Clu
     private bool Connect(Endpoint cluster)
     {
         ClusterMap? map = _map = ClusterMap.LoadLiving(cluster, planLog, Request.Credentials);
+        if (map is not null) AfterConnect?.Invoke(map);
         if (map is null || !new ClusterCheck(map, planLog, Request).CanTakeKeys(quiet: true))
         {
             _isUnavailable = map is null || !StandbyGuard.RefusesWrites(StandbyGuard.Witness(map));

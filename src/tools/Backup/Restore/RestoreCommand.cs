@@ -42,18 +42,18 @@ public sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
     private int Run(Endpoint endpoint, RestoreSource source)
     {
-        ToolPause? pause = IsOfTool && !request.OnlyDefinitions ? new ToolPause(source.Request, log) : null;
+        ToolPause? pause = IsOfTool && !request.OnlyDefinitions ? new ToolPause(source, log) : null;
         using var attempt = new RestoreAttempt(source, log, log)
         {
             Phases = request.DryRun ? RestorePhases.Proposal : RestorePhases.Proposal | RestorePhases.Execution,
-            // The keys are complete by then, and the restored users may not let this tool end the pause.
-            BeforeWrite = (stage, _) =>
-            {
-                if (stage == RestoreStage.Settings) pause?.Resume();
-            },
+            AfterConnect = pause is null ? null : pause.Use,
         };
         bool isPlanned = attempt.Plan(endpoint);
-        if (attempt.IsConnected) pause?.Use(attempt.Map);
+        // The restored users may not let this tool end the pause.
+        attempt.BeforeSettings = () =>
+        {
+            if (request.AllowEviction || attempt.CountEvictions() == 0) pause?.Resume();
+        };
         if (isPlanned && pause is not null && !request.NoPause && attempt.HasSteps)
             attempt.BeginWith(new PlanStep(RestorePause.Action, RestorePause.TextFor(request.Patterns), Pause));
         bool isAccepted = isPlanned && attempt.Propose();

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -11,9 +12,11 @@ namespace Hexad.Backup;
 /// Pauses applications for a restore of the cluster tool. That has no record, so each node keeps the pause by itself. It outlasts a
 /// command that stops halfway, and ends when the same keys, or all, have been restored.
 /// </summary>
-internal sealed class ToolPause(ClusterRequest request, ClusterLog log)
+internal sealed class ToolPause(RestoreSource source, ClusterLog log)
 {
-    // Those that may have a pause which this command can end.
+    private readonly ClusterRequest _request = source.Request;
+
+    // Those that this command may have paused.
     private readonly List<ClusterNode> _paused = [];
     private readonly List<string> _faults = [];
     private ClusterMap? _map;
@@ -21,14 +24,19 @@ internal sealed class ToolPause(ClusterRequest request, ClusterLog log)
 
     // Empty for all keys.
     private string Selection => string.Join('\n',
-        [request.Databases, request.OnlySlots, request.OnlyRegrouped ? $"by {request.RegroupedBy}" : null, .. request.Patterns]).Trim('\n');
+    [
+        _request.Databases, source.LimitingSlots?.Describe(','), _request.OnlyRegrouped ? $"by {_request.RegroupedBy}" : null,
+        source.IsOfOneNode || !source.IsComplete ? Path.GetFullPath(source.Path) : null, .. _request.Patterns,
+    ]).TrimEnd('\n');
+
+    private bool WasPaused => _map!.Nodes.Any(static node => node.IsPausedForRestore);
 
     private string Name => $"{Crc64.Of(LosslessUtf8.GetBytes(Selection)):x}";
 
     private AdvisedCommand Resumption => FactFindings.EndOfToolPause(log.Commands, _map!.Nodes[0].Address);
 
     /// <summary>Takes the connections of the restore.</summary>
-    public void Use(ClusterMap map) => _map = map;
+    public void Use(ClusterMap map) => (_map = map).FindPaused();
 
     /// <summary>False after an error, which is printed.</summary>
     public bool Begin()
@@ -48,7 +56,7 @@ internal sealed class ToolPause(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>For when all chosen keys have arrived. <see cref="TryEnd"/> reports its failures.</summary>
-    public void Resume() => End(_map!.Nodes[0].IsPausedForRestore ? _map.Nodes : _paused, Selection == "" ? [] : [Name]);
+    public void Resume() => End(WasPaused ? _map!.Nodes : _paused, Selection == "" ? [] : [Name]);
 
     /// <summary>Resumes applications, unless they would see a part of the data; false after an error, which is printed.</summary>
     public bool TryEnd(RestoreOutcome outcome)
@@ -57,13 +65,10 @@ internal sealed class ToolPause(ClusterRequest request, ClusterLog log)
         if (outcome == RestoreOutcome.Whole) Resume();
         else if (outcome == RestoreOutcome.Refused && !_isInherited) End(_paused, [Name]);
         if (_faults is [var fault, ..]) log.Bad($"[ERR] Applications may still be paused. {fault}\nThis resumes them: {Resumption}");
-        else if (_paused.Count > 0 || (_map.Nodes[0].IsPausedForRestore && IsPaused(_map.Nodes[0])))
+        else if (_paused.Count > 0 || (WasPaused && _map.FindPaused().Exists(static node => node.IsPausedForRestore)))
             log.Warn($"*** Applications stay paused, since a restore is unfinished. To resume them with the data as it is: {Resumption}");
         return _faults.Count == 0;
     }
-
-    private static bool IsPaused(ClusterNode node) =>
-        node.TryRequest(out Reply info, out _, "INFO", "cluster") && InfoText.Number(info.Text, FactFindings.ToolPauseField) == 1;
 
     // Redis lacks the subcommand, and the previous release its arguments.
     private static bool IsUnknown(Reply reply) => reply.IsError && (reply.StartsWith("ERR unknown"u8) || reply.StartsWith("ERR Unknown"u8)
@@ -72,7 +77,7 @@ internal sealed class ToolPause(ClusterRequest request, ClusterLog log)
     // It removes the nodes that do not know the command.
     private bool Enter(PauseStage stage, List<ClusterNode> nodes)
     {
-        string[] command = ["CLUSTER", "FACTS", "PAUSE", Codes.Of(stage), Name, .. request.Patterns];
+        string[] command = ["CLUSTER", "FACTS", "PAUSE", Codes.Of(stage), Name, .. _request.Patterns];
         foreach (ClusterNode node in nodes.ToList())
         {
             bool isPaused = node.TryRequest(out Reply reply, out string fault, "CLIENT", "CAPA", "cluster")
@@ -105,7 +110,7 @@ internal sealed class ToolPause(ClusterRequest request, ClusterLog log)
     {
         if (node.TryRequest(out Reply reply, out string fault, command) || IsUnknown(reply)) return null;
         if (reply.IsError) return $"{node.Address}: {fault}";
-        using ClusterNode? again = NodeLoader.Load(node.Endpoint, request.Credentials, out ClusterError? error);
+        using ClusterNode? again = NodeLoader.Load(node.Endpoint, _request.Credentials, out ClusterError? error);
         return again is null ? (error!.IsAbsent ? null : error.Message)
             : again.TryRequest(out _, out fault, command) ? null : $"{node.Address}: {fault}";
     }

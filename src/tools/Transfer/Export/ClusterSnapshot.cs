@@ -129,9 +129,6 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
     // Only machines record operations, and reading those needs more rights than an export has otherwise.
     private void RequireNoConflict(ClusterMap map)
     {
-        // That one has no record.
-        if (map.Nodes.Any(static node => node.IsPausedForRestore))
-            throw new ImportException($"A restore is unfinished, so the cluster may lack keys. See: {log.Commands.Doctor}");
         ClusterNode first = map.Masters.FirstOrDefault(static primary => primary.Slots.Has(0)) ?? throw Failure();
         InfoFields info = InfoOf(first, "facts");
         if (!log.Commands.IsOnMachine && ManagerStatus.In(info) is null) return;
@@ -142,7 +139,14 @@ internal sealed class ClusterSnapshot(Endpoint cluster, ClusterRequest request, 
         throw new ImportException($"{status.Warning} So the cluster may lack keys.\n    {status.ToFinding(log.Commands)!.Remedy}");
     }
 
-    private ClusterMap LoadMap() => ClusterMap.LoadLiving(cluster, _steps, request.Credentials) ?? throw Failure();
+    // A restore of the cluster tool has no record.
+    private ClusterMap LoadMap()
+    {
+        ClusterMap map = ClusterMap.LoadLiving(cluster, _steps, request.Credentials) ?? throw Failure();
+        if (!map.FindPaused().Exists(static node => node.IsPausedForRestore)) return map;
+        map.Dispose();
+        throw new ImportException($"A restore is unfinished, so the cluster may lack keys. See: {log.Commands.Doctor}");
+    }
 
     private void Save(ClusterMap map, ClusterNode[] primaries)
     {
