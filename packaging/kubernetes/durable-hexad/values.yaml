@@ -23,7 +23,8 @@ storage:
 # Pods always use TLS with each other.
 tls:
   # Whether port 6379 has TLS. Otherwise, port 6378 has it. Choose it at the installation.
-  required: false
+  # Unset means false, but a Service of the type NodePort or LoadBalancer needs your choice.
+  # required: false
   # With required: also admits clients without TLS, on port 6378.
   plainPort: false
   # A Secret with tls.crt and tls.key, as cert-manager writes it. Clients that ask for one of its names (SNI) get this certificate.

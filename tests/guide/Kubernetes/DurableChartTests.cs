@@ -61,6 +61,14 @@ public sealed class DurableChartTests
     }
 
     [Fact]
+    public void An_open_service_may_be_plain_by_choice_and_the_hooks_have_the_annotations_of_the_pods()
+    {
+        List<object> objects = Chart.Parse(Template("service.type=NodePort", "tls.required=false", "podAnnotations.mesh=on").Output);
+        Assert.Equal(["redis", "tls"], objects.OfType<V1Service>().First().Spec.Ports.Select(static port => port.Name));
+        Assert.Equal(["on", "on"], objects.OfType<V1Job>().Select(static job => job.Spec.Template.Metadata.Annotations["mesh"]));
+    }
+
+    [Fact]
     public void Rendering_repeats_itself_and_growing_restarts_no_pod()
     {
         Assert.Equal(Template(Everything).Output, Template(Everything).Output);
@@ -82,6 +90,8 @@ public sealed class DurableChartTests
     [InlineData("backup.existing=restore", "needs backup.address")]
     [InlineData("users.default=application", "built in")]
     [InlineData("tls.plainPort=true", "needs tls.required")]
+    [InlineData("service.type=LoadBalancer", "Set tls.required")]
+    [InlineData("service.type=NodePort", "Set tls.required")]
     public void Wrong_values_are_named(string value, string text)
     {
         Outcome outcome = Template(value);

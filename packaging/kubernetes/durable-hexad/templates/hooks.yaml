@@ -19,6 +19,10 @@ spec:
     metadata:
       labels:
         {{- merge (dict "app" (printf "%s-apply" $.Release.Name)) (default dict $.Values.podLabels) | toYaml | nindent 8 }}
+      {{- with $.Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       {{- include "durable.pod" $ | nindent 6 }}
       restartPolicy: Never

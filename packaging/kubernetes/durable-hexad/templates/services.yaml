@@ -1,3 +1,6 @@
+{{- if and (ne .Values.service.type "ClusterIP") (not (hasKey .Values.tls "required")) }}
+  {{- fail "This service.type opens port 6379 to other networks. Set tls.required to true, or to false to send passwords in the clear." }}
+{{- end -}}
 # For clients. Each pod that is ready serves all commands.
 apiVersion: v1
 kind: Service
@@ -19,7 +22,7 @@ spec:
     - name: redis
       port: 6379
     {{- if or .Values.tls.plainPort (not .Values.tls.required) }}
-    - name: {{ ternary "plain" "tls" .Values.tls.required }}
+    - name: {{ ternary "tls" "plain" (not .Values.tls.required) }}
       port: 6378
     {{- end }}
 ---
