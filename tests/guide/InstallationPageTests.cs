@@ -51,9 +51,9 @@ public sealed partial class InstallationPageTests : PageScene
     public void The_container_serves_with_the_arguments_that_the_page_names()
     {
         string script = Read("scripts/image").Replace("\\\n", "", StringComparison.Ordinal);
-        string[] arguments = [.. ImageArgument().Matches(script).Select(match => match.Groups[1].Value)];
+        string[] arguments = [.. ImageArgument().Matches(script.Split("--tag redis")[1]).Select(match => match.Groups[1].Value)];
         Assert.Contains($"`{string.Join(' ', arguments)}`", Read(Page), StringComparison.Ordinal);
-        File.WriteAllLines(Path.Combine(Folder, "image-arguments"), arguments.Select(argument => argument == "/data" ? Folder : argument));
+        File.WriteAllLines(Path.Combine(Folder, "image-arguments"), [.. arguments, "--dir", Folder]);
         Run([StandIns, .. Commands(Section(Page, "Container"))]);
     }
 

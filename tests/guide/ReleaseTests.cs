@@ -26,6 +26,17 @@ public sealed partial class ReleaseTests : IDisposable
     }
 
     [Fact]
+    public void A_package_needs_the_C_library_of_its_program_and_keeps_needrestart_from_its_service()
+    {
+        PackFinished("x86-64-v2");
+        Assert.Contains("libc6 (>= 2.38)", Run("cat files/DEBIAN/control"));
+        Assert.Equal("hexad.service 0\n", Run("""
+            perl -e 'do "./files/etc/needrestart/conf.d/hexad.conf"; for $unit ("hexad.service", "hexad-backup.service") {
+                $unit =~ /$_/ and print "$unit $nrconf{override_rc}{$_}\n" for keys %{$nrconf{override_rc}} }'
+            """));
+    }
+
+    [Fact]
     public void A_README_that_is_alone_in_its_package_links_to_no_file()
     {
         Run("$root/scripts/copy-manual . README.md");
@@ -119,6 +130,7 @@ public sealed partial class ReleaseTests : IDisposable
         Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v dpkg-deb"]).Code == 0, "There is no dpkg-deb here");
         File.WriteAllText(Path.Combine(_folder, "program"), $"""
             #!/bin/sh
+            # GLIBC_2.9 GLIBC_2.38
             case $1 in
             instruction-set) echo {instructions} ;;
             --version) echo Hexad 1.2.3, ;;

@@ -168,6 +168,8 @@ public sealed class TransferAdviceTests : TransferScene
         OnAll("FLUSHALL", "SYNC");
         Limit(moreBytes: 4_000_000);
         string output = Fail("restore", Address, Backup);
+        // Applications stay paused.
+        OnAll("CLIENT", "CAPA", "cluster");
         Assert.Contains($"is partial: {KeyCount} keys have arrived", output);
         OnAll("CONFIG", "SET", "maxmemory", "0");
         Play(Printed(output));

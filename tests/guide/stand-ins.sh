@@ -35,8 +35,8 @@ apt() {
 # The arguments after the name of the image replace those in the file image-arguments.
 podman() {
     test "$1" = run || return 0
-    until [ "$1" = hexad ]; do shift; done
-    if [ $# -gt 1 ]; then "$@"; else xargs hexad <image-arguments & fi
+    until [ "${1%:redis}" = hexad ]; do shift; done
+    if [ $# -gt 1 ]; then "$@"; else sed 's/^redis-//' image-arguments | xargs hexad & fi
 }
 
 # The tool is the program under test, which is in the PATH already.

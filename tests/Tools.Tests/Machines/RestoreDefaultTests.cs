@@ -168,7 +168,7 @@ public sealed class RestoreDefaultTests
         string[] queues = [.. Enumerable.Range(0, 12).Select(static i => $"queue:{i}")];
         Send(scene, [.. queues.Select(static it => $"lpush {it} old"), "flushall", .. queues.Select(static it => $"lpush {it} new")]);
         Ambient.SetVariable(RestoreMemory.PartVariable, "2000");
-        VirtualTool verb = scene.BeginAndHold(Merge, "RESTORE\r\n$7\r\nkey:", skippedCount: 6);
+        VirtualTool verb = scene.BeginAndHold(Merge, "RESTORE\r\n$7\r\nkey:", skippedCount: 3);
         int writtenCount = scene.CountOf("saved"), sentCount = 0;
         machines.World.HexadStarted += tool => tool.BeforeSend = (node, request) =>
             sentCount += node.Port == 0 ? 0 : Encoding.Latin1.GetString(request).Split("RESTORE\r\n").Length - 1;
