@@ -101,6 +101,16 @@ public sealed class ReplacedImageTests : IDisposable
         Assert.Equal("PONG", Ask(Serve("", "gosu|1234|redis-server|--save||--appendonly|no"), "ping"));
     }
 
+    [Fact]
+    public void A_machine_runs_as_a_user_that_the_image_does_not_know()
+    {
+        Start("", "gosu|1000650000|hexad|run|--name|localhost|--node-memory|64mb|--dir|/data/machine");
+        Patience.Until(() => Log.Contains("Clients connect") || _container!.HasExited, "the machine starts", 60_000, () => Log);
+        Outcome status = ImageRoot.Exec(ImageRoot.FirstProcessOf(_container!.Id), "1000650000:0",
+            ["HEXAD_DIR=/data/machine", "hexad", "cli", "--wait", "60", "--wait-for", "OK", "set", "key", "1"]);
+        Assert.True(status.Output.Trim() == "OK", $"{status}{Log}");
+    }
+
     private static string Ask(int server, params string[] words) =>
         ImageRoot.Exec(server, Root, ["redis-cli", "--no-auth-warning", .. words]).Output.Trim();
 

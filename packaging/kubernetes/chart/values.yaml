@@ -9,7 +9,8 @@ singleShard: false
 # In place of singleShard, after CLUSTER SINGLE-SHARD CONVERT: the cluster can have more shards, and keeps its databases and its clients.
 formerSingleShard: false
 # Durable shards lose no acknowledged write: switch them on for data that matters. Every write is synced to disk.
-durable: false
+# It has no default.
+# durable: true
 # Prefixes whose keys share a slot, for libraries with scripts: "known" for BullMQ, RQ and others, or "name=prefix,prefix". An upgrade
 # adds them if no key would change its slot.
 keyGroups: []
@@ -88,8 +89,8 @@ image:
 
 auth:
   # A Secret with the keys "password" (of the user default) and "bus-secret". Without it, every pod in Kubernetes can use the data.
-  # Choose it at the installation.
-  secret: ""
+  # Choose it at the installation. It has no default, and "" means no password.
+  # secret: hexad-auth
   # More users with their ACL rules, such as shop: "~shop:* +@all -@admin". The password is the key "shop-password" of the Secret.
   users: {}
 

@@ -96,6 +96,7 @@ affinity: {}
 # Replaces the default, which prefers the zone with the fewest pods of this release.
 topologySpreadConstraints: []
 priorityClassName: ""
+# OpenShift chooses the ids itself: set runAsUser, runAsGroup and fsGroup to null there.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 999

@@ -1,4 +1,6 @@
 using System;
+using System.Collections.Generic;
+using System.Linq;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Threading;
@@ -35,6 +37,9 @@ public static class Ambient
 
     /// <summary>The name of this machine.</summary>
     public static string HostName => Host?.HostName ?? Environment.MachineName;
+
+    /// <summary>Those of this process's environment.</summary>
+    public static IEnumerable<string> VariableNames => Host?.VariableNames ?? Environment.GetEnvironmentVariables().Keys.Cast<string>();
 
     /// <summary>An environment variable; null if it is not set.</summary>
     public static string? Variable(string name) => Host is { } host ? host.Variable(name) : Environment.GetEnvironmentVariable(name);

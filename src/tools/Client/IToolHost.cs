@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 
@@ -24,6 +25,9 @@ public interface IToolHost
 
     /// <summary>The name of the tool's machine.</summary>
     string HostName { get; }
+
+    /// <summary>Those of the tool's environment.</summary>
+    IEnumerable<string> VariableNames { get; }
 
     /// <summary>An environment variable; null if it is not set.</summary>
     string? Variable(string name);

@@ -47,6 +47,19 @@ public sealed class ContainerDefaultsTests
     });
 
     [Fact]
+    public void A_container_with_data_starts_despite_an_unknown_variable_and_reports_it() => Play(1, static pods =>
+    {
+        pods.StartAll();
+        pods.Stop(0);
+        Ambient.SetVariable("HEXAD_PEER", "other");
+        pods.StartAll();
+        Ambient.SetVariable("HEXAD_PEER", null);
+        VirtualTool status = pods.Machines.World.StartHexad(pods[0], ["status"], Stream.Null);
+        Assert.True(status.WaitForExit(60_000));
+        Assert.Contains("HEXAD_PEER is no option", status.Output);
+    });
+
+    [Fact]
     public void A_choice_to_begin_empty_counts_once() => Play(1, static pods =>
     {
         WriteAndLoseTheVolume(pods, "1");

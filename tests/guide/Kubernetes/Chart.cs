@@ -13,6 +13,9 @@ namespace Hexad.Guide.Kubernetes;
 /// <summary>The Helm chart, as the real helm renders it. Without a configuration, it knows no cluster and no repository.</summary>
 internal static class Chart
 {
+    /// <summary>The values of an open, asynchronous cluster. Later ones replace them.</summary>
+    public const string Choices = "durable=false,auth.secret=";
+
     public static string Program { get; } = SourceTree.PathTo(".servers/helm/bin/helm");
 
     public static string Folder { get; } = SourceTree.PathTo("packaging/kubernetes/chart");
@@ -31,7 +34,7 @@ internal static class Chart
 
     /// <summary>Runs <c>helm template</c>, with values as <c>--set</c> takes them.</summary>
     public static Outcome Template(params string[] values) =>
-        Helm(["template", "hexad", Folder, .. values.SelectMany(static value => (string[])["--set", value])]);
+        Helm(["template", "hexad", Folder, "--set", Choices, .. values.SelectMany(static value => (string[])["--set", value])]);
 
     public static List<object> Render(params string[] values)
     {

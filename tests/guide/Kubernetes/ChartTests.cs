@@ -16,11 +16,11 @@ public sealed partial class ChartTests
     private const string WriteVariable = "HEXAD_WRITE_MANIFESTS";
 
     private const string Header = """
-        # A cluster of three shards with one replica each. docs/by-hand/kubernetes.md explains it.
-        # Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true
+        # A cluster of three durable shards with one replica each. It needs the Secret hexad-auth: see docs/by-hand/kubernetes.md.
+        # Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true,durable=true,auth.secret=hexad-auth
         #
         # Before you apply it over a running cluster: if that has more than six pods, raise replicas of the StatefulSet, and add the pods to
-        # the job's arguments. Otherwise they stop, and take their slots with them. If it has a password, give the job REDISCLI_AUTH.
+        # the job's arguments. Otherwise they stop, and take their slots with them. If it has no password, render a file without one.
 
         """;
 
@@ -209,7 +209,7 @@ public sealed partial class ChartTests
     public void A_mode_in_a_file_of_values_keeps_its_digits(string typed, string rendered)
     {
         Chart.Require();
-        Outcome outcome = Shell.Run("env", ["-i", Chart.Program, "template", "hexad", Chart.Folder, "--values=-"],
+        Outcome outcome = Shell.Run("env", ["-i", Chart.Program, "template", "hexad", Chart.Folder, "--set", Chart.Choices, "--values=-"],
             $"config:\n  unixsocketperm: {typed}\n");
         Assert.EndsWith($"\nunixsocketperm {rendered}\n", Chart.Parse(outcome.Output).OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
     }
@@ -226,10 +226,16 @@ public sealed partial class ChartTests
     public void The_threads_of_config_override_those_of_the_limit() => Assert.EndsWith("\nio-threads 1\n",
         Chart.Render("resources.limits.cpu=4", "config.io-threads=1").OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
 
+    [Theory]
+    [InlineData("auth.secret=a", "Set durable to")]
+    [InlineData("durable=true", "Set auth.secret to")]
+    public void The_password_and_durability_have_no_default(string value, string advice) =>
+        Assert.Contains(advice, Chart.Helm("template", "hexad", Chart.Folder, "--set", value).Error, StringComparison.Ordinal);
+
     [Fact]
     public void Durable_shards_without_replicas_get_a_warning()
     {
-        Outcome outcome = Chart.Helm("install", "hexad", Chart.Folder, "--dry-run=client", "--set=durable=true,replicas=0");
+        Outcome outcome = Chart.Helm("install", "hexad", Chart.Folder, "--dry-run=client", "--set=durable=true,replicas=0,auth.secret=");
         string notes = outcome.Output.Split("NOTES:")[^1];
         Assert.Contains("loses its data with its volume, although it is durable", notes, StringComparison.Ordinal);
     }
@@ -257,7 +263,7 @@ public sealed partial class ChartTests
     [InlineData("zoneLookup=true", true)]
     public void An_upgrade_of_a_release_without_a_role_makes_one_only_on_request(string value, bool hasRole)
     {
-        Outcome outcome = Chart.Helm("template", "hexad", Chart.Folder, "--is-upgrade", "--set", value);
+        Outcome outcome = Chart.Helm("template", "hexad", Chart.Folder, "--is-upgrade", "--set", Chart.Choices, "--set", value);
         Assert.True(outcome.Code == 0, outcome.ToString());
         List<object> objects = Chart.Parse(outcome.Output);
         Assert.Equal(hasRole, objects.Exists(static each => each is V1Role or V1RoleBinding or V1ServiceAccount));
@@ -324,7 +330,7 @@ public sealed partial class ChartTests
     [Fact]
     public void The_plain_manifests_are_rendered_from_the_chart()
     {
-        Outcome outcome = Chart.Template("plainManifests=true");
+        Outcome outcome = Chart.Template("plainManifests=true,durable=true,auth.secret=hexad-auth");
         Assert.True(outcome.Code == 0, outcome.ToString());
         string rendered = Header + Filler().Replace(outcome.Output, "");
         if (Environment.GetEnvironmentVariable(WriteVariable) is not null) File.WriteAllText(Chart.Manifests, rendered);

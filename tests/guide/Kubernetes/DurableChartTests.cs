@@ -69,6 +69,19 @@ public sealed class DurableChartTests
     }
 
     [Fact]
+    public void It_fits_a_strict_mesh_a_quota_of_CPUs_and_OpenShift()
+    {
+        List<object> objects = Chart.Parse(Template("cpu.limit=2",
+            "podSecurityContext.runAsUser=null", "podSecurityContext.runAsGroup=null", "podSecurityContext.fsGroup=null").Output);
+        V1PodSpec[] pods = [PodOf(objects), .. objects.OfType<V1Job>().Select(static job => job.Spec.Template.Spec)];
+        Assert.All(pods.SelectMany(static pod => pod.Containers.Concat(pod.InitContainers ?? [])),
+            static container => Assert.Equal("2", $"{container.Resources.Limits["cpu"]}"));
+        Assert.All(pods, static pod => Assert.True(pod.SecurityContext is { RunAsNonRoot: true, RunAsUser: null, FsGroup: null }));
+        V1Service headless = objects.OfType<V1Service>().Single(static it => it.Spec.ClusterIP == "None");
+        Assert.Empty(((int[])[6379, 6380, 16379, 16380]).Except(headless.Spec.Ports.Select(static it => it.Port)));
+    }
+
+    [Fact]
     public void Rendering_repeats_itself_and_growing_restarts_no_pod()
     {
         Assert.Equal(Template(Everything).Output, Template(Everything).Output);

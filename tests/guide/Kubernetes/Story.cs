@@ -20,7 +20,8 @@ internal sealed class Story
     private long _longestMs;
 
     private Story(Tenant tenant, string chart) =>
-        (Tenant, _chart, _values) = (tenant, chart, chart == Chart.Folder ? [$"dnsCacheSeconds={tenant.Site.DnsCacheSeconds}"] : []);
+        (Tenant, _chart, _values) =
+            (tenant, chart, chart == Chart.Folder ? [Chart.Choices, $"dnsCacheSeconds={tenant.Site.DnsCacheSeconds}"] : []);
 
     public Tenant Tenant { get; }
 

@@ -3,6 +3,12 @@
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$" .Release.Name) -}}
   {{- fail "The release names a Service and its pods: use up to 40 lower-case letters, digits and hyphens, and begin with a letter" -}}
 {{- end -}}
+{{- if not (hasKey .Values "durable") -}}
+  {{- fail "Set durable to true, or to false if a failover may lose acknowledged writes" -}}
+{{- end -}}
+{{- if not (hasKey .Values.auth "secret") -}}
+  {{- fail "Set auth.secret to the Secret with the passwords, or to an empty text if every pod may use the data" -}}
+{{- end -}}
 {{- if and .Values.singleShard .Values.formerSingleShard -}}
   {{- fail "formerSingleShard takes the place of singleShard: set that to false" -}}
 {{- end -}}

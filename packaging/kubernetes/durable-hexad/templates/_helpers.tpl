@@ -86,5 +86,9 @@ imagePullSecrets:
 {{- define "durable.smallResources" -}}
 resources:
   requests: {cpu: 10m, memory: 64Mi}
-  limits: {memory: 256Mi}
+  limits:
+    memory: 256Mi
+    {{- with .Values.cpu.limit }}
+    cpu: {{ quote . }}
+    {{- end }}
 {{- end -}}

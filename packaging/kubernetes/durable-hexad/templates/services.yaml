@@ -41,3 +41,8 @@ spec:
   ports:
     - name: metrics
       port: 9121
+    # A strict mesh passes only the ports that a Service lists.
+    {{- range $name, $port := dict "other" 6378 "redis" 6379 "node" 6380 "service" 16379 "bus" 16380 "sentinel" 26379 }}
+    - name: tcp-{{ $name }}
+      port: {{ $port }}
+    {{- end }}

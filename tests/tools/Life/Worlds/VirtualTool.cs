@@ -213,6 +213,8 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
         return new VirtualListener(this, place, tls);
     }
 
+    public IEnumerable<string> VariableNames => Variables.Keys;
+
     public string? Variable(string name) => Variables.GetValueOrDefault(name);
 
     public void SetVariable(string name, string? value) => Variables[name] = value;

@@ -29,6 +29,9 @@ internal sealed record ContainerSettings(string Name, string PeerSource, string 
     /// <summary>See <see cref="UsedChoice.Repetition"/>.</summary>
     public long ChoiceRepetition { get; init; }
 
+    /// <summary>The names of its <c>HEXAD_*</c> variables that mean nothing.</summary>
+    public string[] UnknownVariables { get; init; } = [];
+
     /// <summary>The names of all containers, this one included. A mounted file may change at any time.</summary>
     public string[] Peers => PeerList.Read(PeerSource);
 
@@ -47,9 +50,22 @@ internal sealed record ContainerSettings(string Name, string PeerSource, string 
             Bind = Value("bind"),
             ClusterArguments = [.. lines["argument"]],
             RestoreArguments = [.. lines["restore"]],
+            UnknownVariables = [.. lines["unknown-variable"]],
             ExistingBackup = Value("existing-backup"),
             ChoiceRepetition = InfoFields.NumberIn(Value("repeat-choice")) ?? 0,
         };
+    }
+
+    /// <summary>A sentence for each thing that it was given, and cannot use.</summary>
+    public string[] Mistakes() =>
+    [
+        .. UnknownVariables.Select(static name => $"The variable {name} is no option of 'hexad run'."),
+        .. Secrets.Folders().Select(static path => $"{path} is a directory. Docker makes one if the file that it should mount is missing."),
+    ];
+
+    public void RequireNoMistake()
+    {
+        if (Mistakes() is [_, ..] mistakes) throw new MachineException(string.Join('\n', mistakes));
     }
 
     public void Save(MachineDirectory machine)
@@ -60,6 +76,7 @@ internal sealed record ContainerSettings(string Name, string PeerSource, string 
             ("existing-backup", ExistingBackup), ("repeat-choice", $"{ChoiceRepetition}"),
             .. ClusterArguments.Select(static argument => ("argument", argument)),
             .. RestoreArguments.Select(static argument => ("restore", argument)),
+            .. UnknownVariables.Select(static name => ("unknown-variable", name)),
         ];
         GeneratedFile.Write(new ContainerFolder(machine).SettingsFile,
             string.Concat(lines.Select(static line => $"{line.Name} {Uri.EscapeDataString(line.Value)}\n")));

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
@@ -31,13 +32,9 @@ internal sealed class MountedSecrets(string folder)
 
     public bool Has(string name) => folder.Length > 0 && Files.Exists(PathOf(name));
 
-    /// <summary>Throws for a directory in the place of a secret, which Docker makes when the file on the host is missing.</summary>
-    public void RequireFiles()
-    {
-        string[] names = folder.Length > 0 ? [JoinKeyFile, PasswordFile, BackupKeyFile, .. BucketVariables] : [];
-        if (names.Select(PathOf).FirstOrDefault(Files.FolderExists) is { } path)
-            throw new MachineException($"{path} is a directory. Docker makes one if the file that it should mount is missing.");
-    }
+    /// <summary>The paths of the secrets that are directories.</summary>
+    public IEnumerable<string> Folders() => folder.Length == 0 ? []
+        : ((string[])[JoinKeyFile, PasswordFile, BackupKeyFile, .. BucketVariables]).Select(PathOf).Where(Files.FolderExists);
 
     /// <summary>Throws unless the file exists. <paramref name="purpose"/> completes the sentence "... needs it".</summary>
     public string Require(string name, string purpose) => Read(name) ?? throw new MachineException(folder.Length > 0

@@ -15,9 +15,10 @@ internal static class ContainerFindings
         if (ContainerSettings.Of(machine) is not { } container) return [];
         try
         {
-            container.Secrets.RequireFiles();
             return
             [
+                .. container.Mistakes().Select(mistake => Finding.Risk(FindingCode.SettingDiffers, container.Name, mistake,
+                    "The container runs without that setting.", "Correct it, and start the container again.")),
                 .. OfPeers(container, machine, goal), .. new MountedSecretChange(machine, container.Secrets, node).Findings(line.Commands),
                 .. ApplyCommand.SettingsOf(container, line).DifferencesIn(node, machine, container.Secrets).Select(difference =>
                     Finding.Note(FindingCode.SettingDiffers, container.Name, $"Unlike in this container's options, {difference.Text}.",

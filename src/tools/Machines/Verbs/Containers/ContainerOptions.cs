@@ -70,6 +70,7 @@ internal sealed class ContainerOptions
         Settings = new ContainerSettings(name, SourceOfPeers(line) ?? name, FolderOfSecrets(line))
         {
             RunsOn = runsOn,
+            UnknownVariables = OptionVariables.Unknown(),
             Bind = address is null ? "* -::*" : IPAddress.IsLoopback(IPAddress.Parse(address)) ? address : $"{address} 127.0.0.1",
             ClusterArguments = line.ArgumentsOf(ClusterSettings.Flags),
             RestoreArguments = line.ArgumentsOf(RestoreFrom, RestoreUntil),

@@ -39,8 +39,13 @@ internal sealed class RunCommand(CommandLine line)
         using IDisposable terminate = Ambient.OnSignal(PosixSignal.SIGTERM, Stop), interrupt = Ambient.OnSignal(PosixSignal.SIGINT, Stop);
         line.Console.OutlivesOutput = true;
         line.Console.Progress?.Dispose();
-        if (!line.Directory.Exists) _options.ReadCertificate();
-        if (!line.Directory.Exists) _options.Settings.Secrets.RequireFiles();
+        // A machine with data must start, so for that these are findings.
+        if (!line.Directory.Exists)
+        {
+            _options.ReadCertificate();
+            _options.Settings.RequireNoMistake();
+        }
+
         if (AwaitAddress(stopping.Token) is not { } address) return 0;
         using Stream held = Acquire();
         _options.Settings.Save(line.Directory);

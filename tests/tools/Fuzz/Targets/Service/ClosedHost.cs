@@ -38,6 +38,8 @@ internal sealed class ClosedHost(IFileSystem files, DateTimeOffset start, Func<E
 
     public override DateTimeOffset GetUtcNow() => start.AddMilliseconds(_nowMs);
 
+    public IEnumerable<string> VariableNames => _variables.Keys;
+
     public string? Variable(string name) => _variables.GetValueOrDefault(name);
 
     public void SetVariable(string name, string? value) => _variables[name] = value;
