@@ -1,8 +1,8 @@
-# A cluster of three shards with one replica each. docs/by-hand/kubernetes.md explains it.
-# Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true
+# A cluster of three durable shards with one replica each. It needs the Secret hexad-auth: see docs/by-hand/kubernetes.md.
+# Rendered by: helm template hexad packaging/kubernetes/chart --set plainManifests=true,durable=true,auth.secret=hexad-auth
 #
 # Before you apply it over a running cluster: if that has more than six pods, raise replicas of the StatefulSet, and add the pods to
-# the job's arguments. Otherwise they stop, and take their slots with them. If it has a password, give the job REDISCLI_AUTH.
+# the job's arguments. Otherwise they stop, and take their slots with them. If it has no password, render a file without one.
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -27,10 +27,9 @@ metadata:
 data:
   hexad.conf: |
     bind * -::*
-    # Without a password, every pod in Kubernetes can use the data.
-    protected-mode no
     dir /data
     appendonly yes
+    appendfsync always
     shutdown-timeout 60
     cluster-enabled yes
     cluster-node-timeout 5000
@@ -123,9 +122,6 @@ spec:
     metadata:
       labels:
         app: hexad
-      annotations:
-        prometheus.io/port: "9121"
-        prometheus.io/scrape: "true"
     spec:
       automountServiceAccountToken: false
       securityContext:
@@ -204,9 +200,15 @@ spec:
             - --maxmemory
             - 75% of $(MEMORY_LIMIT)
             - --proc-title-template
-            - "{title} {listen-addr} {server-mode} 21b05833de hexad:latest"
+            - "{title} {listen-addr} {server-mode} fe3f909d09 hexad:latest"
             - --primary-port
             - "6380"
+            - --requirepass
+            - $(REDISCLI_AUTH)
+            - --masterauth
+            - $(REDISCLI_AUTH)
+            - --cluster-bus-secret
+            - $(BUS_SECRET)
             # The file comes last, so that its lines win.
             - --include
             - /etc/hexad/*.conf
@@ -231,6 +233,16 @@ spec:
               valueFrom:
                 resourceFieldRef:
                   resource: limits.memory
+            - name: REDISCLI_AUTH
+              valueFrom:
+                secretKeyRef:
+                  name: "hexad-auth"
+                  key: "password"
+            - name: BUS_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: "hexad-auth"
+                  key: "bus-secret"
           ports:
             - name: redis
               containerPort: 6379
@@ -346,7 +358,8 @@ spec:
             - "scale"
             - "--follow"
             - "--when"
-            - "proc-title-template={title} {listen-addr} {server-mode} 21b05833de hexad:latest"
+            - "proc-title-template={title} {listen-addr} {server-mode} fe3f909d09 hexad:latest"
+            - "--durable"
             - --replicas
             - "1"
             - --patience
@@ -365,3 +378,9 @@ spec:
               memory: 64Mi
             limits:
               memory: 512Mi
+          env:
+            - name: REDISCLI_AUTH
+              valueFrom:
+                secretKeyRef:
+                  name: "hexad-auth"
+                  key: "password"

@@ -2,6 +2,7 @@ using System;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Processes;
 using Xunit;
@@ -168,9 +169,10 @@ public sealed class TransferAdviceTests : TransferScene
         OnAll("FLUSHALL", "SYNC");
         Limit(moreBytes: 4_000_000);
         string output = Fail("restore", Address, Backup);
-        // Applications stay paused.
-        OnAll("CLIENT", "CAPA", "cluster");
-        Assert.Contains($"is partial: {KeyCount} keys have arrived", output);
+        // Applications stay paused, and so would DBSIZE.
+        long keyCount = _nodes.SelectMany(static node => Regex.Matches(node.Call("INFO", "keyspace").Text, @":keys=(\d+)"))
+            .Sum(static match => CNumber.Integer(match.Groups[1].Value));
+        Assert.Contains($"is partial: {keyCount} keys have arrived", output);
         OnAll("CONFIG", "SET", "maxmemory", "0");
         Play(Printed(output));
         Assert.Equal(40, KeyCount);

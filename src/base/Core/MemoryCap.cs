@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 
 namespace Hexad.Core;
 
@@ -13,11 +14,7 @@ public static class MemoryCap
     {
         const string DataLimit = "Max data size";
         long cap = long.MaxValue;
-        foreach (string line in read("/proc/self/cgroup").Split('\n'))
-        {
-            foreach (string file in LimitFiles(line)) cap = Math.Min(cap, BytesOf(read(file)));
-        }
-
+        foreach ((_, long limitBytes) in LimitedGroups(read)) cap = Math.Min(cap, limitBytes);
         foreach (string line in read("/proc/self/limits").Split('\n'))
         {
             if (!line.StartsWith(DataLimit, StringComparison.Ordinal)) continue;
@@ -26,6 +23,13 @@ public static class MemoryCap
 
         return cap;
     }
+
+    /// <summary>The folders of the groups that limit the process, each with a limit.</summary>
+    internal static IEnumerable<(string Folder, long LimitBytes)> LimitedGroups(Func<string, string> read) =>
+        from file in read("/proc/self/cgroup").Split('\n').SelectMany(LimitFiles)
+        let bytes = BytesOf(read(file))
+        where bytes < long.MaxValue
+        select (file[..file.LastIndexOf('/')], bytes);
 
     private static long BytesOf(string text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out long bytes) && bytes > 0 ? bytes : long.MaxValue;

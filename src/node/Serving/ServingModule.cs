@@ -40,6 +40,7 @@ public sealed class ServingModule : IDisposable
         OnCopies = new CallOnCopies(State, this, engineCommands);
         Refusals = new Refusals(State);
         Commit = new CommitPoint(State, this);
+        Buffers = new BufferBudget(State);
         ClientMemory = new ClientMemory(State, this);
         Eviction = new Eviction(State, this);
         ReplicaExpiry = new ReplicaExpiry(State, this);
@@ -56,6 +57,9 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>Raised by CONFIG RESETSTAT.</summary>
     public event Action? StatisticsReset;
+
+    /// <summary>What the machine has left for buffers.</summary>
+    public BufferBudget Buffers { get; }
 
     /// <summary>Options, time, keys and counters.</summary>
     public NodeState State { get; }

@@ -30,6 +30,11 @@ public sealed class FakeHost : IHost
     /// <summary>The memory that a container allows; 0 without one.</summary>
     public long CapBytes { get; set; }
 
+    /// <summary>What the machine has left.</summary>
+    public long Spare { get; set; } = long.MaxValue;
+
+    public long SpareBytes() => Spare;
+
     public int? ExitCode { get; private set; }
 
     /// <summary>The nanoseconds between two readings of the clock.</summary>

@@ -24,6 +24,16 @@ internal static class Chart
 
     public static string Manifests { get; } = SourceTree.PathTo("packaging/kubernetes/hexad.yaml");
 
+    /// <summary>Takes the chart durable-hexad of the last release from the history, and returns its folder.</summary>
+    public static string DurableOfLastRelease()
+    {
+        string folder = Directory.CreateDirectory($"/run/chart-{Guid.NewGuid():N}").FullName;
+        Outcome outcome = Shell.Run("sh", ["-ec", """git -C "$0" archive "$1:packaging/kubernetes/durable-hexad" | tar -xC "$2" """,
+            SourceTree.PathTo("."), EarlierReleases.CommitOf(EarlierReleases.Last), folder]);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+        return folder;
+    }
+
     public static void Require() => Assert.SkipUnless(File.Exists(Program), "There is no helm in .servers (scripts/prepare test)");
 
     public static Outcome Helm(params string[] arguments)

@@ -35,7 +35,7 @@ public sealed class DurableChartTests
     {
         List<object> objects = Chart.Parse(Template(Everything).Output);
         IList<string> ofPod = PodOf(objects).Containers[0].Args;
-        Assert.Contains("--node-memory=319mb", ofPod);
+        Assert.Contains("--container-memory=512mb", ofPod);
         Assert.Contains("--user=monitor=monitoring", ofPod);
         ServiceMonitor.MonitorEndpoint scrape = Assert.Single(objects.OfType<ServiceMonitor>()).Spec.Endpoints[0];
         Assert.Equal(("https", "s", "ca.crt"), (scrape.Scheme, scrape.TlsConfig?.Ca.Secret.Name, scrape.TlsConfig?.Ca.Secret.Key));

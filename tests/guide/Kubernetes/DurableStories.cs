@@ -31,7 +31,7 @@ public sealed class DurableStories
         release.Change("update to more memory", "memory=2Gi");
         Assert.Contains($"{1536L << 20}", release.Type(1, "hexad cli config get maxmemory"));
         release.Step("roll back", () => story.Complete(tenant.Helm("rollback", "hexad", "--timeout=15m")));
-        Assert.Contains($"{768L << 20}", release.Type(1, "hexad cli config get maxmemory"));
+        Assert.Contains($"{624L << 20}", release.Type(1, "hexad cli config get maxmemory"));
         release.Step("drain a host", () => release.Replace([0], () => tenant.Kubectl($"drain {story.Pods[0].Definition.Spec.NodeName}")));
         release.Step("delete all pods", () => release.Replace(All, () => tenant.Kubectl("delete pod --selector app=hexad")));
         release.Step("kill all pods", () => release.Replace(All, () => release.Kill(All)));
@@ -41,6 +41,23 @@ public sealed class DurableStories
             tenant.Await(() => story.Pods[pod].Get("metrics", "/health/synced")?.Status == HttpStatusCode.OK, "it is ready");
         }));
     });
+
+    [Theory(Explicit = true)]
+    [InlineData(0, 624)]
+    [InlineData(500, 768)]
+    public void The_last_release_is_upgraded_and_keeps_the_memory_that_its_data_needs(int dataMegabytes, long nodeMegabytes) =>
+        DurableRelease.Run($"upgrade{dataMegabytes}", release =>
+        {
+            release.Step("install the last release", () => release.Story.Complete(release.Tenant.Helm("install", "hexad",
+                Chart.DurableOfLastRelease(), "--timeout=15m", $"--set=image.tag={Launch.LastReleaseTag}")));
+            release.Type(0, $"for i in $(seq {dataMegabytes / 10}); do hexad cli setrange ballast$i 10485759 x; done");
+            release.Change("upgrade");
+            string line = EarlierReleases.InfoLineOf(SourceTree.Hexad);
+            Assert.All(All, pod => Assert.Contains(line, release.Type(pod, "hexad cli -p 6380 info server")));
+            Assert.Contains($"{nodeMegabytes << 20}", release.Type(1, "hexad cli config get maxmemory"));
+            Assert.Equal(dataMegabytes > 0, release.Type(1, "hexad status").Contains("Give each 1168 MB"));
+            release.Step("lose a volume", () => release.LoseVolumes(0));
+        });
 
     [Fact(Explicit = true)]
     public void One_pod_grows_to_five_and_shrinks_to_three() => DurableRelease.Run("sizes", static release =>

@@ -19,6 +19,9 @@ internal sealed partial class Launch
     /// <summary>What a machine offers to pods.</summary>
     public const long MachineBytes = 4L << 30;
 
+    /// <summary>An image with this tag has the program of the last release.</summary>
+    public const string LastReleaseTag = "last-release";
+
     private readonly ICoreV1Operations _core;
     private readonly V1Pod _pod;
 
@@ -28,7 +31,8 @@ internal sealed partial class Launch
         (_core, _pod) = (core, pod);
         Assert.Null(container.Command);
         Assert.Null(container.Lifecycle);
-        Program = Path.GetFullPath(SourceTree.Hexad);
+        Program = Path.GetFullPath(!container.Image.EndsWith($":{LastReleaseTag}", StringComparison.Ordinal) ? SourceTree.Hexad
+            : EarlierReleases.Program(EarlierReleases.Last) ?? throw new InvalidOperationException(EarlierReleases.HowToBuild));
         User = $"{pod.Spec.SecurityContext.RunAsUser}:{pod.Spec.SecurityContext.RunAsGroup}";
         V1ServiceSpec api = core.ReadNamespacedService("kubernetes", "default").Spec;
         (Variables["KUBERNETES_SERVICE_HOST"], Variables["KUBERNETES_SERVICE_PORT"]) = (api.ClusterIP, $"{api.Ports[0].Port}");
@@ -55,7 +59,7 @@ internal sealed partial class Launch
         }
     }
 
-    /// <summary>The program under test, whatever the image.</summary>
+    /// <summary>The program under test, for any image but that of the last release.</summary>
     public string Program { get; }
 
     public string User { get; }

@@ -15,17 +15,17 @@
 {{- join "," $names -}}
 {{- end -}}
 
-{{/* In megabytes. The service and its backup need 192 of their own. */}}
-{{- define "durable.maxmemory" -}}
+{{/* In megabytes. */}}
+{{- define "durable.memory" -}}
 {{- $total := mul (int (regexFind "^[0-9]+" .Values.memory)) (ternary 1024 1 (hasSuffix "Gi" .Values.memory)) -}}
 {{- if lt $total 320 }}{{ fail "memory must be at least 320Mi." }}{{ end -}}
-{{- div (mul (min $total (div (mul (sub $total 192) 4) 3)) 75) 100 -}}
+{{- $total -}}
 {{- end -}}
 
 {{/* The options that describe the whole cluster. The hooks commit them, and the pods report what differs. */}}
 {{- define "durable.settings" -}}
 - --secrets=/etc/hexad/secrets
-- --node-memory={{ include "durable.maxmemory" . }}mb
+- --container-memory={{ include "durable.memory" . }}mb
 {{- range $flag, $value := dict "backup" .Values.backup.address "bucket-endpoint" .Values.backup.endpoint
       "bucket-region" .Values.backup.region }}
 {{- with $value }}

@@ -239,6 +239,9 @@ public sealed class NodeLoop : IHost, IDisposable
     /// <inheritdoc/>
     public long ResidentBytes() => HostFacts.ResidentBytes();
 
+    /// <inheritdoc/>
+    public long SpareBytes() => HostFacts.SpareBytes();
+
     /// <summary>Ends the background threads, and closes all sockets and files of the node.</summary>
     public void Dispose()
     {

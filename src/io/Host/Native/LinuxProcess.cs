@@ -21,6 +21,9 @@ internal static unsafe class LinuxProcess
     /// <summary>The memory that the process may use, or <see cref="long.MaxValue"/>.</summary>
     internal static long CapBytes => MemoryCap.Read(TryRead);
 
+    /// <inheritdoc cref="MemoryRoom.SpareBytes"/>
+    internal static long SpareBytes => MemoryRoom.Read(TryRead).SpareBytes;
+
     /// <summary>Whether seccomp restricts its system calls, or may do so.</summary>
     internal static bool HasCallFilter => !TryRead("/proc/self/status").Contains("\nSeccomp:\t0", StringComparison.Ordinal);
 

@@ -47,6 +47,9 @@ public sealed class HostFacts(
     /// <summary>The resident memory of the process.</summary>
     public static long ResidentBytes() => Platform.IsNative ? LinuxProcess.ResidentBytes() : PortableProcess.Usage().ResidentBytes;
 
+    /// <inheritdoc cref="IHost.SpareBytes"/>
+    public static long SpareBytes() => Platform.IsNative ? LinuxProcess.SpareBytes : long.MaxValue;
+
     /// <summary>The CPU time of this thread in nanoseconds. The portable host counts all time but its waits for sockets.</summary>
     public static long ThreadCpuNs(SocketLayer sockets) =>
         Platform.IsNative ? LinuxProcess.ThreadCpuNs() : HostClock.Monotonic.GetTimestamp() - sockets.WaitedNs;

@@ -118,6 +118,9 @@ public interface IHost
     /// <summary>Reads only the resident memory among these facts, which may be cheaper.</summary>
     long ResidentBytes() => Facts().ResidentBytes;
 
+    /// <summary>Reads how much more memory the processes of the machine or the container can safely take together.</summary>
+    long SpareBytes() => long.MaxValue;
+
     /// <summary>The threads that read and write the sockets of clients, besides that of the node.</summary>
     IReadOnlyList<IoThreadCounts> IoThreads => [];
 }

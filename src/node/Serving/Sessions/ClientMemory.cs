@@ -41,6 +41,8 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     /// </summary>
     internal bool KeepsTooMuch => SurplusBytes > 0;
 
+    private bool IsOverLimit => _limitedBytes > LimitBytes || serving.Buffers.IsExceededBy(_limitedBytes);
+
     private long SurplusBytes
     {
         get
@@ -58,6 +60,8 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         node.Segments.Trim(TrimBytes);
         serving.Sessions.SpareInput.Trim();
         Transit.Trim();
+        // Other processes may have taken the room.
+        if (LimitBytes > 0 && IsOverLimit) MayExceedLimit = true;
     }
 
     /// <summary>Gives some of the buffers back that take too much, if any do.</summary>
@@ -101,14 +105,14 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         if (bytes > ManagementReserveBytes && IsTransfer(session)) bytes = 0;
         _limitedBytes += bytes - session.LimitedBytes;
         session.LimitedBytes = bytes;
-        if (_limitedBytes > LimitBytes) MayExceedLimit = true;
+        if (IsOverLimit) MayExceedLimit = true;
     }
 
     /// <summary>A part of a request has arrived. If it alone is longer than the limit, there is nothing to wait for.</summary>
     internal void RequestGrew(Session session)
     {
         Changed(session);
-        if (MayExceedLimit && session.NeededBytes >= LimitBytes) Evict();
+        if (MayExceedLimit && (session.NeededBytes >= LimitBytes || serving.Buffers.IsExceededBy(session.NeededBytes))) Evict();
     }
 
     /// <summary>
@@ -138,6 +142,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         }
 
         MayExceedLimit = false;
+        limit = Math.Min(limit, serving.Buffers.AllowedBytes(_limitedBytes));
         if (_limitedBytes <= limit) return;
         counted.Sort(static (a, b) => b.LimitedBytes.CompareTo(a.LimitedBytes));
         for (int i = 0; i < counted.Count && _limitedBytes > limit; i++)

@@ -148,8 +148,9 @@ internal sealed class SnapshotJob
 
         if (MayMakePage(MaxInFlightBytes)) _serving.Background.Snapshots.Wake(_step);
         PeakBytes = Math.Max(PeakBytes, UsedBytes);
-        if (_walk?.HeldBytes > MaxHeldBytes / 4) _serving.Background.Snapshots.Hurry();
-        if (_walk?.HeldBytes > MaxHeldBytes) DropSlowest();
+        long heldBytes = _walk?.HeldBytes ?? 0;
+        if (IsTooMuch(4 * heldBytes)) _serving.Background.Snapshots.Hurry();
+        if (IsTooMuch(heldBytes)) DropSlowest();
     }
 
     /// <summary>Gives the snapshot up.</summary>
@@ -165,6 +166,8 @@ internal sealed class SnapshotJob
     private long MaxHeldBytes => Math.Max(
         Math.Max(64L << 20, _node.Databases.UsedBytes / 2),
         (long)Math.Min(_node.Options.ClientOutputBufferLimits.Replica.HardBytes, long.MaxValue));
+
+    private bool IsTooMuch(long heldBytes) => heldBytes > MaxHeldBytes || _serving.Buffers.IsExceededBy(heldBytes);
 
     private bool MayMakePage(long maxBytes) =>
         !IsOver && (_onTheWay < MinInFlight || (!_hasAllKeys && _bytesOnTheWay < maxBytes)) && !_ending && !AnyFull() && !IsDelayed;

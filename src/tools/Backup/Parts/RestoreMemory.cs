@@ -1,6 +1,5 @@
 using System;
 using System.Globalization;
-using System.Linq;
 using Hexad.Client;
 using Hexad.Core;
 
@@ -15,35 +14,27 @@ public static class RestoreMemory
     private const long UsualPartBytes = 64 << 20;
     private const int PartsOfLargeDump = 32, PartsInLimit = 4;
 
+    // The nodes take most of the machine by the end of a restore, however much is free at its beginning.
+    private const int PartsInMachine = 32, BudgetsInMachine = 128;
+
+    private static MemoryRoom Room => MemoryRoom.Read(static file => Files.Exists(file) ? string.Join('\n', Files.ReadLines(file)) : "");
+
     /// <summary>The most that it may take. A node on this machine needs as much again for the keys that it receives.</summary>
-    public static long LimitBytes(bool isBesideNode) => Variable(LimitVariable) ?? FreeBytes() / (isBesideNode ? 2 : 1);
+    public static long LimitBytes(bool isBesideNode) => Variable(LimitVariable) ?? Room.FreeBytes / (isBesideNode ? 2 : 1);
 
     /// <summary>What a part should take. That does not grow with the changes, which can be far more than the data.</summary>
     public static long PartBytes(long dumpBytes, long limitBytes)
     {
-        long wanted = Math.Max(UsualPartBytes, dumpBytes / PartsOfLargeDump);
+        long wanted = Math.Min(Math.Max(UsualPartBytes, dumpBytes / PartsOfLargeDump), Room.TotalBytes / PartsInMachine);
         // The free memory varies, and a later attempt can use its cursor only with the same parts.
         long affordable = 1L << (int)long.Log2(Math.Max(0, limitBytes) / PartsInLimit);
         return Variable(PartVariable) ?? Math.Max(MinPartBytes, Math.Min(wanted, affordable));
     }
 
     /// <summary>What the tool itself may take for pages of keys, and their names.</summary>
-    internal static long BudgetBytes(long limitBytes) => Math.Clamp(limitBytes / PartsInLimit, MinPartBytes, UsualPartBytes);
+    internal static long BudgetBytes(long limitBytes) =>
+        Math.Clamp(Math.Min(limitBytes / PartsInLimit, Room.TotalBytes / BudgetsInMachine), MinPartBytes, UsualPartBytes);
 
     private static long? Variable(string name) =>
         long.TryParse(Ambient.Variable(name), CultureInfo.InvariantCulture, out long bytes) && bytes > 0 ? bytes : null;
-
-    // Only Linux says so. A container sees its own control group as the root.
-    private static long FreeBytes()
-    {
-        long? ofMachine = (Field("/proc/meminfo", "MemAvailable:") + Field("/proc/meminfo", "SwapFree:")) << 10;
-        long ofContainer = Files.Exists("/sys/fs/cgroup/memory.max") ? Field("/sys/fs/cgroup/memory.stat", "anon") ?? 0 : 0;
-        return Math.Min(ofMachine ?? long.MaxValue, MemoryCap.Read(TextOf) - ofContainer);
-    }
-
-    private static string TextOf(string file) => Files.Exists(file) ? string.Join('\n', Files.ReadLines(file)) : "";
-
-    private static long? Field(string file, string name) => TextOf(file).Split('\n')
-        .Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-        .FirstOrDefault(words => words.Length > 1 && words[0] == name) is { } found ? CNumber.Integer(found[1]) : null;
 }

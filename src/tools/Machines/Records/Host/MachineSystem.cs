@@ -42,8 +42,7 @@ internal sealed class MachineSystem : IMachineSystem
     /// <summary>Null on a system without the files of Linux.</summary>
     /// <param name="read">Returns the text of a file; an empty one if there is no such file.</param>
     public static long? MemoryLimit(Func<string, string> read) =>
-        read("/proc/meminfo").Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["MemTotal:", var total, ..]
-        && long.TryParse(total, out long kilobytes) ? Math.Min(kilobytes << 10, MemoryCap.Read(read)) : null;
+        MemoryRoom.Read(read).TotalBytes is < long.MaxValue and var bytes ? bytes : null;
 
     public DiskSpace SpaceOf(string folder) => DiskSpace.Of(folder);
 

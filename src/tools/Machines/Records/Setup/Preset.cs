@@ -20,7 +20,6 @@ internal static class Preset
     // clients. The largest share still stops a client that does not read before it fills a node with much data.
     private const int LeastClientPercent = 5, MostClientPercent = 25;
     private const double OrdinaryClientBytes = 256 << 20;
-    private const long ServiceBytes = 192 << 20;
 
     /// <summary>Shared options. They are set once, when the cluster is formed, and belong to the operator from then on.</summary>
     public static readonly IReadOnlyList<PresetOption> Options =
@@ -30,13 +29,6 @@ internal static class Preset
         new(ClientLimit, $"{LeastClientPercent}%", "The largest clients are closed when buffers exceed this share of maxmemory."),
         new(JobLists.Option, JobLists.Known, "After a crash, jobs that were just taken return to these lists."),
     ];
-
-    /// <summary>
-    /// The memory of which the nodes get three quarters. On a small machine, the last quarter would be too little for the service and its
-    /// backup.
-    /// </summary>
-    public static long UsableMemoryBytes =>
-        Math.Min(MachineSystem.Current.MemoryLimitBytes, Math.Max(0, MachineSystem.Current.MemoryLimitBytes - ServiceBytes) / 3 * 4);
 
     /// <summary>The options for the cluster that this machine is forming. A standby and a rebuilt cluster inherit theirs instead.</summary>
     public static IReadOnlyList<PresetOption> PendingOptionsOf(MachineDirectory machine) =>

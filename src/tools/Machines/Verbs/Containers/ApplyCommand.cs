@@ -216,16 +216,24 @@ internal static class ApplyCommand
     {
         try
         {
-            return protocol.Call(member, PeerProtocol.Apply, arguments) is not [var exitCode, var output]
-                ? (false, $"{member.Name} has sent an unknown reply.")
-                // The previous release has none of these options, and needs none.
-                : Array.Find(Consents, it => arguments.Contains(it.Name) && output.Contains($"Unknown option {it.Name}")) is { } unknown
-                    ? Call(protocol, member, [.. arguments.Where(word => word != unknown.Name)])
-                    : (exitCode == "0", output.TrimEnd());
+            if (protocol.Call(member, PeerProtocol.Apply, arguments) is not [var exitCode, var output])
+                return (false, $"{member.Name} has sent an unknown reply.");
+            string[] known =
+                [.. arguments.SelectMany(it => output.Contains($"Unknown option {it.Split('=')[0]}") ? OfLastRelease(it) : [it])];
+            return known.SequenceEqual(arguments) ? (exitCode == "0", output.TrimEnd()) : Call(protocol, member, known);
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
             return (false, $"{member.Name}: {e.Message}");
         }
     }
+
+    // The previous release needs no consents, and knows only the size of the nodes.
+    private static string[] OfLastRelease(string argument) => argument.Split('=') switch
+    {
+        [var name] when Array.Exists(Consents, flag => flag.Name == name) => [],
+        [var name, var size] when name == ClusterSettings.ContainerMemory.Name =>
+            [$"{ClusterSettings.NodeMemory.Name}={ClusterSettings.MostNodeBytes(InitCommand.SizeOf(name, size))}"],
+        _ => [argument],
+    };
 }

@@ -13,7 +13,11 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class ClusterSettings
 {
-    public static readonly Flag NodeMemory = new(ScaleVerb.NodeMemory, "SIZE", "maxmemory (default: 77 % of the container's limit)");
+    public static readonly Flag NodeMemory = new(ScaleVerb.NodeMemory, "SIZE", "maxmemory (default: 3/4 of the limit, or less)");
+
+    public static readonly Flag ContainerMemory =
+        new("--container-memory", "SIZE", "The limit of each container. maxmemory follows it, as far as the data allows");
+
     public static readonly Flag Backup = new("--backup", "DIRECTORY|URL", "Keeps a continuous backup there, or in s3://BUCKET/PREFIX");
 
     private static readonly Flag Endpoint = new("--bucket-endpoint", "URL", "The bucket's server, if it is not AWS");
@@ -23,9 +27,9 @@ internal sealed class ClusterSettings
     private static readonly Flag User =
         new("--user", "NAME[=ROLE]", "A user, whose password is the secret NAME-password; can be repeated") { IsRepeatable = true };
 
-    public static readonly Flag[] Flags = [NodeMemory, Backup, Endpoint, Region, PlainPort, User];
+    public static readonly Flag[] Flags = [NodeMemory, ContainerMemory, Backup, Endpoint, Region, PlainPort, User];
 
-    private readonly long? _nodeBytes;
+    private readonly long? _nodeBytes, _containerBytes;
     private readonly string? _endpoint, _region, _plainPort;
 
     // Without a role, a new user is an application, and one that exists keeps its rights.
@@ -35,6 +39,7 @@ internal sealed class ClusterSettings
     public ClusterSettings(CommandLine line)
     {
         _nodeBytes = line.Value(NodeMemory.Name) is { } size ? InitCommand.NodeBytesOf(size) : null;
+        _containerBytes = line.Value(ContainerMemory.Name) is { } limit ? InitCommand.SizeOf(ContainerMemory.Name, limit) : null;
         Target = line.Value(Backup.Name) is { } typed ? BackupTarget.Normalize(typed) : null;
         (_endpoint, _region, _plainPort) = (line.Value(Endpoint.Name), line.Value(Region.Name), line.Value(PlainPort.Name));
         if (_endpoint is not null && !(Uri.TryCreate(_endpoint, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https"))
@@ -46,6 +51,10 @@ internal sealed class ClusterSettings
 
     /// <summary>The place of the backup; null if none is given.</summary>
     public string? Target { get; }
+
+    /// <summary>The <c>maxmemory</c> of a new cluster; null if none is given. A size for the nodes wins.</summary>
+    public long? NodeBytes =>
+        _nodeBytes ?? (_containerBytes is { } bytes ? NewMachine.DefaultNodeBytes(bytes, nodeCount: 1, isSingleShard: false) : null);
 
     public bool HasBucket => Target is not null && S3Store.IsAddress(Target);
 
@@ -74,7 +83,7 @@ internal sealed class ClusterSettings
     public IEnumerable<Difference> DifferencesIn(NodeSession node, MachineDirectory machine, MountedSecrets secrets)
     {
         long presentBytes = new InfoFields(node.Call("INFO", "memory").Text).Number("maxmemory") ?? 0;
-        if (_nodeBytes is { } bytes && bytes != presentBytes)
+        if (NodeBytes is { } bytes && bytes != presentBytes && !KeepsMemory(presentBytes, bytes, node, machine))
         {
             yield return new Difference($"maxmemory is {SizeText.Of(presentBytes)}, and not {SizeText.Of(bytes)}",
                 line => ScaleVerb.Command.RunWithin(line,
@@ -111,6 +120,19 @@ internal sealed class ClusterSettings
             if (HasPassword(node, name, hash) && !ProvidedUser.Of(node, name).HasHad(hash))
                 ProvidedUser.Update(node.Facts, name, user => user.With(hash));
         }
+    }
+
+    /// <summary>The most that nodes keep in containers of a size, if their data needs it.</summary>
+    public static long MostNodeBytes(long containerBytes) => containerBytes / 4 * 3;
+
+    // The budget of a new release takes no room that the data needs, or that a standby needs for its source. Smaller containers do.
+    private bool KeepsMemory(long presentBytes, long wantedBytes, NodeSession node, MachineDirectory machine)
+    {
+        if (_nodeBytes is not null || presentBytes < wantedBytes || presentBytes > MostNodeBytes(_containerBytes!.Value)) return false;
+        ManagedState state = ClusterObserver.StateAt(node, machine, CommandText.Verbs);
+        ClusterSize wanted = ClusterSize.Of(state.Goal, state.Cluster) with { NodeMemoryBytes = wantedBytes };
+        return node.IsStandby() || state.Cluster.Nodes.Count(static it => it is { Serves: true, IsLoading: false }) < wanted.Shards
+            || !wanted.Holds(state.Cluster, SizeRefusals.RoomyPercent);
     }
 
     private static IEnumerable<Difference> OfUser(NodeSession node, string name, UserRole? role, MountedSecrets secrets)

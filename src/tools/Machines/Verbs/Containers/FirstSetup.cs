@@ -41,7 +41,8 @@ internal sealed class FirstSetup(CommandLine line, ContainerOptions options, str
         string[] arguments =
         [
             .. options.OwnArguments(address), .. source,
-            .. line.ArgumentsOf([.. ContainerOptions.OfNewCluster, ClusterSettings.NodeMemory]),
+            .. line.ArgumentsOf(ContainerOptions.OfNewCluster),
+            .. options.Cluster.NodeBytes is { } bytes ? (string[])[$"{ClusterSettings.NodeMemory.Name}={bytes}"] : [],
         ];
         var create = new CommandLine(RunCommand.VerbWith(InitCommand.CreateFlags), arguments, line.Console);
         try

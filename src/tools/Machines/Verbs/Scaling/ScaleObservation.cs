@@ -68,7 +68,7 @@ internal sealed record ScaleObservation(
 
     public bool CanEvict => State.Cluster.Nodes.All(ShardRoom.CanEvictAnyKey);
 
-    /// <summary>The node memory that leaves a quarter of the smallest machine free; null unless all have reported.</summary>
+    /// <summary>The default node memory of the smallest machine; null unless all have reported.</summary>
     public long? AdvisedNodeBytes => Staying.Length == 0 || Staying.Any(machine => MemoryOf(machine) is null) ? null
         : Staying.Min(machine => NewMachine.DefaultNodeBytes(MemoryOf(machine) ?? 0, machine.Addresses.Count, State.Cluster.IsSingleShard));
 

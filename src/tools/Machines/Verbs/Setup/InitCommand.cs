@@ -37,7 +37,7 @@ internal sealed class InitCommand(CommandLine line)
         .. RebuildSource.Flags,
         new("--standby-of", "TOKEN|FILE", "Makes this cluster the standby of the one that has printed the token"),
         new("--nodes", "COUNT", "Nodes on each machine (default: 3)"),
-        new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory; a single shard: 77 %)"),
+        new("--node-memory", "SIZE", "maxmemory of each node (default: together about 75 % of this machine's memory; less below 1.6 GB)"),
         new("--replicas", "1|2", "Replicas of each shard; with 1, a repair runs on one disk (default: 2)"),
         new("--no-spares", "", "Uses all nodes for data, so that lost copies wait for a new machine"),
         LostAfter,
@@ -221,8 +221,8 @@ internal sealed class InitCommand(CommandLine line)
         if (isSingleShard) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1, HasSpares = true };
         if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;
         int nodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount;
-        long nodeBytes = NewMachine.DefaultNodeBytes(Preset.UsableMemoryBytes, nodeCount, isSingleShard);
-        return settings with { NodeMemoryBytes = Math.Max(CurrentMemory.MinNodeBytes, nodeBytes) };
+        long nodeBytes = NewMachine.DefaultNodeBytes(MachineSystem.Current.MemoryLimitBytes, nodeCount, isSingleShard);
+        return settings with { NodeMemoryBytes = nodeBytes };
     }
 
     private MachineSettings WithOptions(MachineSettings settings) => _new.WithOwnOptions(settings) with
@@ -238,12 +238,14 @@ internal sealed class InitCommand(CommandLine line)
         RequiresClientTls = settings.RequiresClientTls && !line.Has("--no-client-tls"),
     };
 
+    internal static long NodeBytesOf(string text) => SizeOf(ScaleVerb.NodeMemory, text);
+
     // The units Mi and Gi of Kubernetes are mb and gb here.
-    internal static long NodeBytesOf(string text) =>
+    internal static long SizeOf(string flag, string text) =>
         OptionText.TryMemory(text is [.. var size, 'i'] ? $"{size}b" : text, out ulong bytes)
         && bytes is >= CurrentMemory.MinNodeBytes and <= CurrentMemory.MaxNodeBytes
             ? (long)bytes
-            : throw new MachineException($"--node-memory needs a size of at least 32mb, such as 4gb, not '{text}'.");
+            : throw new MachineException($"{flag} needs a size of at least 32mb, such as 4gb, not '{text}'.");
 
     private Dictionary<string, string> SecretsFor(Invitation? source)
     {

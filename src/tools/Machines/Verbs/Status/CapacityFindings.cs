@@ -10,8 +10,8 @@ namespace Hexad.Machines;
 /// <summary>Compares what the nodes of each machine may use with the memory and the disk that it has reported.</summary>
 internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<string, ServiceHealth> services, CommandText commands)
 {
-    // "hexad create" gives the nodes 75 % of the memory, and accepts up to 85 %. Buffers and the duties need the rest.
-    private const double AdvisedMemoryShare = 0.75, MaxMemoryShare = 0.9;
+    // "hexad create" accepts nodes with up to 85 % of the memory. The backlog of a single shard comes on top of their budget.
+    private const double MaxMemoryShare = 0.9, BacklogFactor = 1.05;
     private const double LowDiskShare = 0.1, LastDiskShare = 0.02;
 
     // A new append-only file reserves this much, whatever the size of the data.
@@ -72,12 +72,25 @@ internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<s
             yield return Finding.Note(FindingCode.WeakSetting, "maxmemory", "maxmemory is 0.",
                 "The nodes grow until the system kills them.", "Set a limit" + FittingLimit());
         }
+        else if (Array.FindAll(_reports, it => LeavesTooLittle(it.Machine, it.Report)) is [var (tight, its), ..] all)
+        {
+            string names = string.Join(", ", all.Select(static it => it.Machine.Name));
+            long neededBytes = MachineBudget.MachineBytes(long.CreateSaturating(MemoryOf(tight)));
+            yield return Finding.Note(FindingCode.MemoryOvercommitted, names, $"maxmemory leaves too little of the memory of {names}.",
+                $"The nodes of {tight.Name} may use {Size(MemoryOf(tight))} of {Size(its.MemoryBytes)}. Once they are full, a backup's "
+                + "check or a restore may not fit beside them.", $"Give each {neededBytes >> 20} MB, or lower the limit" + FittingLimit());
+        }
     }
+
+    // A quarter of a large machine is more than the rest needs.
+    private bool LeavesTooLittle(ManagedMachine machine, MachineReport report) =>
+        MemoryOf(machine) > MachineBudget.NodesBytes(report.MemoryBytes) * BacklogFactor
+        && report.MemoryBytes - MemoryOf(machine) < MachineBudget.AmpleRestBytes;
 
     private Remedy FittingLimit()
     {
-        double fittingBytes = _reports.Min(static it => it.Report.MemoryBytes * AdvisedMemoryShare / it.Machine.Addresses.Count);
-        long megabytes = Math.Max(1, (long)fittingBytes >> 20);
+        long fittingBytes = _reports.Min(static it => MachineBudget.NodesBytes(it.Report.MemoryBytes) / it.Machine.Addresses.Count);
+        long megabytes = Math.Max(CurrentMemory.MinNodeBytes, fittingBytes) >> 20;
         IReadOnlyList<ObservedNode> nodes = state.Cluster.Nodes;
         AdvisedCommand set = commands.ForNode(nodes[0].Host, nodes[0].Port, "CONFIG", "SET", "maxmemory", $"{megabytes}mb");
         if (nodes.Any(ShardRoom.CanEvict))

@@ -1,0 +1,24 @@
+using System;
+
+namespace Hexad.Machines;
+
+/// <summary>Divides the memory of a machine or a container between its nodes and the rest: service, buffers, backup and restore.</summary>
+internal static class MachineBudget
+{
+    /// <summary>What the service needs with its backup, a restore and some buffers.</summary>
+    public const long AmpleRestBytes = 400 << 20;
+
+    // What it needs with its backup alone.
+    private const long LeastRestBytes = 192 << 20;
+
+    /// <summary>The <c>maxmemory</c> of all its nodes: three quarters, and less where a quarter is too little for the rest.</summary>
+    public static long NodesBytes(long machineBytes) =>
+        Math.Max(0, machineBytes - Math.Max(machineBytes / 4, Math.Clamp(machineBytes / 5 * 2, LeastRestBytes, AmpleRestBytes)));
+
+    /// <summary>The least memory of a machine whose nodes have this much, in whole megabytes.</summary>
+    public static long MachineBytes(long nodesBytes)
+    {
+        long bytes = nodesBytes + Math.Max(nodesBytes / 3, Math.Clamp(nodesBytes / 3 * 2, LeastRestBytes, AmpleRestBytes));
+        return (bytes + (1 << 20) - 1) >> 20 << 20;
+    }
+}
