@@ -92,7 +92,7 @@ test-all: lint
 	@scripts/run-tests --long
 
 test-kubernetes:
-	@scripts/prepare build kubernetes releases
+	@scripts/prepare build kubernetes last-release
 	@$(if $(HEXAD_BINARY),:,scripts/build)
 	@scripts/test-kubernetes
 

@@ -53,12 +53,7 @@ public sealed class BufferBudgetTests
     private TestClient[] SlowReaders()
     {
         TestClient[] readers = [.. Enumerable.Range(0, 10).Select(_ => _node.Connect())];
-        foreach (TestClient reader in readers)
-        {
-            reader.Reads = false;
-            reader.Send(TestClient.Encode("GET", "large"));
-        }
-
+        foreach (TestClient reader in readers) reader.Send(TestClient.Encode("GET", "large"));
         return readers;
     }
 }

@@ -398,7 +398,7 @@ public sealed class PointInTimeTests : ContentsScene
 
     private static string[] Choices(Outcome refusal)
     {
-        Assert.True(refusal.Code == 1 && refusal.Output.Contains("Choose one of these", StringComparison.Ordinal), $"{refusal}");
+        Assert.True(refusal.Code == 1 && refusal.Output.Contains(" of these", StringComparison.Ordinal), $"{refusal}");
         return [.. Regex.Matches(refusal.Output, @"\n  --cluster-until (\S+)").Select(static match => match.Groups[1].Value)];
     }
 

@@ -94,7 +94,7 @@ public sealed class MeantRestoreTests
         Send(machines, "-n 1 set price 10", "-n 2 set cached 1", "set job 1", "-n 1 flushdb", "del job", "function flush", "set new 1");
 
         const string All = "restore --before-flush --only-missing";
-        Assert.Matches("(?s)Only database 1 was flushed.*Restored 1 keys", machines.Type(1, All));
+        Assert.Matches("(?s)That flush has emptied database 1.*Restored 1 keys", machines.Type(1, All));
         Assert.Equal(["0", "1"], Send(machines, "exists job", "-n 1 del price"));
         Assert.Contains("takes numbers", machines.Type(1, $"{All} --database one", exitCode: 1));
         Assert.Contains("no flush of that database", machines.Type(1, $"{All} --database 3", exitCode: 1));

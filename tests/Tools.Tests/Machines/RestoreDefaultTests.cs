@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
 using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -37,6 +38,31 @@ public sealed class RestoreDefaultTests
             IsUnchanged = () => Assert.Equal("0", scene.Call("dbsize")),
         }.RefuseAndFollow();
         Assert.Equal("2", scene.Call("llen payments"));
+    });
+
+    [Fact]
+    public void The_flushes_of_two_databases_are_both_offered_and_named() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        Send(scene, "-n 1 mset a 1 b 1", "-n 2 set c 1", "-n 1 flushdb", "mset x 1 y 1 z 1", "-n 2 flushdb");
+        MatchCollection choices = Regex.Matches(machines.Type(1, Merge, exitCode: 1), @"(--until \S+)   (\d) keys before the flushdb");
+        Assert.Equal(["2", "1"], choices.Select(static it => it.Groups[2].Value));
+        string output = machines.Type(1, $"restore {choices[0].Groups[1]} --merge");
+        machines.Type(1, Regex.Match(output, "also a flushdb 2.*\n.*hexad (.*)").Groups[1].Value);
+        Assert.Equal(("2", "1"), (scene.Call("-n 1 dbsize"), scene.Call("-n 2 dbsize")));
+    });
+
+    [Fact]
+    public void A_smaller_flush_before_the_last_is_named_and_so_is_a_restore_of_a_part() => Play(static machines =>
+    {
+        var scene = new RestoreScene(machines, isBucket: false);
+        Send(scene, "set old 1", "flushall");
+        Send(scene, "mset a 1 b 1", "flushall");
+        Assert.DoesNotContain("To finish", machines.Type(1, $"{Merge} --pattern a", exitCode: 1));
+        machines.Type(1, $"{Merge} --pattern a --yes");
+        Assert.Contains("the rest is still missing", machines.Type(1, Merge, exitCode: 1));
+        machines.Type(1, Regex.Match(machines.Type(1, $"{Merge} --again"), "also a flushall.*\n.*hexad (.*)").Groups[1].Value);
+        Assert.Equal("3", scene.Call("dbsize"));
     });
 
     [Theory]

@@ -16,6 +16,9 @@ public sealed record Flush(long Stamp, int? Database, SlotSet Slots)
     /// <summary>Flushes of different shards count as one if no more than this lies between two of them.</summary>
     public const int MaxGapMs = 60_000;
 
+    /// <summary>Earlier flushes within this time may belong to the same accident.</summary>
+    internal const long RecentMs = TimeSpan.MillisecondsPerDay;
+
     /// <summary>A search may forget all but this many flushes of single shards.</summary>
     internal const int MaxPartCount = 4096;
 

@@ -19,7 +19,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
     /// <summary>The backup's flushes, if <see cref="Find"/> has chosen its latest time.</summary>
     public FlushSearch? FlushesBeforeLatest { get; private set; }
 
-    /// <summary>The backup's flushes, if the operator has named a time or a position.</summary>
+    /// <summary>The backup's flushes, if the operator has named a time, a position or the last flush.</summary>
     public FlushSearch? FlushesAroundTime { get; private set; }
 
     /// <summary>
@@ -157,29 +157,47 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
                 $"\n  {Until(end.Span.Last)}   {TimeText.Of(end.Span.Last + 1)}, before {SpanEndings.TextOf(end.Before)}"))),
     };
 
-    // An operator who flushes to make room for a restore does not mean that flush.
+    // The operator may have flushed to make room for a restore, or have flushed several databases.
     private void RefuseIfAnEarlierIsLarger(HistoryIndex index, List<Flush> flushes)
     {
-        ReplayEnd[] ends = [.. flushes.Take(1 + ComparedFlushCount).Select(ReplayEnd.Before)
-            .Where(end => flushes[0].Stamp - end.Stamp < TimeSpan.MillisecondsPerDay && index.Find(end.Stamp) is not null)];
-        if (ends.Length < 2 || ends[0] != ReplayEnd.Before(flushes[0])) return;
-        log.Step($">>> Counting the keys before the last {ends.Length} flushes. With {log.Option("until")}, this is not needed.");
-        long?[] counts = Array.ConvertAll(ends, end => KeyCountAt(index.Find(end.Stamp)!.Value.Span, end));
-        if (counts.Max() == counts[0] || counts[0] is null) return;
-        throw new InvalidDataException("There were more keys before an earlier flush, so the last one may only have made room for a "
-            + $"restore. Choose one of these in place of {log.Option("before-flush")}:" + string.Concat(ends.Zip(counts).Reverse()
-                .Where(static it => it.Second is not null).Select(it => $"\n  {Until(it.First)}   {it.Second} keys")));
+        Flush[] recent = [.. flushes.Take(1 + ComparedFlushCount).Where(flush => flushes[0].Stamp - flush.Stamp < Flush.RecentMs
+            && index.Find(ReplayEnd.Before(flush).Stamp) is not null)];
+        if (recent.Length < 2 || recent[0] != flushes[0]) return;
+        log.Step($">>> Counting the keys before the last {recent.Length} flushes. With {log.Option("until")}, this is not needed.");
+        if (KeyCountsBefore(index, recent[0]) is not { } left) return;
+        (Flush Flush, long? Count)[] deleted =
+        [
+            (recent[0], CountOf(recent[0], left)),
+            .. recent.Skip(1).Select(flush => (flush, KeyCountsBefore(index, flush) is { } counts ? CountOf(flush, counts) : (long?)null)),
+        ];
+        if (!Array.Exists(deleted, it => it.Count > CountOf(it.Flush, left))) return;
+        var advice = new FlushAdvice(request, log);
+        throw new InvalidDataException("An earlier flush has deleted more keys than the undoing of the last one would bring back. Each of "
+            + $"these undoes one flush, in place of {log.Option("before-flush")}. Run the command with each that you need:"
+            + string.Concat(Enumerable.Reverse(deleted).Where(static it => it.Count is not null).Select(it =>
+                $"\n  {Until(ReplayEnd.Before(it.Flush))}   {it.Count} keys before the {advice.Describe(it.Flush)}")));
+
+        static long CountOf(Flush flush, Dictionary<int, long> counts) =>
+            flush.Database is { } database ? counts.GetValueOrDefault(database) : counts.Values.Sum();
     }
 
-    // Null if that time cannot be restored.
-    private long? KeyCountAt(HistorySpan span, ReplayEnd end)
+    // For each chosen database. Null if that time cannot be restored.
+    private Dictionary<int, long>? KeyCountsBefore(HistoryIndex index, Flush flush)
     {
+        var end = ReplayEnd.Before(flush);
+        HistorySpan span = index.Find(end.Stamp)!.Value.Span;
         using var replay = new Replay(history, span, end, log);
         replay.Choose(span.Snapshots);
         if (replay.Covered.Count < Layout.SlotCount || history.WholeUntil(span, replay.Snapshots[^1]) < end.LastStamp) return null;
         replay.Fill();
-        long count = 0;
-        return replay.ForEachLoaded((_, server) => (count += request.CountChosenKeys(server)) >= 0) ? count : null;
+        Dictionary<int, long> counts = [];
+        return replay.ForEachLoaded((_, server) =>
+        {
+            if (!server.Ask(out Reply info, "INFO", "keyspace")) return false;
+            foreach (int database in InfoText.Databases(info.Text).Where(request.Chooses))
+                counts[database] = counts.GetValueOrDefault(database) + InfoText.KeyCount(info.Text, database, "keys");
+            return true;
+        }) ? counts : null;
     }
 
     private ReplayEnd Choose(HistoryIndex index)
@@ -187,11 +205,12 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         if (request is { DefaultsToLatest: true, Until: null, BeforeFlush: false }) return ChooseLatest(index);
         if (request.BeforeFlush == request.Until is not null)
             throw Uncovered(index, $"A continuous backup needs either {log.Option("until")} TIME or {log.Option("before-flush")}.");
-        if (request.Until is not { } text) return ReplayEnd.Before(LastFlush(index));
-        if (text.Trim().ToLowerInvariant() is "latest" or "now") return ChooseLatest(index);
-        if (text.StartsWith(KeyLoss.EndOf, StringComparison.Ordinal) && StampBefore(text[KeyLoss.EndOf.Length..]) is { } reported)
+        string? text = request.Until;
+        if (text?.Trim().ToLowerInvariant() is "latest" or "now") return ChooseLatest(index);
+        if (text?.StartsWith(KeyLoss.EndOf, StringComparison.Ordinal) == true && StampBefore(text[KeyLoss.EndOf.Length..]) is { } reported)
             return new ReplayEnd(EndOfStream(index, reported));
         FlushesAroundTime = new FlushSearch(history, index, log);
+        if (text is null) return ReplayEnd.Before(LastFlush(index));
         return ReplayEnd.Parse(text)
             ?? throw new InvalidDataException($"'{text}' is no time. It can be latest, a position, {TimeText.Forms}.");
     }

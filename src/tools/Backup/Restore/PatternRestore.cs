@@ -61,6 +61,8 @@ internal sealed class PatternRestore(ClusterRequest request, RestoreSource backu
 
     private RestoreResult ReportPart(RestoreCopy copy, long copiedCount)
     {
+        // The refusal of its plan has said how to go on.
+        if (attempt is { Failure: null, Progress.HasBegun: false, WasInterrupted: false }) return new(RestoreOutcome.Refused, 1);
         bool isFull = attempt.Failure is { IsLackOfRoom: true };
         if (isFull) copy.Conflicts?.WarnOfMemory();
         string text = $"{copiedCount} keys have been restored.{(isFull ? $" {copy.MemoryAdvice}." : "")} To finish, run {log.Repetition}.";

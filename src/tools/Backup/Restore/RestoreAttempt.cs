@@ -208,6 +208,8 @@ public sealed class RestoreAttempt(RestoreSource source, ClusterLog planLog, Clu
     /// <summary>Precedes each batch of writes.</summary>
     internal void Enter(RestoreStage stage)
     {
+        // The figures of the trial or the survey would say that all is done.
+        if (Stage != stage) log.Figures = "copying";
         Stage = stage;
         if (Ambient.NowMs - _evictions.ReadAtMs >= ReadEvictionsEveryMs) CountEvictions();
         BeforeWrite?.Invoke(stage, Progress);

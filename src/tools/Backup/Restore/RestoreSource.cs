@@ -86,12 +86,16 @@ public sealed class RestoreSource(ClusterRequest request, ClusterLog log, string
     /// <summary>Whether the cluster is known to have had no flush since a time. Only its own continuous backup can show that.</summary>
     public bool IsUnflushedSince(long unixMs) => Time?.IsUnflushedSince(Math.Max(unixMs, Replay!.Point.LastStamp + 1)) == true;
 
-    /// <summary>What to print after a restore of the latest data: the commands that undo the last flushes.</summary>
+    /// <summary>What to print after a restore of the latest data, or of that before a flush: the commands for the other flushes.</summary>
     public string[] FlushWarnings(Endpoint cluster)
     {
-        if (Time?.FlushesBeforeLatest is not { } flushes) return [];
-        string backup = new RestoreAdvice(request, log, this, $"{cluster}").SameBackup;
-        return [.. new FlushAdvice(request, log).OfLast(flushes, options => log.Commands.Restore($"{cluster}", $"{backup} {options}"))];
+        var advice = new FlushAdvice(request, log);
+        if (Time?.FlushesBeforeLatest is { } earlier) return [.. advice.OfLast(earlier, CommandWith)];
+        return Replay?.UndoneFlush is { } undone && Time?.FlushesAroundTime is { } all && !request.OnlyDefinitions
+            ? [.. advice.OfOthers(undone, all, CommandWith)] : [];
+
+        string CommandWith(string options) =>
+            log.Commands.Restore($"{cluster}", $"{new RestoreAdvice(request, log, this, $"{cluster}").SameBackup} {options}");
     }
 
     public void Dispose()
@@ -136,7 +140,7 @@ public sealed class RestoreSource(ClusterRequest request, ClusterLog log, string
         if (flush.Database is { } database && request.DatabaseOption is null)
         {
             Request = request with { DatabaseOption = $"{database}" };
-            log.Note($"*** Only database {database} was flushed, so only that is restored. "
+            log.Note($"*** That flush has emptied database {database}, so only that is restored. "
                 + $"{log.Option("database")} {ClusterRequest.AllDatabases} restores the others too.");
         }
 

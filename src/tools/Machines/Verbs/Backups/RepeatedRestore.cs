@@ -29,8 +29,11 @@ internal static class RepeatedRestore
             return true;
         }
 
-        Consent.Require(line, line.Loss(
-            LossCode.KeysReturn, $"{fact}, or a part of it. Jobs that have run since would come back, and run again. {conflicts}", Again));
+        string loss = earlier.Options.Includes(order.Options)
+            ? $"{fact}, or a part of it. Jobs that have run since would come back, and run again. {conflicts}"
+            : $"A restore at {TimeText.Of(earlier.OrderedUnixMs)} has brought only a part of this data back, so the rest is still missing. "
+                + "Jobs of that part that have run since would come back with it, and run again.";
+        Consent.Require(line, line.Loss(LossCode.KeysReturn, loss, Again));
         return false;
 
         bool Overlaps(PastRestore other) => (other.Order.Backup, other.Order.Version) == (order.Backup, order.Version)
