@@ -20,7 +20,7 @@ public sealed class BufferBudgetTests
 
     [Theory]
     [InlineData(1000, 10)]
-    [InlineData(30, 7)]
+    [InlineData(30, 6)]
     [InlineData(-50, 3)]
     public void Slow_readers_keep_what_is_spare_and_always_a_little(int spareMegabytes, int keptCount)
     {

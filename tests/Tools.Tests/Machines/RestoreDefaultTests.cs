@@ -56,13 +56,12 @@ public sealed class RestoreDefaultTests
     public void A_smaller_flush_before_the_last_is_named_and_so_is_a_restore_of_a_part() => Play(static machines =>
     {
         var scene = new RestoreScene(machines, isBucket: false);
-        Send(scene, "set old 1", "flushall");
-        Send(scene, "mset a 1 b 1", "flushall");
+        Send(scene, "-n 1 set old 1", "-n 1 flushdb", "-n 1 mset a 1 b 1", "-n 1 flushdb");
         Assert.DoesNotContain("To finish", machines.Type(1, $"{Merge} --pattern a", exitCode: 1));
         machines.Type(1, $"{Merge} --pattern a --yes");
         Assert.Contains("the rest is still missing", machines.Type(1, Merge, exitCode: 1));
-        machines.Type(1, Regex.Match(machines.Type(1, $"{Merge} --again"), "also a flushall.*\n.*hexad (.*)").Groups[1].Value);
-        Assert.Equal("3", scene.Call("dbsize"));
+        machines.Type(1, Regex.Match(machines.Type(1, $"{Merge} --again"), "also a flushdb 1.*\n.*hexad (.*)").Groups[1].Value);
+        Assert.Equal("3", scene.Call("-n 1 dbsize"));
     });
 
     [Theory]
