@@ -19,9 +19,9 @@ public readonly record struct MemoryRoom(long TotalBytes, long FreeBytes)
     public static MemoryRoom Read(Func<string, string> read)
     {
         string machine = read("/proc/meminfo");
-        long totalBytes = Math.Min(Field(machine, "MemTotal:") << 10 ?? long.MaxValue, MemoryCap.Read(read));
+        long machineBytes = Field(machine, "MemTotal:") << 10 ?? long.MaxValue, totalBytes = Math.Min(machineBytes, MemoryCap.Read(read));
         long freeBytes = Math.Min(totalBytes, (Field(machine, "MemAvailable:") + Field(machine, "SwapFree:")) << 10 ?? long.MaxValue);
-        foreach ((string folder, long limitBytes) in MemoryCap.LimitedGroups(read))
+        foreach ((string folder, long limitBytes) in MemoryCap.LimitedGroups(read).Where(group => group.LimitBytes < machineBytes))
         {
             // The two versions of control groups have their own words for anonymous memory.
             string use = read($"{folder}/memory.stat");

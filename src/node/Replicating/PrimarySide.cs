@@ -519,15 +519,18 @@ public sealed class PrimarySide : IReplicaSessions
         ulong waiting = (ulong)(backlog.End - replica.Position);
         // What is kept anyway costs nothing more.
         ulong kept = (ulong)backlog.Size;
+        bool hard = limit.HardBytes > 0 && waiting > Math.Max(limit.HardBytes, kept);
         long addedBytes = (long)waiting - (long)kept;
-        bool hard = (limit.HardBytes > 0 && waiting > Math.Max(limit.HardBytes, kept)) || _serving.Buffers.IsExceededBy(addedBytes);
-        bool soft = limit.SoftBytes > 0 && waiting > Math.Max(limit.SoftBytes, kept);
+        // A healthy replica needs a moment for one large value.
+        const int OverBudgetMs = 1000;
+        bool isOverBudget = _serving.Buffers.IsExceededBy(addedBytes);
+        bool soft = isOverBudget || (limit.SoftBytes > 0 && waiting > Math.Max(limit.SoftBytes, kept));
         // Until its snapshot is complete, the stream for a replica only grows.
         bool isAtRisk = soft || (limit.HardBytes > 0 && waiting > limit.HardBytes / 4) || _serving.Buffers.IsExceededBy(4 * addedBytes);
         if (isAtRisk && replica.Stage == ReplicaStage.ReceivingSnapshot) _serving.Background.Snapshots.Hurry();
         if (!soft) replica.OverSoftLimitSince = default;
         else if (replica.OverSoftLimitSince.Value == 0) replica.OverSoftLimitSince = now;
-        if (!hard && !(soft && now - replica.OverSoftLimitSince > limit.SoftSeconds * 1000)) return;
+        if (!hard && !(soft && now - replica.OverSoftLimitSince > (isOverBudget ? OverBudgetMs : limit.SoftSeconds * 1000))) return;
         _node.Statistics.OutputBufferDisconnections++;
         Drop(session, $"Client id={session.Id} addr={session.Link?.Remote} scheduled to be closed ASAP for overcoming of output buffer " +
             $"limits.");

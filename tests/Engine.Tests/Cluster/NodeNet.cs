@@ -243,6 +243,11 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>The memory of its machine; 0: unknown.</summary>
     public long MachineBytes { get; set; }
 
+    /// <summary>What the machine has left of it.</summary>
+    public long Spare { get; set; } = long.MaxValue;
+
+    public long SpareBytes() => Spare;
+
     /// <summary>A client on the TLS port, and the names in its certificate.</summary>
     public NetClient ConnectWithTls(PeerNames? names = null) => Connect(LinkKind.Client, "127.0.0.1", tls: true, names);
 

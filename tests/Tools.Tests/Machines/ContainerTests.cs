@@ -284,6 +284,19 @@ public sealed class ContainerTests
     });
 
     [Theory]
+    [InlineData("512Mi", 320, 307)]
+    [InlineData("1Gi", 768, 624)]
+    [InlineData("2Gi", 768, 1536)]
+    public void The_nodes_follow_the_size_of_their_containers(string size, int formerMegabytes, long megabytes) => Play(3, pods =>
+    {
+        pods.Deployment.Options.AddRange(["--node-memory", $"{formerMegabytes}mb"]);
+        pods.StartAll();
+        AwaitStatus(pods);
+        Hook(pods, 0, "--container-memory", size);
+        Assert.Contains($"{megabytes << 20}", pods.Type(0, "cli config get maxmemory"));
+    });
+
+    [Theory]
     [InlineData(0, 1, "would stop a second")]
     [InlineData(2, 0, "can be updated")]
     public void An_update_waits_for_a_stopped_container_unless_it_begins_with_that(int stopped, int exitCode, string text) =>

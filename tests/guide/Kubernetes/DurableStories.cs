@@ -51,7 +51,7 @@ public sealed class DurableStories
             release.Step("install the last release", () => release.Story.Complete(release.Tenant.Helm("install", "hexad",
                 Chart.DurableOfLastRelease(), "--timeout=15m", $"--set=image.tag={Launch.LastReleaseTag}")));
             release.Type(0, $"for i in $(seq {dataMegabytes / 10}); do hexad cli setrange ballast$i 10485759 x; done");
-            release.Change("upgrade");
+            release.Change("upgrade", "image.tag=latest");
             string line = EarlierReleases.InfoLineOf(SourceTree.Hexad);
             Assert.All(All, pod => Assert.Contains(line, release.Type(pod, "hexad cli -p 6380 info server")));
             Assert.Contains($"{nodeMegabytes << 20}", release.Type(1, "hexad cli config get maxmemory"));

@@ -144,6 +144,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         MayExceedLimit = false;
         limit = Math.Min(limit, serving.Buffers.AllowedBytes(_limitedBytes));
         if (_limitedBytes <= limit) return;
+        if (limit < LimitBytes) node.Host.Log(LogLevel.Notice, $"This machine has only {limit >> 20} MB of memory left for clients.");
         counted.Sort(static (a, b) => b.LimitedBytes.CompareTo(a.LimitedBytes));
         for (int i = 0; i < counted.Count && _limitedBytes > limit; i++)
         {
@@ -163,7 +164,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
 
     // The backup, restores, imports and standbys of machines must carry values of any size, and limit their batches themselves.
     // "hexad cli" has the same login, and can be forgotten in MONITOR or SUBSCRIBE.
-    private bool IsTransfer(Session session) => node.Options.ClientPortsManaged
+    internal bool IsTransfer(Session session) => node.Options.ClientPortsManaged
         && (session.Flags & SessionFlags.Monitor) == 0 && session.Subscriptions is null && serving.Sessions.IsManagement(session);
 
     // A tool is known only by its login, which follows its connection.

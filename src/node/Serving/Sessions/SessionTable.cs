@@ -320,7 +320,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         long length = link.Output.Length + aside;
         long longest = LongReplyBytes + serving.Dispatcher.RunningBytes + node.Databases.UsedBytes * MaxDataInReply;
         if (session.ReplyBytes + aside > longest) return false;
-        if (ExceedsBudget(length) || serving.Buffers.IsExceededBy(length)) return false;
+        if (ExceedsBudget(length) || (serving.Buffers.IsExceededBy(length) && !serving.ClientMemory.IsTransfer(session))) return false;
         OutputBufferLimit limit = OutputLimitOf(session);
         return limit.HardBytes == 0 || (ulong)length < limit.HardBytes;
     }

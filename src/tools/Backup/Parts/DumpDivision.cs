@@ -43,7 +43,7 @@ internal sealed class DumpDivision(string folder, long partBytes, ChangeDivision
     private List<Part> Refine(List<Part> parts)
     {
         // The partition's table must not stay beside the next one, or beside a server.
-        if (partBytes >= RestoreMemory.MinPartBytes) GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, true, true);
+        RestoreMemory.FreeGarbage(partBytes);
         long totalBytes = parts.Sum(static part => part.Bytes);
         List<Part> refined = [];
         foreach (Part part in parts.Skip(1))

@@ -84,6 +84,7 @@ internal sealed class DumpParts : IDisposable
     {
         foreach ((int index, BackupDump part) in _parts.Index().Where(it => isWanted(it.Index)).ToList())
         {
+            if (Count > 1) RestoreMemory.FreeGarbage(PartBytes);
             using DumpServer? server = DumpServer.Load(part, _databases, _log, out ClusterNode? node, bytes => Admits(part, bytes));
             using (node)
             {

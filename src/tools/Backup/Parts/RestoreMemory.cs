@@ -35,6 +35,13 @@ public static class RestoreMemory
     internal static long BudgetBytes(long limitBytes) =>
         Math.Clamp(Math.Min(limitBytes / PartsInLimit, Room.TotalBytes / BudgetsInMachine), MinPartBytes, UsualPartBytes);
 
+    /// <summary>Frees the tool's garbage. The runtime would let it grow to several parts, in the room of the nodes.</summary>
+    internal static void FreeGarbage(long partBytes)
+    {
+        if (partBytes >= MinPartBytes && GC.GetTotalMemory(forceFullCollection: false) > partBytes / 2)
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+    }
+
     private static long? Variable(string name) =>
         long.TryParse(Ambient.Variable(name), CultureInfo.InvariantCulture, out long bytes) && bytes > 0 ? bytes : null;
 }

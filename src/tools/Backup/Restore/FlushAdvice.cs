@@ -34,7 +34,7 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
     /// <summary>The same after the undoing of a flush, for the other recent ones.</summary>
     public IEnumerable<string> OfOthers(Flush undone, FlushSearch flushes, Func<string, string> commandWith) =>
         from flush in flushes.LastOf(request)
-        where undone.Stamp - flush.Stamp < Flush.RecentMs
+        where Math.Abs(undone.Stamp - flush.Stamp) < Flush.RecentMs
             && !(flush.Database == undone.Database && flush.Stamp <= undone.LastStamp && undone.Stamp <= flush.LastStamp)
         select $"*** There was also a {Describe(flush)}, at {TimeText.Of(flush.Stamp)}, which this does not undo. If that was a mistake, "
             + $"and has not been undone yet, this brings back its keys:\n{commandWith(OptionsToUndo(flush))}";

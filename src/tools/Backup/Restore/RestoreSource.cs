@@ -91,8 +91,8 @@ public sealed class RestoreSource(ClusterRequest request, ClusterLog log, string
     {
         var advice = new FlushAdvice(request, log);
         if (Time?.FlushesBeforeLatest is { } earlier) return [.. advice.OfLast(earlier, CommandWith)];
-        return Replay?.UndoneFlush is { } undone && Time?.FlushesAroundTime is { } all && !request.OnlyDefinitions
-            ? [.. advice.OfOthers(undone, all, CommandWith)] : [];
+        return Replay?.UndoneFlush is { } undone && Time?.FlushesAroundTime is { } all
+            && request is { OnlyDefinitions: false, Exact: false } ? [.. advice.OfOthers(undone, all, CommandWith)] : [];
 
         string CommandWith(string options) =>
             log.Commands.Restore($"{cluster}", $"{new RestoreAdvice(request, log, this, $"{cluster}").SameBackup} {options}");

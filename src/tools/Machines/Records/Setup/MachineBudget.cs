@@ -15,6 +15,9 @@ internal static class MachineBudget
     public static long NodesBytes(long machineBytes) =>
         Math.Max(0, machineBytes - Math.Max(machineBytes / 4, Math.Clamp(machineBytes / 5 * 2, LeastRestBytes, AmpleRestBytes)));
 
+    /// <summary>The most that they keep of it if their data needs that: all but what the service and its backup need.</summary>
+    public static long MostNodesBytes(long machineBytes) => Math.Min(machineBytes / 4 * 3, machineBytes - LeastRestBytes);
+
     /// <summary>The least memory of a machine whose nodes have this much, in whole megabytes.</summary>
     public static long MachineBytes(long nodesBytes)
     {

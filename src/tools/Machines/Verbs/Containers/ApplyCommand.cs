@@ -218,8 +218,8 @@ internal static class ApplyCommand
         {
             if (protocol.Call(member, PeerProtocol.Apply, arguments) is not [var exitCode, var output])
                 return (false, $"{member.Name} has sent an unknown reply.");
-            string[] known =
-                [.. arguments.SelectMany(it => output.Contains($"Unknown option {it.Split('=')[0]}") ? OfLastRelease(it) : [it])];
+            bool IsUnknown(string argument) => output.Contains($"Unknown option {argument.Split('=')[0]}");
+            string[] known = [.. arguments.SelectMany(it => IsUnknown(it) ? OfLastRelease(it, arguments) : [it])];
             return known.SequenceEqual(arguments) ? (exitCode == "0", output.TrimEnd()) : Call(protocol, member, known);
         }
         catch (Exception e) when (MachineException.IsExpected(e))
@@ -228,12 +228,12 @@ internal static class ApplyCommand
         }
     }
 
-    // The previous release needs no consents, and knows only the size of the nodes.
-    private static string[] OfLastRelease(string argument) => argument.Split('=') switch
+    // The previous release needs no consents, and knows only the size of the nodes. After the update, a newer member must set that.
+    private static string[] OfLastRelease(string argument, string[] all) => argument.Split('=') switch
     {
         [var name] when Array.Exists(Consents, flag => flag.Name == name) => [],
-        [var name, var size] when name == ClusterSettings.ContainerMemory.Name =>
-            [$"{ClusterSettings.NodeMemory.Name}={ClusterSettings.MostNodeBytes(InitCommand.SizeOf(name, size))}"],
+        [var name, var size] when name == ClusterSettings.ContainerMemory.Name && all.Contains(BeforeUpdate.Name) =>
+            [$"{ClusterSettings.NodeMemory.Name}={MachineBudget.MostNodesBytes(InitCommand.SizeOf(name, size))}"],
         _ => [argument],
     };
 }

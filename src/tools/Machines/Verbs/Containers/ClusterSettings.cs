@@ -122,13 +122,11 @@ internal sealed class ClusterSettings
         }
     }
 
-    /// <summary>The most that nodes keep in containers of a size, if their data needs it.</summary>
-    public static long MostNodeBytes(long containerBytes) => containerBytes / 4 * 3;
-
     // The budget of a new release takes no room that the data needs, or that a standby needs for its source. Smaller containers do.
     private bool KeepsMemory(long presentBytes, long wantedBytes, NodeSession node, MachineDirectory machine)
     {
-        if (_nodeBytes is not null || presentBytes < wantedBytes || presentBytes > MostNodeBytes(_containerBytes!.Value)) return false;
+        if (_nodeBytes is not null || presentBytes < wantedBytes || presentBytes > MachineBudget.MostNodesBytes(_containerBytes!.Value))
+            return false;
         ManagedState state = ClusterObserver.StateAt(node, machine, CommandText.Verbs);
         ClusterSize wanted = ClusterSize.Of(state.Goal, state.Cluster) with { NodeMemoryBytes = wantedBytes };
         return node.IsStandby() || state.Cluster.Nodes.Count(static it => it is { Serves: true, IsLoading: false }) < wanted.Shards
