@@ -7,7 +7,7 @@ secret: ""
 # More users with their roles: application, read-only or monitoring. The password of "shop" is the Secret's entry shop-password.
 users: {}
 
-# The request and the limit of each pod, in Mi or Gi. Of 1Gi, 624 MB are for data; from 2Gi on, three quarters.
+# The request and the limit of each pod, in Mi or Gi. Of 1Gi, maxmemory is 624 MB; from 2Gi on, three quarters.
 memory: 1Gi
 cpu:
   request: 250m

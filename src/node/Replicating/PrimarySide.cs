@@ -521,8 +521,8 @@ public sealed class PrimarySide : IReplicaSessions
         ulong kept = (ulong)backlog.Size;
         bool hard = limit.HardBytes > 0 && waiting > Math.Max(limit.HardBytes, kept);
         long addedBytes = (long)waiting - (long)kept;
-        // A healthy replica needs a moment for one large value.
-        const int OverBudgetMs = 1000;
+        // A healthy replica needs a moment for one large value, so it gets until the next check.
+        const int OverBudgetMs = 500;
         bool isOverBudget = _serving.Buffers.IsExceededBy(addedBytes);
         bool soft = isOverBudget || (limit.SoftBytes > 0 && waiting > Math.Max(limit.SoftBytes, kept));
         // Until its snapshot is complete, the stream for a replica only grows.

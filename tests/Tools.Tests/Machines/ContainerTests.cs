@@ -274,7 +274,8 @@ public sealed class ContainerTests
         ChangeOptions(pods, "--node-memory", "2gb", "--plain-port", "on");
         pods.Stop(1);
         pods.StartAll();
-        Assert.Matches("(?s)maxmemory is 1.*not 2.*hexad apply.*without TLS is not on", pods.Type(1, "status --wait"));
+        Assert.Matches("(?s)maxmemory is 1.*not 2.*--node-memory 1024mb.*hexad apply.*without TLS is not on",
+            pods.Type(1, "status --wait"));
         Assert.Contains("can be updated", Hook(pods, 0, "--before-update", "--node-memory", "2gb"));
         Assert.Contains("maxmemory is 1", pods.Type(1, "status --wait"));
         pods.Type(1, "apply");

@@ -5,15 +5,15 @@ namespace Hexad.Machines;
 /// <summary>Divides the memory of a machine or a container between its nodes and the rest: service, buffers, backup and restore.</summary>
 internal static class MachineBudget
 {
-    /// <summary>What the service needs with its backup, a restore and some buffers.</summary>
-    public const long AmpleRestBytes = 400 << 20;
-
-    // What it needs with its backup alone.
-    private const long LeastRestBytes = 192 << 20;
+    // What the service needs with its backup alone, and with a restore and some buffers.
+    private const long LeastRestBytes = 192 << 20, AmpleRestBytes = 400 << 20;
 
     /// <summary>The <c>maxmemory</c> of all its nodes: three quarters, and less where a quarter is too little for the rest.</summary>
-    public static long NodesBytes(long machineBytes) =>
-        Math.Max(0, machineBytes - Math.Max(machineBytes / 4, Math.Clamp(machineBytes / 5 * 2, LeastRestBytes, AmpleRestBytes)));
+    public static long NodesBytes(long machineBytes) => Math.Min(machineBytes / 4 * 3, BytesBesideRest(machineBytes));
+
+    /// <summary>Nodes that have more than this, with their backlogs, leave too little.</summary>
+    public static long BytesBesideRest(long machineBytes) =>
+        Math.Max(0, machineBytes - Math.Clamp(machineBytes / 5 * 2, LeastRestBytes, AmpleRestBytes));
 
     /// <summary>The most that they keep of it if their data needs that: all but what the service and its backup need.</summary>
     public static long MostNodesBytes(long machineBytes) => Math.Min(machineBytes / 4 * 3, machineBytes - LeastRestBytes);

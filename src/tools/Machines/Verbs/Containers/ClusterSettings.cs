@@ -13,7 +13,7 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class ClusterSettings
 {
-    public static readonly Flag NodeMemory = new(ScaleVerb.NodeMemory, "SIZE", "maxmemory (default: 3/4 of the limit, or less)");
+    public static readonly Flag NodeMemory = new(ScaleVerb.NodeMemory, "SIZE", "maxmemory (default: chosen when the cluster forms)");
 
     public static readonly Flag ContainerMemory =
         new("--container-memory", "SIZE", "The limit of each container. maxmemory follows it, as far as the data allows");
@@ -90,6 +90,8 @@ internal sealed class ClusterSettings
                     [$"{NodeMemory.Name}={bytes}", .. line.ArgumentsOf(Consent.Yes, DrainCommand.AllowEviction)]))
             {
                 PrecedesUpdate = bytes < presentBytes,
+                OtherWay = _nodeBytes is null || presentBytes == 0 ? null
+                    : $"To keep the present size, give all containers {NodeMemory.Name} {presentBytes >> 20}mb.",
             };
         }
 
@@ -189,6 +191,9 @@ internal sealed record Difference(string Text, Action<CommandLine> Apply)
 {
     /// <summary>Whether the cluster must change before its containers do, since these will be smaller.</summary>
     public bool PrecedesUpdate { get; init; }
+
+    /// <summary>How the options can follow the cluster instead; usually null.</summary>
+    public string? OtherWay { get; init; }
 
     /// <summary>Why it must not be applied, and what to do first; usually null.</summary>
     public string? Obstacle { get; init; }

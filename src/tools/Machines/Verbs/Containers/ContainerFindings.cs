@@ -34,7 +34,7 @@ internal static class ContainerFindings
     }
 
     private static Remedy RemedyOf(Difference difference, CommandText commands) =>
-        (difference.Obstacle is { } obstacle ? $"{obstacle} Then: " : "To apply its options: ")
+        (difference.Obstacle is { } obstacle ? $"{obstacle} Then: " : $"{difference.OtherWay} To apply its options: ".TrimStart())
         + commands.ForMachine("apply").If(Precondition.Chosen);
 
     private static PeerAnswer[] MembersOfOtherClusters(string[] names, MachineDirectory machine)

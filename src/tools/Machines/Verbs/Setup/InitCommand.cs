@@ -245,7 +245,7 @@ internal sealed class InitCommand(CommandLine line)
         OptionText.TryMemory(text is [.. var size, 'i'] ? $"{size}b" : text, out ulong bytes)
         && bytes is >= CurrentMemory.MinNodeBytes and <= CurrentMemory.MaxNodeBytes
             ? (long)bytes
-            : throw new MachineException($"{flag} needs a size of at least 32mb, such as 4gb, not '{text}'.");
+            : throw new MachineException($"{flag} needs a size of at least 32mb, as a whole number such as 4gb or 1536Mi, not '{text}'.");
 
     private Dictionary<string, string> SecretsFor(Invitation? source)
     {

@@ -43,11 +43,13 @@ internal sealed class NewMachine(CommandLine line)
     /// <summary>The least memory of a machine with such nodes.</summary>
     public static long NeededBytes(long nodeBytes, int nodeCount) => nodeBytes * nodeCount / MaxMemoryPercent * 100;
 
-    /// <summary>A node's share of the <see cref="MachineBudget"/>, in whole megabytes. A single shard gets its backlog on top.</summary>
+    /// <summary>A node's part of the budget, in whole megabytes. A single shard gets its backlog on top, if that fits.</summary>
     public static long DefaultNodeBytes(long machineBytes, int nodeCount, bool isSingleShard)
     {
         long megabytes = (MachineBudget.NodesBytes(machineBytes) >> 20) / nodeCount;
-        return Math.Max(CurrentMemory.MinNodeBytes, (isSingleShard ? MachineSettings.MegabytesWithBacklog(megabytes) : megabytes) << 20);
+        if (isSingleShard) megabytes = MachineSettings.MegabytesWithBacklog(megabytes);
+        megabytes = Math.Min(megabytes, (MachineBudget.BytesBesideRest(machineBytes) >> 20) / nodeCount);
+        return Math.Max(CurrentMemory.MinNodeBytes, megabytes << 20);
     }
 
     /// <summary>Runs the checks and the writing, and adds to a failure that it has left nothing behind.</summary>

@@ -10,8 +10,8 @@ namespace Hexad.Machines;
 /// <summary>Compares what the nodes of each machine may use with the memory and the disk that it has reported.</summary>
 internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<string, ServiceHealth> services, CommandText commands)
 {
-    // "hexad create" accepts nodes with up to 85 % of the memory. The backlog of a single shard comes on top of their budget.
-    private const double MaxMemoryShare = 0.9, BacklogFactor = 1.05;
+    // "hexad create" accepts nodes with up to 85 % of the memory.
+    private const double MaxMemoryShare = 0.9;
     private const double LowDiskShare = 0.1, LastDiskShare = 0.02;
 
     // A new append-only file reserves this much, whatever the size of the data.
@@ -82,10 +82,9 @@ internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<s
         }
     }
 
-    // A quarter of a large machine is more than the rest needs.
+    // The smallest node cannot get less.
     private bool LeavesTooLittle(ManagedMachine machine, MachineReport report) =>
-        MemoryOf(machine) > MachineBudget.NodesBytes(report.MemoryBytes) * BacklogFactor
-        && report.MemoryBytes - MemoryOf(machine) < MachineBudget.AmpleRestBytes;
+        MemoryOf(machine) > Math.Max(MachineBudget.BytesBesideRest(report.MemoryBytes), CurrentMemory.MinNodeBytes);
 
     private Remedy FittingLimit()
     {
