@@ -99,7 +99,7 @@ public sealed class MixedMachineTests
             """);
 
         terminal.Install(SourceTree.Hexad);
-        terminal.Require("hexad service restart --dir b && hexad service restart --dir c && kill -9 $worker $(cat a/pid)");
+        terminal.Require("for name in b c; do hexad service restart --yes --dir $name || exit; done; kill -9 $worker $(cat a/pid)");
         terminal.Require("eventually hexad service start --dir a && eventually sh -c 'hexad operations | grep restore.*done'");
         Assert.Equal("100000", terminal.Require("hexad cli --scan --pattern 'key:*' --count 10000 | sort -u | wc -l"));
         Assert.Equal("new\nold", terminal.Require("hexad cli lrange queue:mail 0 -1"));

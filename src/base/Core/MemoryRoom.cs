@@ -10,7 +10,7 @@ namespace Hexad.Core;
 public readonly record struct MemoryRoom(long TotalBytes, long FreeBytes)
 {
     private const long MaxMarginBytes = 512 << 20;
-    private const int MarginsInTotal = 12;
+    private const int MarginsInTotal = 8;
 
     /// <summary>The same without a margin for the kernel, and for what others take before they look again. It can be negative.</summary>
     public long SpareBytes => FreeBytes - Math.Min(MaxMarginBytes, TotalBytes / MarginsInTotal);
