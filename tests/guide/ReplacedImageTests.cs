@@ -44,6 +44,7 @@ public sealed class ReplacedImageTests : IDisposable
     [InlineData(Bitnami, 1001, 1001, "REDIS_PASSWORD_FILE=/secret", "/opt/bitnami/scripts/redis/run.sh|--maxmemory|100mb")]
     [InlineData("/data", 0, 1001, $"{Password}|ALLOW_EMPTY_PASSWORD=no|REDIS_DATA_DIR=/data/", "redis-server")]
     [InlineData("/data", 999, 1001, $"{Password}|HEXAD_REPLACES=bitnami|REDIS_DATA_DIR=/data", "redis-server")]
+    [InlineData("/data/bitnami", 999, 999, "", "--dir|/data/bitnami|--appendonly|yes|--requirepass|word")]
     [InlineData("/bitnami/valkey/data", 1001, 1001, "VALKEY_PASSWORD=word|ALLOW_EMPTY_PASSWORD=yes", "redis-server")]
     public void It_serves_the_same_keys_behind_the_same_password(string volume, int owner, int user, string variables, string command)
     {
@@ -88,6 +89,7 @@ public sealed class ReplacedImageTests : IDisposable
     [InlineData("", "gosu|1234|redis-server", "Nothing can be saved in /data")]
     [InlineData($"{Password}|HEXAD_REPLACES=bitnami", "redis-server", "set REDIS_DATA_DIR=/data")]
     [InlineData("", "sh|-c|mkdir bitnami; mv appendonlydir bitnami; rm -f *.rdb; redis-server --port 6379", "/data/bitnami has data")]
+    [InlineData("", "sh|-c|mkdir -p /bitnami/redis/data; mv * /bitnami/redis/data; redis-server --hz 9", "set HEXAD_REPLACES=bitnami")]
     [InlineData("", "run", "has the files of a single server")]
     public void It_stops_with_the_cause_where_data_would_be_open_or_lost(string variables, string command, string cause)
     {

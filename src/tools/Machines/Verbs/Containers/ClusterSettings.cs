@@ -91,7 +91,8 @@ internal sealed class ClusterSettings
             {
                 PrecedesUpdate = bytes < presentBytes,
                 OtherWay = _nodeBytes is null || presentBytes == 0 ? null
-                    : $"To keep the present size, give all containers {NodeMemory.Name} {presentBytes >> 20}mb.",
+                    : $"To keep the present size, give all containers {NodeMemory.Name} "
+                        + (presentBytes % (1 << 20) == 0 ? $"{presentBytes >> 20}mb." : $"{presentBytes}."),
             };
         }
 

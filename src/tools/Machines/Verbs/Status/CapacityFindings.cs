@@ -82,9 +82,9 @@ internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<s
         }
     }
 
-    // The smallest node cannot get less.
-    private bool LeavesTooLittle(ManagedMachine machine, MachineReport report) =>
-        MemoryOf(machine) > Math.Max(MachineBudget.BytesBesideRest(report.MemoryBytes), CurrentMemory.MinNodeBytes);
+    // Machines of one kind differ a little, and the smallest nodes cannot get less.
+    private bool LeavesTooLittle(ManagedMachine machine, MachineReport report) => MemoryOf(machine)
+        > Math.Max(MachineBudget.BytesBesideRest(report.MemoryBytes) * 1.03, CurrentMemory.MinNodeBytes * machine.Addresses.Count);
 
     private Remedy FittingLimit()
     {
