@@ -39,6 +39,6 @@ public sealed class MixedBucketTests
         }
 
         // The machines of the last release would read the order differently, so none of them may take it over.
-        Assert.Contains("place one-machine", terminal.Require("hexad cli -p 6380 cluster facts get operation:"));
+        Assert.Contains("place OneMachine", terminal.Require("hexad cli -p 6380 cluster facts get operation:"));
     }
 }

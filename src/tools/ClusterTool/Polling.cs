@@ -18,4 +18,15 @@ public static class Polling
 
         return true;
     }
+
+    /// <summary>Waits for a position, unless it stands still for the timeout. It reports each timeout in which it has moved.</summary>
+    public static void WhileAdvancing(Func<long?> position, long wanted, int timeoutMs, int pauseMs, Action<long> report)
+    {
+        long? reached = position(), before = reached;
+        while (!Until(() => (reached = position()) >= wanted, timeoutMs, pauseMs) && reached > before)
+        {
+            before = reached;
+            report(reached.Value);
+        }
+    }
 }

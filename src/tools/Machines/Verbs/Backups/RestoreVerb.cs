@@ -73,13 +73,16 @@ internal static class RestoreVerb
     private static string OwnTarget(CommandLine line, NodeSession node, long? untilMs)
     {
         BackupAssignment own = OwnBackup(line, node);
-        // The mistake may be seconds old. After the timeout, the restore itself reports a time or a flush that the backup lacks.
+        // The mistake may be seconds old. If the backup stands still, the restore reports the time or the flush that it lacks.
         long nowMs = Ambient.UnixMs;
-        if (untilMs <= nowMs)
-            Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= untilMs, IdleCatchUpMs, PollEveryMs);
-        else if (line.Has("--until") || line.Has("--before-flush"))
-            Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= nowMs, CatchUpMs, PollEveryMs);
+        if (untilMs <= nowMs) Await(untilMs.Value, IdleCatchUpMs);
+        else if (line.Has("--until") || line.Has("--before-flush")) Await(nowMs, CatchUpMs);
         return own.Target;
+
+        // After a burst of writes, a healthy backup can be minutes behind.
+        void Await(long wantedMs, int patienceMs) =>
+            Polling.WhileAdvancing(() => own.RestorableUntilMs(node.Readers()), wantedMs, patienceMs, PollEveryMs,
+                reachedMs => line.Log(line.Commands).Step($">>> Waiting for the backup, which has reached {TimeText.Of(reachedMs)}"));
     }
 
     private static int RunRestore(CommandLine line)
