@@ -73,9 +73,11 @@ public sealed class PackagingTests
     [Fact]
     public void The_conffiles_of_the_Debian_package_stay_as_they_were_released()
     {
-        Assert.Equal(["hexad-backup.default 4fb95360", "hexad.logrotate c5d61af2", "hexad-machine.logrotate 688baa21"],
+        Assert.Equal(
+            ["hexad-backup.default 4fb95360", "hexad.logrotate c5d61af2", "hexad-machine.logrotate 688baa21", "needrestart.conf c3affaa8"],
             from path in File.ReadLines(SourceTree.PathTo("packaging/debian/conffiles"))
-            let name = $"{Path.GetFileName(path)}.{Path.GetFileNameWithoutExtension(Path.GetDirectoryName(path))}"
+            let name = path.Contains("/needrestart/") ? "needrestart.conf"
+                : $"{Path.GetFileName(path)}.{Path.GetFileNameWithoutExtension(Path.GetDirectoryName(path))}"
             let hash = SHA256.HashData(File.ReadAllBytes(SourceTree.PathTo($"packaging/debian/{name}")))
             select $"{name} {Convert.ToHexStringLower(hash, 0, 4)}");
     }
