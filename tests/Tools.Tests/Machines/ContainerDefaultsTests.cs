@@ -51,9 +51,8 @@ public sealed class ContainerDefaultsTests
     {
         pods.StartAll();
         pods.Stop(0);
-        Ambient.SetVariable("HEXAD_PEER", "other");
+        pods.Deployment.Variables["HEXAD_PEER"] = "other";
         pods.StartAll();
-        Ambient.SetVariable("HEXAD_PEER", null);
         VirtualTool status = pods.Machines.World.StartHexad(pods[0], ["status"], Stream.Null);
         Assert.True(status.WaitForExit(60_000));
         Assert.Contains("HEXAD_PEER is no option", status.Output);

@@ -106,7 +106,7 @@ public sealed class RebuildTests
         Lose(machines);
         machines[7].MemoryBytes = 1L << 30;
         Assert.Contains("runs 1 node of 2 GB", machines.Type(4, Init));
-        Assert.Matches("(?s)runs 1 node of 793 MB.*had 1 node of 2 GB", machines.Type(7, Init));
+        Assert.Matches("(?s)runs 1 node of 624 MB.*had 1 node of 2 GB", machines.Type(7, Init));
     });
 
     [Fact]

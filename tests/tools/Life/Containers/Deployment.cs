@@ -20,6 +20,9 @@ internal sealed class Deployment(VirtualWorld world, string prefix, int size)
     /// <summary>Further options of <c>hexad run</c>.</summary>
     public List<string> Options { get; } = [];
 
+    /// <summary>Its further variables.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
     /// <summary>For how long a name still leads to the former address of a container that starts.</summary>
     public int StaleMs { get; set; }
 
@@ -47,6 +50,7 @@ internal sealed class Deployment(VirtualWorld world, string prefix, int size)
             new JournalStream(world, machine));
         run.Variables.Clear();
         run.Variables["HEXAD_NAME"] = NameOf(ordinal);
+        foreach ((string name, string value) in Variables) run.Variables[name] = value;
         return run;
     }
 
