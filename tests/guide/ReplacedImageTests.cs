@@ -45,6 +45,7 @@ public sealed class ReplacedImageTests : IDisposable
     [InlineData("/data", 0, 1001, $"{Password}|ALLOW_EMPTY_PASSWORD=no|REDIS_DATA_DIR=/data/", "redis-server")]
     [InlineData("/data", 999, 1001, $"{Password}|HEXAD_REPLACES=bitnami|REDIS_DATA_DIR=/data", "redis-server")]
     [InlineData("/data/bitnami", 999, 999, "", "--dir|/data/bitnami|--appendonly|yes|--requirepass|word")]
+    [InlineData(Bitnami, 1001, 0, $"{Password}|HEXAD_REPLACES=bitnami", "sh|-c|echo 'dir ./' >/r.conf; exec redis-server /r.conf")]
     [InlineData("/bitnami/valkey/data", 1001, 1001, "VALKEY_PASSWORD=word|ALLOW_EMPTY_PASSWORD=yes", "redis-server")]
     public void It_serves_the_same_keys_behind_the_same_password(string volume, int owner, int user, string variables, string command)
     {
