@@ -55,7 +55,7 @@ public sealed class CreateTests
     [Fact]
     public void The_manuals_command_for_the_defaults_has_each_option()
     {
-        string[] page = File.ReadAllLines(SourceTree.PathTo("docs/operations/shared-settings.md"));
+        string[] page = File.ReadAllLines(SourceTree.PathTo("docs/operations/settings.md"));
         string ofCreate = string.Concat(page.Where(static line => line.Contains("# as create", StringComparison.Ordinal)));
         Assert.All(Preset.Options, option => Assert.Contains($"{option.Name} {option.Quoted}", ofCreate));
     }

@@ -20,7 +20,7 @@ public sealed class DivisionTests
     private const string Undeclared = "cli -e eval return(redis.call('incr','ticket:'..redis.call('incr',KEYS[1]))) 1 ticket:next";
     private const string Folder = "/var/lib/hexad/history", Url = "s3://backups/shop";
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void Clients_the_standby_and_the_backup_go_on_and_new_machines_get_the_new_shape() => Play(static machines =>
     {
         Form(machines);

@@ -132,8 +132,8 @@ public sealed class LeavingTests
 
     [Theory]
     [InlineData("tcp-backlog 1024")]
-    [InlineData("enable-debug-command local")]
-    [InlineData("tls-session-cache-size 100")]
+    [InlineData("enable-debug-command local", Traits = ["stage", "soak"])]
+    [InlineData("tls-session-cache-size 100", Traits = ["stage", "soak"])]
     [InlineData("tls-auth-clients optional")]
     public void Status_is_ok_between_the_restarts_that_change_an_option(string line) => Play(machines =>
     {

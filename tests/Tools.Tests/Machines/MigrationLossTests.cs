@@ -195,7 +195,7 @@ public sealed class MigrationLossTests
         Assert.Equal("xE", old.Call("CONFIG", "GET", "notify-keyspace-events").Elements[1].Text);
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void A_region_of_several_shards_whose_standby_has_taken_over_is_exported_to_a_file_without_an_option() => Play(static machines =>
     {
         machines.Form();

@@ -12,7 +12,7 @@ namespace Hexad.Tools.Tests;
 public sealed class ReadAfterVerbTests
 {
     [Theory]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["stage", "soak"])]
     [InlineData(true)]
     public void Each_machine_knows_the_goal_and_the_backup_at_once(bool isSingleShard) => Play(machines =>
     {

@@ -40,7 +40,7 @@ public sealed class ReadinessTests
     [Theory]
     [InlineData("", "", true)]
     [InlineData(" --lost-after 1h", "", false)]
-    [InlineData("", "manager pause 1h", false)]
+    [InlineData("", "manager pause 1h", false, Traits = ["stage", "soak"])]
     public void A_shard_with_one_copy_left_takes_a_spare_at_once(string options, string command, bool takesSpare) => Play(machines =>
     {
         OperationFaults.Form(machines, $"create{options}");

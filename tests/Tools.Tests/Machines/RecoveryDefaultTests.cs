@@ -57,7 +57,7 @@ public sealed class RecoveryDefaultTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["stage", "soak"])]
     public void A_standby_catches_up_from_a_backup_that_is_younger_than_itself(bool forgetsSource) => Play(machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");
@@ -280,7 +280,7 @@ public sealed class RecoveryDefaultTests
         string AsApplication(string call) => machines.Type(survivor, $"cli --no-auth-warning --user shop --pass shop {call}");
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_slots_stay_closed_if_recover_dies_before_its_record() => Play(static machines =>
     {
         machines.Form();

@@ -37,7 +37,7 @@ public sealed class RemovedMachineTests
         Assert.DoesNotContain(SetAside.FolderName, machines.Type(1, "status"));
     });
 
-    [Fact]
+    [Fact, Trait("stage", "soak")]
     public void The_stale_side_cannot_remove_a_living_machine() => Play(static machines =>
     {
         ReplaceTwo(machines);

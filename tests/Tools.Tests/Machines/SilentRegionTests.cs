@@ -13,7 +13,7 @@ public sealed class SilentRegionTests
 
     [Theory]
     [InlineData("promote", "--beside west")]
-    [InlineData("cli --cluster promote 10.1.0.1:6379", "--cluster-no-fence")]
+    [InlineData("cli --cluster promote 10.1.0.1:6379", "--cluster-no-fence", Traits = ["stage", "soak"])]
     public void A_source_is_not_reopened_beside_its_silent_successor(string command, string option) => Play(machines =>
     {
         SimulatedRegionTests.FormPair(machines, "--single-shard");
