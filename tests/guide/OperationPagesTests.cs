@@ -9,8 +9,8 @@ using Xunit;
 namespace Hexad.Guide;
 
 /// <summary>
-/// Plays all blocks of docs/operations on the cluster of docs/start/setup.md, each on the machine that its page names. Between them, it
-/// brings about the mishaps of which the pages speak, and checks what they promise.
+/// Plays all blocks of docs/operations and docs/emergencies on the cluster of docs/start/setup.md, each on the machine that its page
+/// names. Between them, it brings about the mishaps of which the pages speak, and checks what they promise.
 /// </summary>
 public sealed class OperationPagesTests : MachinesScene
 {
@@ -62,8 +62,8 @@ public sealed class OperationPagesTests : MachinesScene
     {
         ["upkeep"] = [.. Setup, .. Clients, .. Upkeep],
         ["regions"] = [.. Setup, .. Users, .. SecondRegion, .. Switch, .. Disaster],
-        ["theft"] = [.. Setup, "hexad add-user web", .. Users, .. Standby, .. Recipes("object-storage"), .. Theft],
-        ["losses"] = [.. Setup, .. Recipes("object-storage"), .. Losses, "hexad cli exists alice bob     # prints 2"],
+        ["theft"] = [.. Setup, "hexad add-user web", .. Users, .. Standby, .. BucketBackup, .. Theft],
+        ["losses"] = [.. Setup, .. BucketBackup, .. Losses, "hexad cli exists alice bob     # prints 2"],
     };
 
     private static string[] Setup => Sessions(Read(SetupPage)) is [var create, var write, _, var status, var read]
@@ -83,7 +83,7 @@ public sealed class OperationPagesTests : MachinesScene
 
     private static string[] Users =>
     [
-        .. Recipes("security", "monitoring", "dashboard"), """
+        .. Recipes("security", "monitoring"), """
         view() { curl -s --cacert a/ca.crt -u viewer:a-long-password -H 'X-Requested-With: curl' "https://127.0.0.1:9121/$1"; }
         hexad cli mset shop:greeting hello secret 42
         view keys.json | grep -o '"name":"[^"]*"'     # prints "name":"shop:greeting"
@@ -103,16 +103,19 @@ public sealed class OperationPagesTests : MachinesScene
     private static string[] Losses =>
     [
         .. TotalLoss, "grep 'single-shard yes' c/machine.conf", .. LostMachines, Joins('a', "hijk"), "hexad status --wait",
-        .. Recipes("division"), "hexad cli get bob     # prints 0", On('a', Sessions(Read("docs/start/export.md"))[0]), """
+        .. RecipesOf("scaling", "Reshard a single shard"), "hexad cli get bob     # prints 0",
+        On('a', Sessions(Read("docs/start/export.md"))[0]), """
         redis-server --port 6400 --dbfilename dump.rdb --logfile log --daemonize yes
         hexad cli -h 127.0.0.1 -p 6400 --wait 60 get bob     # prints 0
         hexad cli -h 127.0.0.1 -p 6400 shutdown nosave
         """,
     ];
 
+    private static string[] BucketBackup => RecipesOf("backups", "Back up to a bucket");
+
     private static string[] Backups =>
     [
-        "hexad cli set price 10", .. Recipes("backups"), """
+        "hexad cli set price 10", .. RecipesOf("backups", "Back up to a directory", "Verify it"), """
         refused 'fewer than 3' hexad drain 127.0.0.2
         refused 'backup is written on' hexad drain 127.0.0.1
         refused 'must be outside' hexad backup a/inside
@@ -132,13 +135,13 @@ public sealed class OperationPagesTests : MachinesScene
         hexad cli del user:1
         export ID=$(hexad cli --changes --since oldest --pattern user:1 | sed -n '$s/.*"id":"\([0-9-]*\)".*/\1/p')
         """,
-        On('a', Block("undoing", 2)), On('a', Block("undoing", 3)), """
+        On('a', Step("undoing", 2)), On('a', Step("undoing", 3)), """
         hexad cli get user:1     # prints Ada
         hexad cli flushall
         hexad cli mset k1 newer visits 0
         refused 'needs a cluster without keys' hexad restore --before-flush
         """,
-        On('a', Block("undoing", 0)), On('a', Block("undoing", 1)), On('a', Block("undoing", 4)), """
+        On('a', Step("undoing", 0)), On('a', Step("undoing", 1)), On('a', Step("undoing", 4)), """
         seq 30 | sed 's/.*/get k&/' | hexad cli | grep -cx v     # prints 29
         hexad cli get k1     # prints newer
         hexad cli get user:1     # prints Ada
@@ -150,7 +153,8 @@ public sealed class OperationPagesTests : MachinesScene
 
     private static string[] MachinesAndSecrets =>
     [
-        .. Recipes("growing"), On('c', Block("machines", 0)), On('c', Block("machines", 1)), Joins('a', "d"), "hexad status --wait",
+        .. RecipesOf("scaling", "# Scaling", "Change the memory"),
+        On('c', Block("machines", 0)), On('c', Block("machines", 1)), Joins('a', "d"), "hexad status --wait",
         On('a', Block("machines", 2)), On('b', Block("machines", 3)), """
         hexad address 127.0.0.2 --dir b
         hexad status --wait 120     # prints OK
@@ -195,7 +199,7 @@ public sealed class OperationPagesTests : MachinesScene
     // Machine a has the balancer's usual address. The client writes once HAProxy offers exactly the machines of the expected region.
     private static string[] Switch =>
     [
-        On('a', Block("switch", 2)), $$"""
+        On('a', Block("second-region", 5)), $$"""
         sed -i 's/bind 127.0.0.1:6379/bind 127.0.0.1:7379/' haproxy.cfg
         printf '\nlisten stats\n mode http\n bind 127.0.0.1:7380\n stats uri /\n stats show-legends\n' >> haproxy.cfg
         {{HaProxy}} -db -f haproxy.cfg &
@@ -208,7 +212,7 @@ public sealed class OperationPagesTests : MachinesScene
         }
         balanced 0 first
         """,
-        On('x', Block("switch", 0)), On('x', Block("switch", 1)), """
+        On('x', Block("second-region", 3)), On('x', Block("second-region", 4)), """
         balanced 1 second
         hexad service stop --dir x
         HEXAD_DIR=y hexad cli --wait 60 --wait-for OK set late followed
@@ -224,12 +228,12 @@ public sealed class OperationPagesTests : MachinesScene
 
     private static string[] Disaster =>
     [
-        "kill -9 $(cat a/pid) $(cat b/pid) $(cat c/pid)", On('x', Block("disaster", 0)), """
+        "kill -9 $(cat a/pid) $(cat b/pid) $(cat c/pid)", On('x', Step("disaster", 0)), """
         HEXAD_DIR=x hexad cli set hello again     # prints OK
         for machine in a b c; do hexad service start --dir $machine; done
         hexad cli --wait-for sealed cluster standby status
         """,
-        On('a', Block("disaster", 1)), On('a', Block("disaster", 2)), """
+        On('a', Step("disaster", 1)), On('a', Step("disaster", 2)), """
         hexad switch --yes
         hexad cli get hello     # prints again
         """,
@@ -262,7 +266,7 @@ public sealed class OperationPagesTests : MachinesScene
         hexad status --wait 120     # prints OK
         kill -9 "$(cat c/pid)"
         """,
-        .. Recipes("theft"), """
+        On('a', Step("theft", 0)), """
         announce private
         HEXAD_DIR=x hexad cli --wait 60 --wait-for private get news
         for host in 127.0.0.2 127.0.1.2; do
@@ -312,7 +316,7 @@ public sealed class OperationPagesTests : MachinesScene
         for pid in $services $children; do await test ! -e /proc/$pid; done
         rm -r [abcxyz]
         """,
-        On('a', Block("total-loss", 0)), On('a', Block("total-loss", 1)), Joins('a', "bc"), """
+        On('a', Step("total-loss", 0)), On('a', Step("total-loss", 1)), Joins('a', "bc"), """
         node "$application" finish "$url" old-ca.crt     # prints 20 jobs, 20 letters
         await_job
         kill $running
@@ -320,20 +324,20 @@ public sealed class OperationPagesTests : MachinesScene
         hexad status --wait 120 > said
         grep 'hexad backup s3://backups/shop' said
         """,
-        On('a', Block("total-loss", 2)),
+        On('a', Step("total-loss", 2)),
     ];
 
     private static string[] LostMachines =>
     [
-        "kill -9 $(cat c/pid)", "await sh -c 'hexad status | grep 127.0.0.3.*down'", On('a', Block("lost-machines", 0)),
-        "export TOKEN=$(hexad token)", On('e', Block("lost-machines", 1)),
-        On('e', Block("lost-machines", 2)), """
+        "kill -9 $(cat c/pid)", "await sh -c 'hexad status | grep 127.0.0.3.*down'", On('a', Step("lost-machines", 0)),
+        "export TOKEN=$(hexad token)", On('e', Step("lost-machines", 1)),
+        On('e', Step("lost-machines", 2)), """
         timeout 120 hexad service run --dir c
         has_no_secrets c
         kill -9 $(cat b/pid) $(cat e/pid)
         hexad cli -p 6380 --wait-for durability_state:stopped info durability
         """,
-        On('a', Block("lost-machines", 3)), Joins('a', "fg"), """
+        On('a', Step("lost-machines", 3)), Joins('a', "fg"), """
         hexad drain 127.0.0.2 --lost
         hexad drain 127.0.0.5 --lost
         hexad status --wait 120     # prints OK
@@ -356,7 +360,7 @@ public sealed class OperationPagesTests : MachinesScene
     [Fact, Trait("stage", "soak")]
     public void The_recipes_work_one_after_the_other_on_one_cluster() => RunWithBucket(
     [
-        .. Setup, .. Clients, .. Upkeep, .. SecondRegion, .. Recipes("object-storage"), .. Theft,
+        .. Setup, .. Clients, .. Upkeep, .. SecondRegion, .. BucketBackup, .. Theft,
         "hexad backup s3://backups/west --dir x", .. Switch, .. Disaster, .. Losses,
         "hexad cli exists alice bob price late hello news     # prints 6",
     ]);
@@ -385,7 +389,8 @@ public sealed class OperationPagesTests : MachinesScene
     public void The_pages_show_no_step_that_only_a_test_needs() => Assert.All(Pages(), static page =>
         Assert.DoesNotMatch(@"kill -9|--yes|--dir|--address|127\.0\.\d", string.Concat(Sessions(Read(page)))));
 
-    private static IEnumerable<string> Pages() => Directory.GetFiles(SourceTree.PathTo("docs/operations"), "*.md")
+    private static IEnumerable<string> Pages() => ((string[])["docs/operations", "docs/emergencies"])
+        .SelectMany(static folder => Directory.GetFiles(SourceTree.PathTo(folder), "*.md"))
         .Select(static file => Path.GetRelativePath(SourceTree.Root, file));
 
     /// <summary>Keeps only the commands and the questions of a played block, since the pages show the output of a single shard.</summary>
@@ -393,6 +398,12 @@ public sealed class OperationPagesTests : MachinesScene
         static block => Regex.Replace(block.Value, @"(?m)^(?!\$ |.*'yes').*\n", ""));
 
     private static string Block(string page, int index) => Sessions(Read($"docs/operations/{page}.md"))[index];
+
+    private static string Step(string runbook, int index) => Sessions(Read($"docs/emergencies/{runbook}.md"))[index];
+
+    /// <summary>All blocks of these sections of a page, on the first machine.</summary>
+    private static string[] RecipesOf(string page, params string[] headings) =>
+        [.. headings.SelectMany(heading => Sessions(Section($"docs/operations/{page}.md", heading))).Select(static it => On('a', it))];
 
     /// <summary>All blocks of these pages, on the first machine.</summary>
     private static string[] Recipes(params string[] pages) =>

@@ -5,7 +5,7 @@ using Xunit;
 namespace Hexad.Guide;
 
 /// <summary>
-/// Brings a cluster by hand into the states of docs/operations/recovery.md, does what the page or a tool says, and counts the data.
+/// Brings a cluster by hand into the states of docs/emergencies/recovery.md, does what the page or a tool says, and counts the data.
 /// </summary>
 public sealed class RecoveryPageTests : PageScene
 {

@@ -34,7 +34,7 @@ public static class BucketProbe
         if (store.KeepsVersions)
         {
             warnings.Add("This bucket keeps old versions, so deleting frees no space. It needs a lifecycle rule that expires noncurrent "
-                + "versions: see docs/operations/object-storage.md.");
+                + "versions: see docs/operations/backups.md.");
         }
 
         return warnings;

@@ -56,7 +56,7 @@ public static class NodeFindings
         {
             return Finding.Note(FindingCode.KeptData, address, $"Node {address} has given up its last writes, and keeps them in {path}.",
                 "A member whose file had a torn end was elected without them. They were acknowledged only if its disk loses synced data.",
-                "If you trust that disk, nobody needs the file. Otherwise docs/operations/recovery.md shows how to copy keys from it.");
+                "If you trust that disk, nobody needs the file. Otherwise docs/emergencies/recovery.md shows how to copy keys from it.");
         }
 
         if (path.Contains("kept-region-", StringComparison.Ordinal))

@@ -326,6 +326,6 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     private int Unreachable() => log.Fail(NodeFindings.IsBusy(_poll.Fault) ? NodeFindings.Busy($"{_first}").ToLine()
         : _poll.IsFirstRunning ? $"Node {_first}: {_poll.Fault}"
-        : $"Node {_first}: {_poll.Fault}\nName a node that runs. If none starts, their logs say why, and docs/operations/recovery.md how "
+        : $"Node {_first}: {_poll.Fault}\nName a node that runs. If none starts, their logs say why, and docs/emergencies/recovery.md how "
         + "their files serve again. If no files are left, create a new cluster and restore a backup into it.");
 }
