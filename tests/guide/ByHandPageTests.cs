@@ -30,8 +30,8 @@ public sealed class ByHandPageTests : PageScene
     [Fact]
     public void The_cluster_is_durable_and_its_certificate_passes_the_strictest_check_and_names_users()
     {
-        string[] page = Commands(Read("docs/by-hand/cluster.md"));
-        File.WriteAllText(Path.Combine(Folder, "users.conf"), Blocks(Section("docs/by-hand/security.md", "TLS")).Single().Text);
+        string[] page = Commands(Section("docs/by-hand/cluster.md", "Create it"));
+        File.WriteAllText(Path.Combine(Folder, "users.conf"), Blocks(Section("docs/by-hand/cluster.md", "TLS")).Single().Text);
         string output = Run([.. page, """
             for name in '-verify_ip 127.0.0.2' '-verify_hostname localhost'; do
               openssl s_client -connect 127.0.0.2:6379 -CAfile ca.crt -x509_strict -verify_return_error $name -brief < /dev/null
@@ -61,8 +61,18 @@ public sealed class ByHandPageTests : PageScene
     [Fact]
     public void A_damaged_append_only_file_is_cut_and_a_snapshot_takes_its_place()
     {
-        string[] page = Commands(Read("docs/by-hand/persistence.md"));
-        Run(page[0], "printf damage >> $(ls data/appendonlydir/*.incr.aof)", page[1], """
+        Run("""
+            mkdir -p data
+            printf '%s\n' 'port 6700' 'dir data' 'logfile log' 'daemonize yes' > node.conf
+            hexad server node.conf
+            hexad cli -p 6700 --wait 60 config set appendonly yes # prints OK
+            hexad cli -p 6700 config rewrite
+            hexad cli -p 6700 --wait-for aof_rewrite_scheduled:0 info persistence
+            hexad cli -p 6700 --wait-for aof_rewrite_in_progress:0 info persistence
+            hexad cli -p 6700 set price 10
+            hexad cli -p 6700 shutdown
+            printf damage >> $(ls data/appendonlydir/*.incr.aof)
+            """, Commands(Section("docs/by-hand/recovery.md", "Damaged files")).Single(), """
             hexad server node.conf
             hexad cli -p 6700 --wait 60 get price # prints 10
             hexad cli -p 6700 --rdb backup.rdb
@@ -90,7 +100,7 @@ public sealed class ByHandPageTests : PageScene
         for node in 127.0.0.1-6379 127.0.0.2-6380; do cp -r hexad-cluster/$node/appendonlydir $node; done
         for node in 127.*; do
         rm -rf copy; mv $node copy
-        """, Commands(Section("docs/by-hand/persistence.md", "Without a backup"))[0]
+        """, Commands(Section("docs/by-hand/recovery.md", "Without a backup"))[0]
             .Replace("1772370180", "$time", StringComparison.Ordinal), """
         done
         hexad cli --cluster restore 127.0.0.1:6379 copy --cluster-only-definitions
@@ -101,10 +111,10 @@ public sealed class ByHandPageTests : PageScene
     /// <summary>A client writes all the time. The backup must have every write before it, and the cluster all of them in the end.</summary>
     private static IEnumerable<string> Operations()
     {
-        string[] page = Commands(Read("docs/by-hand/operations.md"))[..^2]; // RepairPageTests plays the last section.
+        string[] page = Commands(Section("docs/by-hand/operations.md", "Slots and nodes"));
         return
         [
-            page[0], Writer, .. page[1..], .. Commands(Section("docs/by-hand/upgrades.md", "Upgrade nodes by hand")),
+            page[0], Writer, .. page[1..], .. Commands(Section("docs/by-hand/operations.md", "Upgrade the nodes")),
             "cp acknowledged before", .. Commands(Section("docs/by-hand/recovery.md", "A one-time backup")), """
             touch stop; wait $writer
             verify acknowledged 6379

@@ -30,10 +30,11 @@ public sealed partial class DocumentationTests : PageScene
             .. Commands(Section("docs/by-hand/recovery.md", "A continuous backup")),
         ]), StringComparison.Ordinal);
 
-    [Theory]
-    [InlineData("docs/by-hand/single-shard.md")]
-    [InlineData("docs/by-hand/migrate.md")]
-    public void The_commands_of_the_page_work(string page) => Run(Commands(Read(page)));
+    [Fact]
+    public void The_commands_for_a_single_shard_work() => Run(Commands(Section("docs/by-hand/cluster.md", "A single shard")));
+
+    [Fact]
+    public void The_commands_of_a_migration_work() => Run(Commands(Read("docs/by-hand/migrate.md")));
 
     [Fact]
     public void The_reader_of_changes_takes_a_flush_and_a_key_that_is_not_UTF8()
@@ -136,19 +137,20 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/by-hand/cluster.md")]
     [InlineData("docs/by-hand/migrate.md")]
     [InlineData("docs/by-hand/operations.md")]
-    [InlineData("docs/by-hand/persistence.md")]
+    [InlineData("docs/by-hand/recovery.md")]
     [InlineData("docs/operations/security.md")]
     [InlineData("docs/applications/caching.md")]
     [InlineData("docs/reference/configuration.md")]
     [InlineData("docs/start/embedding.md")]
     [InlineData("docs/operations/monitoring.md")]
     [InlineData("docs/start/packages.md")]
-    [InlineData("docs/operations/recovery.md")]
+    [InlineData("docs/emergencies/recovery.md")]
     [InlineData("docs/internals/testing.md")]
     public void What_a_sentence_names_exists(string page)
     {
         string text = Read(page);
-        Assert.Equal([], Blocks(text).Select(b => b.Language).Where(l => l is not ("sh" or "console" or "csharp" or "text")));
+        Assert.Equal([], Blocks(text).Select(b => b.Language)
+            .Where(l => l is not ("sh" or "console" or "csharp" or "text" or "haproxy")));
         foreach (Match inline in Inline().Matches(text))
         {
             string[] words = inline.Groups[1].Value.Split(' ');

@@ -40,7 +40,7 @@ backup:
   size: 50Gi
   # Empty means the default class.
   className: ""
-  # A copy in object storage: docs/operations/object-storage.md.
+  # A copy in object storage: docs/operations/backups.md.
   upload:
     # s3://BUCKET/PREFIX
     address: ""
@@ -55,7 +55,7 @@ backup:
       cpu: 100m
       memory: 128Mi
 
-# A second region: docs/by-hand/second-region.md. It needs changes.enabled.
+# A second region: docs/by-hand/operations.md. It needs changes.enabled.
 standby:
   # On both sides. With auth.secret, the nodes get the user "standby", and log in at the other side with the key "standby-password".
   # With tls.secret, they use TLS there.

@@ -115,7 +115,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
         ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is not null && map.Nodes.Any(static node => node.IsSingleShard))
         {
-            log.Bad($"[ERR] {NodeFit.OneShard} To move slots, make it an ordinary cluster first: see docs/operations/single-shard.md.");
+            log.Bad($"[ERR] {NodeFit.OneShard} To move slots, make it an ordinary cluster first: see docs/by-hand/operations.md.");
             map.Dispose();
             return null;
         }

@@ -15,7 +15,7 @@ using Xunit;
 namespace Hexad.Compat.Tests.Cluster;
 
 /// <summary>
-/// The features of a cluster, each used by the user that docs/by-hand/security.md has for it, with the rules of that page.
+/// The features of a cluster, each used by the user that docs/by-hand/cluster.md has for it, with the rules of that page.
 /// </summary>
 [Collection("six nodes")]
 public sealed partial class DocumentedUserTests : IDisposable
@@ -66,7 +66,7 @@ public sealed partial class DocumentedUserTests : IDisposable
 
     private void Start(string? nodeRules)
     {
-        string page = File.ReadAllText(SourceTree.PathTo("docs/by-hand/security.md"));
+        string page = File.ReadAllText(SourceTree.PathTo("docs/by-hand/cluster.md"));
         List<string> users = [.. UserWithPassword().Matches(page).Select(static user => user.Value)];
         Assert.Equal(["admin", "node", "shop", "monitor", "viewer", "report"], users.Select(static user => user.Split(' ')[1]));
         // The page has the same rules for nodes that log in with their certificates.

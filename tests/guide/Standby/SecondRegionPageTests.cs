@@ -7,7 +7,7 @@ public sealed class SecondRegionPageTests : PageScene
 {
     [Fact]
     public void The_old_side_becomes_the_standby_after_it_has_listed_what_was_lost() =>
-        Run(Commands(Read("docs/by-hand/second-region.md")));
+        Run(Commands(Section("docs/by-hand/operations.md", "A second region")));
 
     [Theory, Trait("length", "long")]
     [InlineData("--key-groups --databases 2")]

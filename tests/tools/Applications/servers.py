@@ -114,11 +114,11 @@ class Group:
 
 
 class LoadBalancer(Process):
-    """HAProxy with the settings of docs/by-hand/single-shard.md."""
+    """HAProxy with the settings of docs/by-hand/cluster.md."""
 
     def __init__(self, program: str, group: Group, folder: Path) -> None:
         self.host, self.port = "127.0.0.1", free_port()
-        page = (Path(__file__).resolve().parents[3] / "docs/by-hand/single-shard.md").read_text()
+        page = (Path(__file__).resolve().parents[3] / "docs/by-hand/cluster.md").read_text()
         settings = re.findall(r"```haproxy\n(.*?)```", page, re.DOTALL)[0].replace("bind :6379", f"bind {self.host}:{self.port}")
         for name, node in zip("abc", group.nodes):
             settings = settings.replace(f" {name}:6379", f" {node.host}:{node.port}")

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""BullMQ and Celery go through planned switches between two regions, behind HAProxy with the settings of second-region.md.
+"""BullMQ and Celery go through planned switches between two regions, behind HAProxy with the settings of the manual.
 
 The only command is "switch", and nothing restarts a worker. The exit code is 1 if a worker ends, an acknowledged job is lost, or no new
 job runs within five seconds of a switch, and 77 if a program is not installed.
@@ -45,7 +45,7 @@ class Region(Group):
 
 
 def start_balancer(options: argparse.Namespace, regions: list[Region], folder: Path, port: int) -> Process:
-    page = (HERE.parents[2] / "docs/by-hand/second-region.md").read_text()
+    page = (HERE.parents[2] / "docs/by-hand/operations.md").read_text()
     settings = re.findall(r"```haproxy\n(.*?)    server ", page, re.DOTALL)[0].replace("bind :6379", f"bind 127.0.0.1:{port}")
     settings += "".join(f"    server n{node.port} {node.host}:{region.primary_port}\n" for region in regions for node in region.nodes)
     (folder / "haproxy.cfg").write_text(settings)

@@ -350,7 +350,7 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         {
             if (manifest is null)
             {
-                Refuse($"{fault}, and the files do not show which belong together: write it as docs/by-hand/persistence.md says");
+                Refuse($"{fault}, and the files do not show which belong together: write it as docs/by-hand/recovery.md says");
                 return;
             }
 

@@ -149,7 +149,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
         {
             yield return Finding.Risk(FindingCode.Loading, node.Address, $"{node.Address} does not load {node.Info["damaged_file"]}.",
                 "That file is damaged, and clients get LOADING.",
-                commands.IsOnMachine ? "'hexad status' on its machine lists the next steps." : "See docs/by-hand/persistence.md.");
+                commands.IsOnMachine ? "'hexad status' on its machine lists the next steps." : "See docs/by-hand/recovery.md.");
         }
 
         if (Where(static node => node.Info["loading"] == "1" && !node.IsDamaged) is not [_, ..] loading) yield break;
