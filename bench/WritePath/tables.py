@@ -7,6 +7,7 @@ import latency
 import throughput
 
 CONTENDERS = {"hexad": "Hexad", "release": "0.7.0", "always": "Redis", "everysec": "Redis, `everysec`"}
+COMPARISONS = {CONTENDERS["release"], "target", "ratio", "holds"}
 
 
 def figure(value: float) -> str:
@@ -17,9 +18,19 @@ def verdict(holds: bool) -> str:
     return "yes" if holds else "**no**"
 
 
+def markdown(rows: list[list[str]], columns: list[int]) -> str:
+    lines = [f"| {' | '.join(row[column] if column < len(row) else '' for column in columns)} |" for row in rows]
+    return "\n".join([lines[0], "|---" * len(columns) + "|", *lines[1:]])
+
+
 def print_table(name: str, head: list[str], rows: Iterable[list[str]]) -> None:
-    lines = [f"| {' | '.join(row + [''] * (len(head) - len(row)))} |" for row in (head, *rows)]
-    print(f"\n<!-- table: writes-{name} -->", lines[0], "|---" * len(head) + "|", *lines[1:], "<!-- end -->", sep="\n", flush=True)
+    """The table between the markers is for docs/reference/performance.md, and the one after it for bench/results/features.md."""
+    table = [head, *rows]
+    compared = [column for column, title in enumerate(head) if title in COMPARISONS]
+    figures = [column for column in range(len(head)) if column not in compared]
+    print(f"\n<!-- table: writes-{name} -->", markdown(table, figures), "<!-- end -->", sep="\n", flush=True)
+    if compared:
+        print("", markdown(table, [0, 1, *compared]), sep="\n", flush=True)
 
 
 def print_latency(variant: str, names: list[str], runs: dict[str, dict[str, list[float]]]) -> None:
