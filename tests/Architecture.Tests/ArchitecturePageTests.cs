@@ -52,7 +52,7 @@ public sealed partial class ArchitecturePageTests
     public void The_page_of_the_search_engine_explains_every_folder() => Assert.All(
         Repository.Files("*.cs", "src/data/Search").Select(static file => file.Split('/')).Where(static path => path.Length > 4)
             .Select(static path => path[3]).Distinct(),
-        static folder => Assert.Contains($"**`{folder}`**", Repository.Read("docs/internals/search-engine.md"), StringComparison.Ordinal));
+        static folder => Assert.Contains($"**`{folder}`**", Repository.Read("docs/design/search.md"), StringComparison.Ordinal));
 
     private static string NameOf(string project) => Path.GetFileNameWithoutExtension(project);
 
