@@ -145,7 +145,7 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/operations/monitoring.md")]
     [InlineData("docs/start/packages.md")]
     [InlineData("docs/emergencies/recovery.md")]
-    [InlineData("docs/internals/testing.md")]
+    [InlineData("docs/design/testing.md")]
     public void What_a_sentence_names_exists(string page)
     {
         string text = Read(page);

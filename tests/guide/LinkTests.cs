@@ -69,7 +69,7 @@ public sealed partial class LinkTests
 
     [Theory]
     [InlineData("tests/README.md")]
-    [InlineData("docs/internals/testing.md")]
+    [InlineData("docs/design/testing.md")]
     public void Tests_that_a_page_names_exist(string page)
     {
         MatchCollection names = TestClass().Matches(File.ReadAllText(SourceTree.PathTo(page)));
