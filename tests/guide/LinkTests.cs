@@ -28,15 +28,22 @@ public sealed partial class LinkTests
         }
     }
 
+    /// <summary>Messages, help and comments name pages by their path from the root.</summary>
     [Theory]
-    [MemberData(nameof(Pages))]
-    public void Decisions_that_a_page_names_exist(string page) => Assert.All(
-        Decision().Matches(Prose(SourceTree.PathTo(page))),
-        decision => Assert.Single(Directory.GetFiles(SourceTree.PathTo("docs/decisions"), $"{decision.Groups[1].Value}-*")));
+    [InlineData("src")]
+    [InlineData("packaging")]
+    [InlineData("scripts")]
+    public void Pages_that_the_code_names_exist(string directory) => Assert.Empty(
+        from file in Directory.EnumerateFiles(SourceTree.PathTo(directory), "*", SearchOption.AllDirectories)
+        where !file.Split('/').Any(static folder => folder is "bin" or "obj" or "node_modules")
+        from named in NamedPage().Matches(File.ReadAllText(file))
+        let page = SourceTree.PathTo(named.Groups["path"].Value)
+        where !File.Exists(page) || (named.Groups["anchor"].Success && !Anchors(page).Contains(named.Groups["anchor"].Value))
+        select $"{file}: {named.Value}");
 
     [Fact]
     public void The_index_links_to_every_page() => Assert.All(
-        AllPages().Where(static page => page.Split('/') is ["docs", not ("decisions" or "README.md"), ..]),
+        AllPages().Where(static page => page.Split('/') is ["docs", not "README.md", ..]),
         page => Assert.Contains($"]({page["docs/".Length..]}", Prose(SourceTree.PathTo("docs/README.md")), StringComparison.Ordinal));
 
     [Theory]
@@ -50,11 +57,12 @@ public sealed partial class LinkTests
     }
 
     [Fact]
-    public void The_index_of_the_decisions_links_to_each() => Assert.All(
-        Directory.GetFiles(SourceTree.PathTo("docs/decisions"), "???-*.md"),
-        page => Assert.Contains($"]({Path.GetFileName(page)})", Prose(SourceTree.PathTo("docs/decisions/README.md")),
+    public void The_architecture_links_to_every_design_page() => Assert.All(
+        AllPages().Where(static page => page.Split('/') is ["docs", "design" or "formats", _]),
+        page => Assert.Contains($"]({page["docs/".Length..]}", Prose(SourceTree.PathTo("docs/architecture.md")),
             StringComparison.Ordinal));
 
+    /// <summary>The figures say which version was measured, and an option's help which version has written a file.</summary>
     [Fact]
     public void Only_the_page_on_upgrades_speaks_of_earlier_releases() => Assert.All(
         AllPages().Where(static page => page.Split('/')
@@ -94,8 +102,8 @@ public sealed partial class LinkTests
     [GeneratedRegex(@"\]\((?<path>[^)#:]*)(#(?<anchor>[^)]*))?\)")]
     private static partial Regex Link();
 
-    [GeneratedRegex(@"(?:[Dd]ecisions? |\((?=\d{3}\)))([01]\d\d)\b")]
-    private static partial Regex Decision();
+    [GeneratedRegex(@"\b(?<path>docs/[\w/-]+\.md)(#(?<anchor>[\w-]+))?")]
+    private static partial Regex NamedPage();
 
     [GeneratedRegex(@"\b(master|slave)s?\b(?![-_])", RegexOptions.IgnoreCase)]
     private static partial Regex OtherRole();
