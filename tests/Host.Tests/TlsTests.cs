@@ -284,6 +284,33 @@ public sealed class TlsTests : TlsScene
         Assert.Equal([false, true, false, true], resumed);
     }
 
+    [Theory]
+    [InlineData(LinkKind.Client, TlsClientAuth.No, LinkKind.BusInbound)]
+    [InlineData(LinkKind.Client, TlsClientAuth.Optional, LinkKind.BusInbound)]
+    [InlineData(LinkKind.Web, TlsClientAuth.Yes, LinkKind.Client)]
+    public void A_session_without_a_certificate_is_not_resumed_at_a_port_that_requires_one(
+        LinkKind open, TlsClientAuth authentication, LinkKind guarded)
+    {
+        using ScriptedNode node = new("epoll", null, maxClients: 0,
+            new Listener { Kind = open, At = new Endpoint("127.0.0.1", Port), UsesTls = true },
+            new Listener { Kind = guarded, At = new Endpoint("127.0.0.1", Port + 1), UsesTls = true });
+        node.Start();
+        LoadCertificates(node, authentication);
+        SslClientAuthenticationOptions options = Options(null);
+        void Visit(int port)
+        {
+            using var client = new SslStream(new LateConnection(port, null));
+            client.AuthenticateAsClient(options);
+            client.Write([1]);
+            if (client.Read(new byte[1]) == 0) throw new IOException("refused");
+        }
+
+        Visit(Port);
+        Assert.ThrowsAny<Exception>(() => Visit(Port + 1));
+        Visit(Port);
+        Assert.Equal(1, node.FailedHandshakes);
+    }
+
     [Fact]
     public void Without_a_certificate_of_the_authority_nobody_is_let_in()
     {

@@ -83,9 +83,6 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_num_tickets")]
     internal static partial void SetTicketCount(nint context, nuint count);
 
-    [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_session_id_context")]
-    internal static partial int SetSessionScope(nint context, byte* scope, uint length);
-
     [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_verify")]
     internal static partial void SetVerification(nint context, int mode, nint callback);
 
@@ -141,6 +138,9 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Tls, EntryPoint = "SSL_set_num_tickets")]
     internal static partial void SetTicketCountOf(nint ssl, nuint count);
+
+    [LibraryImport(Tls, EntryPoint = "SSL_set_session_id_context")]
+    internal static partial int SetSessionScopeOf(nint ssl, byte* scope, uint length);
 
     [LibraryImport(Tls, EntryPoint = "SSL_set_verify")]
     internal static partial void SetVerificationOf(nint ssl, int mode, nint callback);

@@ -38,6 +38,10 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
             _ => OpenSsl.VerifyRequired,
         };
         OpenSsl.SetVerificationOf(connection._ssl, mode, 0);
+        // A resumed session is not checked again, and all ports share the context. So it resumes only under the check that it has passed.
+        byte scope = (byte)mode;
+        int isScoped = OpenSsl.SetSessionScopeOf(connection._ssl, &scope, 1);
+        Invariant.That(isScoped == 1);
         OpenSsl.BeServer(connection._ssl);
         if (context.Sni is null) return connection;
         // A reload may dispose of the context before the hello is read.

@@ -106,11 +106,6 @@ internal sealed unsafe class OpenSslContext : TlsContext
             OpenSsl.ControlContext(Handle, OpenSsl.CtrlSessionCacheMode, OpenSsl.CacheServer, 0);
             OpenSsl.ControlContext(Handle, OpenSsl.CtrlSessionCacheSize, options.SessionCacheEntries, 0);
             OpenSsl.SetSessionTimeout(Handle, options.SessionSeconds);
-            fixed (byte* scope = "hexad"u8)
-            {
-                long result = OpenSsl.SetSessionScope(Handle, scope, 5);
-                Invariant.That(result == 1);
-            }
         }
         else
         {
