@@ -148,7 +148,7 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
     {
         at = 0;
         if (selector.AllowsAllDatabases) return Denial.None;
-        if (row.Has(Traits.EmptiesAllDatabases)) return Denial.Database;
+        if (row.Has(Traits.EmptiesAllDatabases | Traits.EmptiesSlots)) return Denial.Database;
         bool swaps = row.Has(Traits.SwapsDatabases);
         bool worksOnData = row.Keys.Length > 0 || (row.Flags & (Flags.Write | Flags.ReadOnly)) != 0;
         if (worksOnData && !swaps && !selector.AllowsDatabase(selected)) return Denial.Database;

@@ -56,6 +56,8 @@ internal static class KnownDifferences
             && call.Arguments.Any(a => a.StartsWith("IF"))),
         new("LSET with an index beyond 32 bits", "RPUSH k a; LSET k 4294967296 b",
             call => call.Is("LSET") && long.TryParse(call.At(2), out long index) && index is > int.MaxValue or < int.MinValue),
+        new("The keys of SORT with a destination that is named like an option", "COMMAND GETKEYS SORT a STORE GET STORE b",
+            call => call.Has("SORT") && call.After("STORE").Any(key => key is "LIMIT" or "BY" or "GET" or "STORE")),
         new("ARINFO", "ARSET k 0 v; ARINFO k", call => call.Is("ARINFO"))
         {
             Rest = Both(reply => reply.Map((item, i) => i < 6 || i % 2 == 0 ? item : item with { Text = "" })),

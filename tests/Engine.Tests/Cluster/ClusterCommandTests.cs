@@ -89,6 +89,16 @@ public sealed class ClusterCommandTests
     }
 
     [Fact]
+    public void A_user_with_some_databases_cannot_empty_a_slot_in_all()
+    {
+        NetClient client = NetScene.Three().Hosts[0].Connect();
+        client.Run("ACL SETUSER guest on nopass +@all ~* db=0");
+        client.Run("AUTH guest x");
+        Assert.StartsWith("-NOPERM", client.Run("CLUSTER FLUSHSLOT 5"), StringComparison.Ordinal);
+        Assert.StartsWith("-NOPERM", client.Run("TRIMSLOTS RANGES 1 9000 9000"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Every_node_lists_the_replicas_of_a_master_in_the_same_order()
     {
         NodeNet net = NetScene.Three();

@@ -83,7 +83,7 @@ public struct SortOptions
         {
             if (Ascii.EqualsIgnoreCase(call[i], "LIMIT"u8)) i += 2;
             else if (Ascii.EqualsIgnoreCase(call[i], "BY"u8) || Ascii.EqualsIgnoreCase(call[i], "GET"u8)) i++;
-            else if (i + 1 < call.Count && Ascii.EqualsIgnoreCase(call[i], "STORE"u8)) found = i + 1;
+            else if (i + 1 < call.Count && Ascii.EqualsIgnoreCase(call[i], "STORE"u8)) found = ++i;
         }
 
         return found;
