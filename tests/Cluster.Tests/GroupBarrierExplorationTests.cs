@@ -1,5 +1,6 @@
-// Every order of events in a model of the barrier (decision 180). A key leaves shard 1 and is written anew in shard 2, while shard 0
-// writes the barrier and may start again, as after a failover. The clocks differ in every way. A standby follows each resulting log.
+// Every order of events in a model of the barrier (docs/design/slot-moves.md). A key leaves shard 1 and is written anew in shard 2, while
+// shard 0 writes the barrier and may start again, as after a failover. The clocks differ in every way. A standby follows each resulting
+// log.
 using System;
 using System.Collections.Generic;
 using System.Linq;

@@ -7,8 +7,8 @@ using Xunit;
 namespace Hexad.Commands.Tests;
 
 /// <summary>
-/// Short calls that follow each other in a batch share a reading of the clock (decision 045). Here the clock advances by a microsecond with
-/// each reading.
+/// Short calls that follow each other in a batch share a reading of the clock (docs/design/host.md). Here the clock advances by a
+/// microsecond with each reading.
 /// </summary>
 public sealed class CallClockTests
 {

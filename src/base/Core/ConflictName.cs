@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 namespace Hexad.Core;
 
 /// <summary>
-/// What nodes and tools share about the keys in which a restore keeps the backup's version of another key (decision 230):
+/// What nodes and tools share about the keys in which a restore keeps the backup's version of another key (docs/design/restores.md):
 /// <c>hexad-conflict:VERSION:{KEY}</c>, or <c>hexad-conflict:VERSION:{TAG}:KEY</c> if the key is not the tag.
 /// </summary>
 public static class ConflictName

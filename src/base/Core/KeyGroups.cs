@@ -8,8 +8,8 @@ using System.Text;
 namespace Hexad.Core;
 
 /// <summary>
-/// The key groups of a cluster, and the function from key to slot that they define (decision 180). Immutable. As text, the groups are
-/// written <c>name=prefix,prefix;name=prefix</c>, in the order of their names.
+/// The key groups of a cluster, and the function from key to slot that they define (docs/design/slot-moves.md). Immutable. As text, the
+/// groups are written <c>name=prefix,prefix;name=prefix</c>, in the order of their names.
 /// </summary>
 public sealed class KeyGroups : IEquatable<KeyGroups>
 {

@@ -6,7 +6,7 @@ namespace Hexad.Core;
 
 /// <summary>
 /// Which of the two hosts this process uses. The native one calls the C library of Linux and OpenSSL. The portable one uses only .NET, for
-/// development and tests on other systems (decision 116). Code that uses a type with native calls asks <see cref="IsNative"/> first.
+/// development and tests on other systems (docs/design/host.md). Code that uses a type with native calls asks <see cref="IsNative"/> first.
 /// </summary>
 public static class Platform
 {

@@ -1,4 +1,4 @@
-// The log of changes in a node. The rules are in the project Changes, and decision 190 has the argument.
+// The log of changes in a node. The rules are in the project Changes, and docs/design/change-log.md has the argument.
 //
 //   a primary     PrimaryMarks: stamps and marks ─▶ the stream ─▶ its replicas
 //   each member   ShardMarks ─▶ LogFiles: the increments of the append-only file, kept and indexed

@@ -461,7 +461,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
 
     /// <summary>
     /// As Redis: keys that were loaded for a slot that is nobody's make it this node's. Those for another node's slots are kept, as in
-    /// Redis, but the slots are not opened for import (decision 053).
+    /// Redis, but the slots are not opened for import (docs/design/persistence.md).
     /// </summary>
     public void DataLoaded()
     {

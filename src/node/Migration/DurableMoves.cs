@@ -1,4 +1,4 @@
-// What the record of a durable shard means for the keys of its primary (docs/internals/cluster-protocol.md).
+// What the record of a durable shard means for the keys of its primary (docs/design/slot-moves.md).
 //
 // The record decides who owns slots, and keys follow it. Each decided record is compared with the keys anew, so the primary that has begun
 // a move and a successor that knows nothing of it do the same. No key of a move is deleted anywhere else.

@@ -1,4 +1,4 @@
-// Atomic migrations of slots: whole slots pass from one node to another in one step (docs/internals/cluster-protocol.md).
+// Atomic migrations of slots: whole slots pass from one node to another in one step (docs/design/slot-moves.md).
 //
 //   SlotImport  ◀── keys, then changes ──  SlotExport        the target pulls; one import and one export at a time, others wait
 //        └──────── SlotTransfer (cluster layer) ──────┘      a majority decides who owns the slots

@@ -1,4 +1,4 @@
-// The facts of the cluster in a node. Decision 192 has the argument.
+// The facts of the cluster in a node. docs/design/manager.md has the argument.
 //
 //   each primary            Inheritance: identity, role and log are in its stream before it serves
 //                           ReturnGate: after a restart of the region, has its standby been promoted?

@@ -1,4 +1,4 @@
-// The standby in a node. The rules are in the project Changes, and decision 191 has the argument.
+// The standby in a node. The rules are in the project Changes, and docs/design/regions.md has the argument.
 //
 //   any node      CLUSTER STANDBY ─▶ Operation ─▶ Orders at the owners of all slots
 //   a primary     Follower: source ─▶ FirstCopy, or the window ─▶ SourceWrites ─▶ the stream ─▶ its replicas

@@ -1,5 +1,5 @@
-// The log of changes: one order for the writes of all shards, without a leader. This project knows no command, link or file. Decision 190
-// has the argument.
+// The log of changes: one order for the writes of all shards, without a leader. This project knows no command, link or file.
+// docs/design/change-log.md has the argument.
 //
 //   StampClock   any node: a time in milliseconds that is never below one that it has heard
 //   ShardLog     a primary: puts marks into its stream, which give the writes their stamps and close stamps

@@ -6,7 +6,7 @@ namespace Hexad.ChangeRules;
 
 /// <summary>
 /// The change of slot 0 that names new key groups: <c>PING key-groups=GROUPS</c>. A key whose slot differs does not exist at its stamp,
-/// and is not written under it. A failover can repeat it (decision 180).
+/// and is not written under it. A failover can repeat it (docs/design/slot-moves.md).
 /// </summary>
 public static class GroupBarrier
 {

@@ -5,7 +5,8 @@ namespace Hexad.Cluster;
 
 /// <summary>
 /// The slots that this node's shard has had, and that another shard has now. Files can be older than such a move. nodes.conf remembers the
-/// slots, so that their keys are known as leftovers at the next start, and not taken for the dump of another node (decision 053).
+/// slots, so that their keys are known as leftovers at the next start, and not taken for the dump of another node
+/// (docs/design/persistence.md).
 /// </summary>
 internal sealed class FormerSlots(ClusterState state)
 {

@@ -432,7 +432,7 @@ internal sealed class SlotClaims(ClusterState state)
 
     /// <summary>
     /// Two primaries with one epoch: the one with the smaller id takes a new one. If it has slots, not at once
-    /// (docs/internals/cluster-protocol.md): it may have been replaced without having heard of it, and a new epoch would take the slots
+    /// (docs/design/cluster.md): it may have been replaced without having heard of it, and a new epoch would take the slots
     /// back from whoever was elected. If both claim a slot, who was elected comes before who took its epoch itself.
     /// </summary>
     private void ResolveCollision(ClusterNode sender, in BusPacket packet)

@@ -6,7 +6,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Cluster;
 
 /// <summary>
-/// How slots pass from one living primary to another (docs/internals/cluster-protocol.md). A majority of the primaries decides, as in an
+/// How slots pass from one living primary to another (docs/design/slot-moves.md). A majority of the primaries decides, as in an
 /// election, so that neither two nodes serve a slot nor an election gives it back to who had it before.
 ///
 ///     source                          target                              voters, the two among them

@@ -7,7 +7,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Cluster;
 
 /// <summary>
-/// Changes the list of voters of a cluster with one or two shards (docs/internals/cluster-protocol.md). One or two primaries cannot replace
+/// Changes the list of voters of a cluster with one or two shards (docs/design/cluster.md). One or two primaries cannot replace
 /// one that is lost, so replicas vote too, and every node has the list:
 ///
 ///     a primary                                            voters

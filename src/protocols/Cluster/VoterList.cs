@@ -6,7 +6,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Cluster;
 
 /// <summary>
-/// Who votes about failures, elections and the owners of slots (docs/internals/cluster-protocol.md).
+/// Who votes about failures, elections and the owners of slots (docs/design/cluster.md).
 /// </summary>
 /// <param name="Version">The epoch in which it was decided; 0 if none ever was.</param>
 /// <param name="Members">The voters. Empty: the primaries with slots, whoever they are.</param>

@@ -1,5 +1,5 @@
 // Transactions across shards: two-phase commit with locks. This project knows no command, link or file. Whatever calls it, in any order
-// and with timeouts at any point, cannot break a transaction in two. Decision 151 has the argument.
+// and with timeouts at any point, cannot break a transaction in two. docs/design/one-server.md has the argument.
 //
 //   Attempt       the client's node: takes the locks, reads, and hands the transaction to its coordinator
 //   Coordinator   one of the written shards: has the others prepare, decides, and has them commit

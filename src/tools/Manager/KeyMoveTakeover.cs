@@ -1,4 +1,5 @@
-// The manager ends a move of keys whose command has gone (decision 209). Each node has stored the move, so the goal needs no line for it.
+// The manager ends a move of keys whose command has gone (docs/design/slot-moves.md). Each node has stored the move, so the goal needs no
+// line for it.
 //
 //   the groups are changing      lets the nodes end that without the lost ones
 //   a client is moving keys      waits; disconnects it if it is silent on all nodes, which also stops a former manager

@@ -102,7 +102,7 @@ public enum HexadFlags : uint
 /// <summary>
 /// Additional status with which Hexad nodes recognize each other. It uses 30 reserved bytes of the header, which Redis and Valkey set to
 /// zero and never read. It is not an extension, because Redis 7 logs a warning for each unknown one, and vote requests have none. See
-/// docs/internals/cluster-protocol.md.
+/// docs/formats/bus.md.
 ///
 ///     0  "Hexad"     8  first 8 bytes of the replication id: the history to which the offset belongs
 ///     5  version 1  16  incarnation: a random number for each start of the node

@@ -5,7 +5,7 @@
 //   ONE               in exactly one        ANDOR   in the first, and in one of the others at least
 //
 // A source that is shorter than the longest one is padded with zero bytes, and the result is as long as the longest source.
-// Only Redis 8.2 has DIFF, DIFF1, ANDOR and ONE, so their result is propagated instead of the call (decision 091).
+// Only Redis 8.2 has DIFF, DIFF1, ANDOR and ONE, so their result is propagated instead of the call (docs/design/commands.md).
 using System;
 using System.Numerics;
 using Hexad.Keyspace;

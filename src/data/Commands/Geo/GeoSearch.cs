@@ -157,7 +157,7 @@ internal static class GeoSearch
         members.Sort();
         long stored = members.StoreAs(ref call, call[request.StoreAt], request.StoreEvent);
         if (stored > 1) call.Services.Changes += stored - 1;
-        // Only Valkey 9 has BYPOLYGON (decision 091).
+        // Only Valkey 9 has BYPOLYGON (docs/design/commands.md).
         if (request.IsByPolygon) members.PropagateAs(call, call[request.StoreAt]);
         call.Reply.Integer(stored);
     }

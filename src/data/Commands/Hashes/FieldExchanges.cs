@@ -148,7 +148,7 @@ internal static class FieldExchanges
         for (int i = first; i < end; i++) instead.Add(call[i]);
     }
 
-    // As HSET and HPEXPIREAT, since Redis 7.4 has fields that expire, but no HSETEX (decision 091).
+    // As HSET and HPEXPIREAT, since Redis 7.4 has fields that expire, but no HSETEX (docs/design/commands.md).
     private static void PropagateSet(scoped ref CommandContext call, scoped HashView hash, in ExchangeOptions options)
     {
         Propagate(ref call, "HSET"u8, options.Fields.First, options.Fields.End);

@@ -245,7 +245,7 @@ internal static class SortedSetAlgebra
         if (!request.TryRead(ref call)) return;
         ScoredList found = Compute(ref call, operation, request);
         call.Reply.Integer(found.StoreAs(ref call, call[1], eventName));
-        // Only Redis 8.8 has COUNT (decision 091).
+        // Only Redis 8.8 has COUNT (docs/design/commands.md).
         if (request.Aggregate == Aggregate.Count) found.PropagateAs(call, call[1]);
         found.Clear();
     }

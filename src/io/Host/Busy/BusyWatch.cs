@@ -1,4 +1,4 @@
-// A thread that speaks for a node while one iteration takes long, so that other nodes can tell slow from dead (decision 223).
+// A thread that speaks for a node while one iteration takes long, so that other nodes can tell slow from dead (docs/design/cluster.md).
 //
 //   loop    ── sockets ──┤ in the node: a slow command ├── sockets ──▶ next iteration: INode.WasBusy
 //   watch        look        look      sign      sign

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Hexad.Host.Native;
 
 /// <summary>
-/// Makes a thread give way to others on its core, such as the node's thread or a client on this machine (decision 048).
+/// Makes a thread give way to others on its core, such as the node's thread or a client on this machine (docs/design/host.md).
 /// <para>Unsafe contract: the attributes are on the stack for the duration of each call.</para>
 /// </summary>
 internal static unsafe partial class LinuxBatchThread

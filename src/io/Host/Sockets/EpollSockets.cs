@@ -11,7 +11,7 @@ using Hexad.Wire;
 namespace Hexad.Host.Sockets;
 
 /// <summary>
-/// Sockets on raw epoll. A socket's number is its file descriptor. Input is edge-triggered (decision 044): a connection
+/// Sockets on raw epoll. A socket's number is its file descriptor. Input is edge-triggered (docs/design/host.md): a connection
 /// is reported when bytes come, and the next wait does not ask it again. A short read proves it empty, so a wake of n
 /// ready clients costs one epoll_wait, n recv and n send. Listeners, connects, and connections that wait for
 /// room are level-triggered.

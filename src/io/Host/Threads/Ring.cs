@@ -4,7 +4,7 @@
 //   … free    │ copied out │  may be taken  │ written    │ free …
 //
 // Positions count items and never wrap. Each side works with its own position, and shows it to the other side once for a batch, so that
-// their cache lines change hands once for a batch. Decision 140 has the argument for the order of memory accesses.
+// their cache lines change hands once for a batch. docs/design/host.md has the argument for the order of memory accesses.
 //
 // The ring is bounded, and nobody waits for it: what does not fit stays with the producer, in order, until there is room. The users limit
 // the items of each connection.

@@ -1,4 +1,4 @@
-// The connections that I/O threads serve, as the node's thread sees them. The node notices no difference (decision 140).
+// The connections that I/O threads serve, as the node's thread sees them. The node notices no difference (docs/design/host.md).
 //
 //   open on the loop ─▶ quiet at the end of an iteration ─▶ with a thread ─┬─▶ closed
 //                                                                          └─▶ a replica ─▶ recalled ─▶ on the loop

@@ -11,7 +11,7 @@ namespace Hexad.Clustering;
 public static class KeyGroupsCommand
 {
     /// <summary>Replies when the change has begun. INFO cluster shows its end. CHECK only returns why none could begin now.</summary>
-    /// <remarks>CLOSE, OPEN, SYNC and SETTLE serve the tool that moves keys (decisions 180 and 209).</remarks>
+    /// <remarks>CLOSE, OPEN, SYNC and SETTLE serve the tool that moves keys (docs/design/slot-moves.md).</remarks>
     [Command("CLUSTER|KEY-GROUPS", arity: -3, Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti | Flags.NoAsyncLoading,
         Group.Cluster, since: "8.4.0", syntax: "action:(ADD groups | REMOVE name | CHECK | SET all | CLOSE move | OPEN | SYNC | SETTLE)",
         Summary = "Begins to add key groups, which keep all keys with certain prefixes in one hash slot, or to remove one.",

@@ -1,4 +1,4 @@
-// Decides when background work runs on the node's thread, and for how long (decision 048).
+// Decides when background work runs on the node's thread, and for how long (docs/design/host.md).
 //
 //   this iteration has         a step takes
 //   input                      the time that its queue is owed; there is none while that is less than 75 µs

@@ -9,7 +9,7 @@ namespace Hexad.Serving;
 /// Measures how long calls take: a reading of the clock ends one call and begins the next.
 ///
 /// Reading the clock takes a fifth of the time of a short call, so successive short calls of one command in a batch share a reading
-/// (decision 045). Each call is timed alone while single calls are observed: by a monitor, by a slow log or latency monitor with a
+/// (docs/design/host.md). Each call is timed alone while single calls are observed: by a monitor, by a slow log or latency monitor with a
 /// threshold below a millisecond, or by CLUSTER SLOT-STATS.
 /// </summary>
 public sealed class CallClock(NodeState node, ServingModule serving)

@@ -1,4 +1,5 @@
-// A standby may have been promoted while this node was down, and its fence needs seconds to arrive. Decision 232 has the argument.
+// A standby may have been promoted while this node was down, and its fence needs seconds to arrive. docs/design/regions.md has the
+// argument.
 //
 //   Unsure ─ it could serve as a primary ─▶ Asking ─ all regions answer, and none fences it ─▶ Open
 //      │                                       ├─ a promotion that fences ─▶ the shard is sealed ─▶ Open

@@ -1,4 +1,4 @@
-// What the tool that follows a Redis server sends to a shard, and what the shard replies. Decision 195 has the argument.
+// What the tool that follows a Redis server sends to a shard, and what the shard replies. docs/design/migration.md has the argument.
 using System;
 using System.Collections.Generic;
 using System.Linq;

@@ -1,4 +1,4 @@
-// The standby: a durable cluster that follows the log of changes of another. Decision 191 has the argument.
+// The standby: a durable cluster that follows the log of changes of another. docs/design/regions.md has the argument.
 //
 //   StandbyRecord   an entry of a shard's stream
 //   StandbyState    any member: what the records say, with the changes that are stored and not applied

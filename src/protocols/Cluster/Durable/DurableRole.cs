@@ -18,7 +18,7 @@ public enum MemberRole
 }
 
 /// <summary>
-/// Writes the decisions of a durable shard into this node's routing table (docs/internals/cluster-protocol.md). While the node is a member,
+/// Writes the decisions of a durable shard into this node's routing table (docs/design/durable-shards.md). While the node is a member,
 /// gossip changes neither its role nor its data, and takes a slot from a leading node only for a stronger <see cref="DurableClaim"/>.
 ///
 /// Other nodes route by config epochs where they have no two claims to compare, as Redis always does. So a leading node keeps its epoch

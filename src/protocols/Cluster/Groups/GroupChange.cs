@@ -1,5 +1,5 @@
-// How all nodes change their key groups together (decision 180). Nobody leads: each node stores its status, announces it, and takes its
-// next step by what the others have announced.
+// How all nodes change their key groups together (docs/design/slot-moves.md). Nobody leads: each node stores its status, announces it, and
+// takes its next step by what the others have announced.
 //
 //   Open ─ is asked, or hears of a change ─▶ Closed ─ has no key ─▶ Clean ─ all are clean ─▶ Switched ─ all have switched ─▶ Open
 //                                              └─ has a key, or another obstacle ─▶ Open, with the old groups
@@ -7,8 +7,8 @@
 // Both ends raise the version, and a node that sees a higher version follows it. Every condition is about a stage that another node
 // has reached, so a status that arrives late delays a step and never causes a wrong one.
 //
-// Without a lost node, a majority ends the change (decision 209). Clean nodes that know of no switch withdraw, and then the stages are
-// votes: more than half switched make the change, and half withdrawn call it off. The lost node follows when it returns.
+// Without a lost node, a majority ends the change (docs/design/slot-moves.md). Clean nodes that know of no switch withdraw, and then the
+// stages are votes: more than half switched make the change, and half withdrawn call it off. The lost node follows when it returns.
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Core;

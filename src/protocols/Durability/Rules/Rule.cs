@@ -1,5 +1,5 @@
 // The safety of a durable shard rests on this folder, and on the assumptions below. It knows no timeout and no peer: whatever calls its
-// methods, in any order and with answers of any age, cannot lose an acknowledged write. Decisions 120, 224 and 227 have the argument.
+// methods, in any order and with answers of any age, cannot lose an acknowledged write. docs/design/durable-shards.md has the argument.
 //
 //   Voter        what a node has promised and stored, in memory and on disk
 //   Election     a candidate collects promises, and claims the newest record

@@ -1,4 +1,4 @@
-// The names under which a cluster keeps the backup's version of a key (decision 230).
+// The names under which a cluster keeps the backup's version of a key (docs/design/restores.md).
 //
 //   the copy      hexad-conflict:VERSION:{KEY}           or  …:{TAG}:KEY  if the key cannot be a hash tag
 //   its receipt   hexad-conflict:VERSION-put-back:{KEY}      has the time at which a list began to be put back

@@ -1,4 +1,4 @@
-// A cut-over that may have closed its source, as the cluster stores it. Decision 217 has the argument.
+// A cut-over that may have closed its source, as the cluster stores it. docs/design/migration.md has the argument.
 //
 //   none ─▶ Closing ─ the cluster has the last write ─▶ Opening ─ the shards are open, the source's clients sent away ─▶ none
 //              │                                           │ the first shard has another run, so no order can open it

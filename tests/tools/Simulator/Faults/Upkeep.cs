@@ -63,7 +63,7 @@ public sealed class Upkeep(VirtualCluster cluster, SeededRandom random) : FaultS
     }
 
     /// <summary>
-    /// The three steps of docs/by-hand/security.md, one node after the other. Often the operator stops anywhere, and goes on the next
+    /// The three steps of docs/by-hand/cluster.md, one node after the other. Often the operator stops anywhere, and goes on the next
     /// time: nodes understand each other in each state between.
     /// </summary>
     public async Task<Mend?> ChangeSecret()

@@ -5,7 +5,8 @@
 //   pin ...                           see Pin
 //   secret ...                        see SecretEntry
 //
-// A merge only moves forward: to later versions, to revoked keys, and to a generation that names the present one. Decision 210 has why.
+// A merge only moves forward: to later versions, to revoked keys, and to a generation that names the present one. docs/design/secrets.md
+// has why.
 using System;
 using System.Collections.Generic;
 using System.Globalization;

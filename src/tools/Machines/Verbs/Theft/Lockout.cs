@@ -1,4 +1,4 @@
-// Leaves access only to what the operator has confirmed. Decision 211 has the reasons for the order.
+// Leaves access only to what the operator has confirmed. docs/design/secrets.md has the reasons for the order.
 //
 //   1. expel     the shards do without the other machines, which a new bus secret keeps out of elections
 //   2. cut off   a new generation of the ledger, with all secrets that no user has; the nodes restart with confirmed files
