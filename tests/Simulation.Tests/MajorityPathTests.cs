@@ -147,7 +147,7 @@ public sealed class MajorityPathTests
         world.RunFor(2_500_000);
         Assert.InRange(writer.BufferedBytes, 0, writer.MaxWaitingBytes);
         path.Cluster.Machines[1].Disk.Ailments.Clear();
-        Assert.True(world.RunUntil(() => !writer.HasFailed && primary.Shards!.Leading is { SparesOne: true }, 20_000_000));
+        Assert.True(world.RunUntil(() => !writer.HasFailed && primary.Shards!.Leading is { OmitsOne: true }, 20_000_000));
         Assert.Equal(copies, primary.Occupant.FullResyncs);
     }
 
@@ -166,5 +166,5 @@ public sealed class MajorityPathTests
     private static void Sicken(WritePath path, int machine, Ailment ailment) =>
         path.Cluster.Machines[machine].Disk.Ailments.Add("/data/", ailment);
 
-    private static void AssertAllInSync(WritePath path) => Assert.True(path.Cluster.Seats[0].Shards!.Leading?.SparesOne);
+    private static void AssertAllInSync(WritePath path) => Assert.True(path.Cluster.Seats[0].Shards!.Leading?.OmitsOne);
 }

@@ -260,7 +260,7 @@ public sealed class MajorityPolicyTests
     }
 
     private static void AwaitMajority(DurableScene scene, int seat) =>
-        scene.Await(() => scene[seat].Shards is { IsReady: true, Record.SparesOne: true }, 20 * Second, "a majority commits");
+        scene.Await(() => scene[seat].Shards is { IsReady: true, Record.OmitsOne: true }, 20 * Second, "a majority commits");
 
     private static byte[] ForcedCandidacy(DurableScene scene, NodeId id, long takeoverTime) =>
         Encoding.Latin1.GetBytes($"4 {scene[0].Shards!.Shard} 16 {takeoverTime}.9.{id} 0.0.{id}:0 {0:x16} 0.0.{id}:0\n\n");

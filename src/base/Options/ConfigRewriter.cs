@@ -51,7 +51,7 @@ public static class ConfigRewriter
     private static bool IsForOneStart(OptionRow row, NodeOptions options) => row.Id switch
     {
         OptionId.DamagedFiles or OptionId.ClientPortsManaged or OptionId.TlsCertRefused => true,
-        OptionId.ClusterSingleVoter or OptionId.MachineStopping => true,
+        OptionId.ClusterStartsAlone or OptionId.MachineStopping => true,
         OptionId.TlsSniCertFile => options.ClientPortsManaged,
         OptionId.PrimaryPortPlain or OptionId.PrimaryPortCloseWhenIsolated or OptionId.SentinelPort or OptionId.SentinelPortTarget =>
             options.ClientPortsManaged,

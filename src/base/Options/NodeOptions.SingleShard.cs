@@ -55,7 +55,7 @@ public sealed partial class NodeOptions
 
     /// <summary>Whether a durable single shard may begin with one voter, and keeps only one until three members are in sync.</summary>
     [Option("cluster-single-voter", false, Hidden = true)]
-    public partial bool ClusterSingleVoter { get; set; }
+    public partial bool ClusterStartsAlone { get; set; }
 
     /// <summary>Whether the machine is about to stop. Its probes fail, so that load balancers send no new clients.</summary>
     [Option("machine-stopping", false, Live = true, Hidden = true)]

@@ -52,7 +52,7 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
 
     bool IShardHost.TryPrepareHandOver() => serving.PlannedStops!.TryPrepareHandOver();
 
-    bool IShardHost.AllowsSingleVoter => node.Options is { ClusterSingleVoter: true, ClusterSingleShard: true };
+    bool IShardHost.StartsAlone => node.Options is { ClusterStartsAlone: true, ClusterSingleShard: true };
 
     int? IShardHost.WantedCopies => node.WantedCopies();
 

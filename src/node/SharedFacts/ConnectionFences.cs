@@ -12,7 +12,7 @@ namespace Hexad.SharedFacts;
 /// </summary>
 internal sealed class ConnectionFences
 {
-    private readonly List<Fence> _fences = [];
+    private readonly List<ConnectionFence> _fences = [];
     private readonly ServingModule _serving;
     private readonly NodeCopy _copy;
 
@@ -26,14 +26,14 @@ internal sealed class ConnectionFences
     /// <summary>Replaces the session's fence. Returns false, and changes nothing, if the entry lacks the line.</summary>
     public bool TrySet(Session session, string entry, string line)
     {
-        var fence = new Fence(session, entry, line);
+        var fence = new ConnectionFence(session, entry, line);
         if (session.IsClosing || !Holds(fence)) return false;
         Remove(session);
         _fences.Add(fence);
         return true;
     }
 
-    private bool Holds(Fence fence) => _copy.Document[fence.Entry]?.Split('\n').Contains(fence.Line) == true;
+    private bool Holds(ConnectionFence fence) => _copy.Document[fence.Entry]?.Split('\n').Contains(fence.Line) == true;
 
     private void Remove(Session session)
     {
@@ -43,12 +43,12 @@ internal sealed class ConnectionFences
 
     private void CloseOutdated(SharedDocument former)
     {
-        foreach (Fence fence in _fences.FindAll(fence => !Holds(fence)))
+        foreach (ConnectionFence fence in _fences.FindAll(fence => !Holds(fence)))
         {
             Remove(fence.Session);
             _serving.Sessions.Close(fence.Session, CloseMode.Now);
         }
     }
 
-    private sealed record Fence(Session Session, string Entry, string Line);
+    private sealed record ConnectionFence(Session Session, string Entry, string Line);
 }

@@ -3,7 +3,7 @@
 //   any node      CLUSTER STANDBY ─▶ Operation ─▶ Orders at the owners of all slots
 //   a primary     Follower: source ─▶ FirstCopy, or the window ─▶ SourceWrites ─▶ the stream ─▶ its replicas
 //                 Survey: how far have all shards stored?
-//                 SourceWatch: does the source's data fit?      Fence: seals the former source after a promotion
+//                 SourceWatch: does the source's data fit?      PromotionFence: seals the former source after a promotion
 //                 Imports: the writes of a Redis server, which a tool follows
 //   each node     NodeChecks before a switch, and FormerClients after it      SourceLookup: where does the sentinel send clients?
 //   each member   ShardStore: the records
@@ -47,7 +47,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
     private readonly SlotHandover _handover;
     private readonly NodeChecks _checks;
     private readonly FormerClients _clients;
-    private readonly Fence _fence;
+    private readonly PromotionFence _fence;
     private readonly SourceLookup _lookup;
     private readonly List<Operation> _operations = [];
     private MonotonicMs _upkeepAt;
@@ -70,7 +70,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _handover = new SlotHandover(storage, changes, _store, writes, _survey);
         _checks = new NodeChecks(node, serving, functions, () => Users!());
         _clients = new FormerClients(node, serving);
-        _fence = new Fence(node, serving, _store);
+        _fence = new PromotionFence(node, serving, _store);
         _lookup = new SourceLookup(node, serving);
         _store.Sealing += _clients.Begin;
         calls.Handle(Order.Topic, _orders.Serve);

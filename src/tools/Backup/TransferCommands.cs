@@ -156,7 +156,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     }
 
     private bool Delete(string file) =>
-        Change(file, () => Deletion.DeleteFile(new Proof(Ownership.Index, Release.StoredElsewhere), file));
+        Change(file, () => Deletion.DeleteFile(new Proof(Ownership.Index, DeletionReason.StoredElsewhere), file));
 
     /// <summary>Changes a file or the folder of a backup; false after an error, which is printed.</summary>
     private bool Change(string path, Action change)

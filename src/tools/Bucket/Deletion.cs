@@ -26,7 +26,7 @@ public enum Ownership
 }
 
 /// <summary>Why no restore needs a file or an object.</summary>
-public enum Release
+public enum DeletionReason
 {
     Needed,
 
@@ -44,12 +44,12 @@ public enum Release
 }
 
 /// <summary>What is known of something that is to go. The default allows nothing.</summary>
-public readonly record struct Proof(Ownership Ownership, Release Release)
+public readonly record struct Proof(Ownership Ownership, DeletionReason Reason)
 {
     /// <summary>For what a writer has begun in a place that it holds, and has not published.</summary>
-    public static Proof OwnDraft => new(Ownership.Marker, Release.Uncommitted);
+    public static Proof OwnDraft => new(Ownership.Marker, DeletionReason.Uncommitted);
 
-    public bool Allows => Ownership != Ownership.Unproven && Release != Release.Needed;
+    public bool Allows => Ownership != Ownership.Unproven && Reason != DeletionReason.Needed;
 }
 
 /// <summary>Deletes what a <see cref="Proof"/> allows, and otherwise throws an <see cref="IOException"/>.</summary>

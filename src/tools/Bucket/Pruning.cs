@@ -32,10 +32,10 @@ internal sealed partial class Pruning(Envelope objects, Action<string> warn)
         Match piece = PieceName().Match(name);
         if (!piece.Success) return false;
         // The pieces behind a lost one may be the only copy of their bytes.
-        Release release = !index.Files.TryGetValue(piece.Groups["file"].Value, out Piece[]? named) ? Release.PastAge
-            : named is [.., var last] && NumberIn(piece, "offset") + NumberIn(piece, "length") <= last.End ? Release.StoredElsewhere
-            : Release.Needed;
-        var proof = new Proof(Ownership.Index, release);
+        DeletionReason reason = !index.Files.TryGetValue(piece.Groups["file"].Value, out Piece[]? named) ? DeletionReason.PastAge
+            : named is [.., var last] && NumberIn(piece, "offset") + NumberIn(piece, "length") <= last.End ? DeletionReason.StoredElsewhere
+            : DeletionReason.Needed;
+        var proof = new Proof(Ownership.Index, reason);
         if (proof.Allows) _unused.TryAdd(name, (proof, Ambient.NowMs));
         return proof.Allows;
     }
@@ -112,7 +112,7 @@ internal sealed partial class Pruning(Envelope objects, Action<string> warn)
         IReadOnlyList<ListedObject> listed = objects.Store.List(id);
         if (listed.Any(it => it.ModifiedMs >= horizon)) return;
         string[] pieces = [.. listed.Select(static it => it.Name).Where(static name => PieceName().IsMatch(name))];
-        var proof = new Proof(hasIndex ? Ownership.Index : OwnershipOf(pieces), Release.PastAge);
+        var proof = new Proof(hasIndex ? Ownership.Index : OwnershipOf(pieces), DeletionReason.PastAge);
         if (!proof.Allows) return;
         // Without its index, a half-deleted backup is offered to no restore.
         if (hasIndex) Deletion.Delete(proof, objects.Store, [BucketIndex.NameIn(id)]);

@@ -45,7 +45,7 @@ public sealed record ClusterRequest
     public bool Durable { get; init; }
 
     /// <summary>Whether one node may be a whole cluster. No command line sets it: only the service of a machine forms such a one.</summary>
-    public bool AllowsSingleNode { get; init; }
+    public bool StartsAlone { get; init; }
 
     /// <summary>Whether create and scale end by switching the log of changes on.</summary>
     public bool LogsChanges { get; init; }

@@ -84,7 +84,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         string? refusal = NodeFit.OfNewCluster(_observed);
         if (refusal is null && _nodes[0].IsSingleShard && CreationPlan.MasterCount(_nodes.Count, Replicas) != 1)
             refusal = $"{NodeFit.OneShard} Leave out {log.Option("replicas")}: all other nodes become its replicas.";
-        if (refusal is null && _nodes[0].IsSingleShard && _nodes.Count < FewestMasters && !request.AllowsSingleNode)
+        if (refusal is null && _nodes[0].IsSingleShard && _nodes.Count < FewestMasters && !request.StartsAlone)
             refusal = $"A single shard needs {FewestMasters} nodes or more, so that a majority outlives each one.";
         if (refusal is not null) log.Bad($"[ERR] {refusal}");
         return refusal is null;
@@ -124,7 +124,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
     private CreationPlan? Plan()
     {
-        if (request.AllowsSingleNode && _nodes.Count == 1) return MakePlan();
+        if (request.StartsAlone && _nodes.Count == 1) return MakePlan();
         int masters = CreationPlan.MasterCount(_nodes.Count, Replicas);
         bool isSmall = masters < FewestMasters;
         if (isSmall && (masters < 1 || _nodes.Count < FewestMasters || !_nodes.TrueForAll(static node => node.IsHexad())))
@@ -231,7 +231,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(_nodes[0].Endpoint, log, request.Credentials);
         if (map is null || !new ClusterCheck(map, log, request).Run(quiet: false) || !GroupState.Show(map, log)) return false;
         // A machine reports its single copy itself, with other advice.
-        if (request.AllowsSingleNode) return true;
+        if (request.StartsAlone) return true;
         if (request.Durable)
         {
             if (map.Observe(log) is not { } cluster) return false;

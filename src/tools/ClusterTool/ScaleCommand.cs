@@ -35,7 +35,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         {
             scaleLock.Acquire();
             using var round = new ScaleRound(_endpoints, request, log, measuresSlots: decision is NeedsSlotBytes);
-            Membership observation = round.Membership;
+            MemberSurvey observation = round.MemberSurvey;
             // A run whose arguments do not fit must not displace an earlier one.
             Decision? obstacle = round.Ambiguity ?? _reconciler.CheckRequirements(observation) ?? scaleLock.Precedence(round);
             decision = _reconciler.Next(observation, Ambient.NowMs, obstacle);
@@ -66,7 +66,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         if (request.SpareNodes < 0) return $"{log.Option("spare-nodes")} needs a whole number.";
         if (request is { SpareNodes: not null, Command: "scale", Durable: false })
             return $"{log.Option("spare-nodes")} needs {log.Option("durable")}.";
-        if (CopyCount < FewestNodes && !request.AllowsSingleNode)
+        if (CopyCount < FewestNodes && !request.StartsAlone)
             return $"A cluster needs {FewestNodes} nodes or more, so that a majority outlives each one.";
         if (request.ReplicasText is { } replicas && !int.TryParse(replicas, out _))
             return $"{log.Option("replicas")} needs a whole number, not '{replicas}'.";
@@ -129,7 +129,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 
     private int Finish(string text, ScaleRound round)
     {
-        if (round.Membership.Reference is not { } member) log.Warn($"[WARNING] {text}");
+        if (round.MemberSurvey.Reference is not { } member) log.Warn($"[WARNING] {text}");
         else if (_reconciler.Target is null || Configure(round.To(member.Id).Endpoint) == 0) log.Good($"[OK] {text}");
         else return 1;
         return 0;

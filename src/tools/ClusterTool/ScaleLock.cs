@@ -41,7 +41,7 @@ internal sealed class ScaleLock(IReadOnlyList<Endpoint> listed, ClusterRequest r
     /// <summary>Leaves the shape of this run on the nodes, or gives way to another run; null if this one may go on.</summary>
     public Decision? Precedence(ScaleRound round)
     {
-        List<ObservedNode> nodes = round.Membership.Listed;
+        List<ObservedNode> nodes = round.MemberSurvey.Listed;
         RequestedShape? latest = RequestedShape.Latest(nodes);
         if (request.Follow && latest is not null && (latest.NodeCount, latest.Replicas) != (listed.Count, request.Replicas))
             return new Wait(WaitReason.OtherRun, $"the latest run of scale or shrink has asked for {latest.Text}");

@@ -26,11 +26,11 @@ internal sealed class ScaleRound : IDisposable
             if (isAbsent) stoppedCount++;
         }
 
-        foreach (NodeView view in request.Command == "shrink" ? new Membership(addresses, nodes).Unlisted : [])
+        foreach (NodeView view in request.Command == "shrink" ? new MemberSurvey(addresses, nodes).Unlisted : [])
             if (view.Port == 0 || !TryObserve(new Endpoint(view.Host, view.Port), out _)) break;
-        Membership = new Membership(addresses, nodes) { Silence = silence, StoppedCount = stoppedCount };
+        MemberSurvey = new MemberSurvey(addresses, nodes) { Silence = silence, StoppedCount = stoppedCount };
         // An address that stands for another node leaves that node unlisted.
-        if (Membership.Unlisted is []) Ambiguity = null;
+        if (MemberSurvey.Unlisted is []) Ambiguity = null;
 
         bool TryObserve(Endpoint endpoint, out bool isAbsent)
         {
@@ -44,7 +44,7 @@ internal sealed class ScaleRound : IDisposable
         }
     }
 
-    public Membership Membership { get; }
+    public MemberSurvey MemberSurvey { get; }
 
     /// <summary>Why a listed address may stand for another node than the one that has answered; null if none does.</summary>
     public Decision? Ambiguity { get; private set; }

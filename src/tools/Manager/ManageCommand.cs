@@ -117,7 +117,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
         string[] all = [.. listed.Union(members)], added = [.. all.Except(present?.Addresses ?? [])];
         if (added.Length == 0) return present;
         using var watch = new NodeWatch(request.Credentials);
-        Membership observation = watch.Observe(all);
+        MemberSurvey observation = watch.Observe(all);
         // Of two addresses of a node, the goal keeps the one that it has. A forwarded port comes last, since managers may not reach it.
         ObservedNode[] nodes = [.. observation.Listed.OrderBy(node => added.Contains(node.Address))
             .ThenBy(static node => Formation.EndpointOf(node.Address).Port != node.Self.Port).DistinctBy(static node => node.Id)

@@ -35,7 +35,7 @@ internal sealed class ManagerTerm(Credentials credentials, CommandText commands,
         var stored = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry));
         _manager ??= new ManagedReconciler(stored?.LostIds ?? [], commands);
         string stepId = Convert.ToHexStringLower(Ambient.RandomBytes(12));
-        var fence = new Fence(ManagerStatus.StepEntry, stepId);
+        var fence = new StepFence(ManagerStatus.StepEntry, stepId);
         Decision decision = Decide(goal, Roster.Parse(entries.GetValueOrDefault(Roster.Entry)), leaderId, fence);
         Dictionary<string, string?> values = new() { [ManagerStatus.StepEntry] = stepId };
         if (decision is GoalChange change
@@ -62,9 +62,9 @@ internal sealed class ManagerTerm(Credentials credentials, CommandText commands,
 
     public void Dispose() => _watch.Dispose();
 
-    private Decision Decide(ClusterGoal goal, Roster roster, string leaderId, Fence fence)
+    private Decision Decide(ClusterGoal goal, Roster roster, string leaderId, StepFence fence)
     {
-        Membership observation = _watch.Observe(goal.Addresses);
+        MemberSurvey observation = _watch.Observe(goal.Addresses);
         HasSeenKeyMove = observation.Cluster.Nodes.Any(static node => new GroupState(node.Info).Move is not null);
         if (!observation.Cluster.Responds(leaderId))
             return new Wait(WaitReason.MissingAnswer, "the manager does not reach its own node at the address that the goal has");
@@ -72,7 +72,7 @@ internal sealed class ManagerTerm(Credentials credentials, CommandText commands,
         Decision decision = _manager!.Next(goal, observation, fence, Ambient.NowMs, roster);
         if (decision is not NeedsSlotBytes) return decision;
         if (Ambient.NowMs - _measuredMs > MeasurementMs) _slotBytes.Clear();
-        observation = new Membership([.. goal.Addresses], [.. observation.Listed.Union(observation.Members).Select(Measure)]);
+        observation = new MemberSurvey([.. goal.Addresses], [.. observation.Listed.Union(observation.Members).Select(Measure)]);
         decision = _manager.Next(goal, observation, fence, Ambient.NowMs, roster);
         return decision is NeedsSlotBytes ? new Wait(WaitReason.MissingAnswer, "the memory of some slots is unknown") : decision;
     }
@@ -89,7 +89,7 @@ internal sealed class ManagerTerm(Credentials credentials, CommandText commands,
     }
 
     /// <summary>Keeps the health of the nodes and the time of the status current during a step; true if a repair waits for it.</summary>
-    private bool Watch(ClusterFacts facts, ClusterClock clock, Fence fence)
+    private bool Watch(ClusterFacts facts, ClusterClock clock, StepFence fence)
     {
         Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
         if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal || goal.IsPaused(clock.UnixMs)) return false;

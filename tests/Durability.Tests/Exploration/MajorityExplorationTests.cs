@@ -88,7 +88,7 @@ public sealed class MajorityExplorationTests(ITestOutputHelper output)
             Rule.MarkerCommits => ("terms=2 writes changes", LaggingSecond + ", 1 claims, 1 stores, 2 stores, 1 begins"),
             Rule.TermFirst => ("terms=2 writes", "0 writes, 1 stands, 2 promises, 1 claims, 1 stores, 2 stores, 1 begins"),
             Rule.SameTakeover => ("terms=2 takeovers", "0 takes over, 0 stores, 0 begins, 10 syncs, 0 stands, 1 promises, 1 stands"),
-            Rule.UnfencedSparesNone => ("terms writes changes all lifts", "0 lifts the fence, 0 proposes a majority"),
+            Rule.UnfencedOmitsNone => ("terms writes changes all lifts", "0 lifts the fence, 0 proposes a majority"),
             Rule.RestartFence => ("terms=2 writes crashes all lifts",
                 "0 lifts the fence, 1 stands, 2 promises, 1 claims, 1 stores, 2 stores, 1 begins, 1 crashes"),
             Rule.WaiverAfterBegin => ("terms=2 writes leases handovers", ClaimDuringLease + ", 1 hands over"),

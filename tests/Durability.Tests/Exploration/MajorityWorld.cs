@@ -140,7 +140,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
     private static Position EndOf(string log) => log is [.., var last]
         ? new Position(new Term(last / 1024, last % 1024 / 8, Ids.Node(last % 8)), new ReplicationOffset(log.Length)) : default;
 
-    /// <summary>Of the lives in a record that can still be claimed, only the one that it spares may lack a write on its disk.</summary>
+    /// <summary>Of the lives in a record that can still be claimed, only the one that it omits may lack a write on its disk.</summary>
     private void CheckDisks(Term term, ReadOnlySpan<char> committed)
     {
         if (term.TakeoverTime < _latest.TakeoverTime) return;
@@ -157,7 +157,7 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
                 if (node.Life == member.Life.Value && !node.HasCutEnd && !Has(node.Log.AsSpan(0, node.Synced), committed)) lacking++;
             }
 
-            if (lacking > (record.SparesOne ? 1 : 0)) Violation ??= "too few disks have an acknowledged write";
+            if (lacking > (record.OmitsOne ? 1 : 0)) Violation ??= "too few disks have an acknowledged write";
         }
     }
 
@@ -196,12 +196,12 @@ internal sealed class MajorityWorld : IWorld<MajorityWorld>
         }
     }
 
-    // In a set that spares nobody, it is the policy that lets a member with a torn end go last.
+    // In a set that omits nobody, it is the policy that lets a member with a torn end go last.
     private void ListAsCandidate(List<Step<MajorityWorld>> steps, int n, Election election)
     {
         if (_left.Doubts && election.Needs == Support.Sound)
             steps.Add(new("waits no longer", n, 0.3, w => w.Own(n).Election!.AcceptDoubt()));
-        if (!election.IsWon || (_nodes[n].HasCutEnd && !election.Newest!.SparesOne)) return;
+        if (!election.IsWon || (_nodes[n].HasCutEnd && !election.Newest!.OmitsOne)) return;
         steps.Add(new("claims", n, 2, w => w.Claim(n, static _ => true)));
         if (IsLast(election.Term)) return;
         steps.Add(new("claims without the primary", n, 1, w => w.Claim(n, member => member.Node != election.Newest!.Primary)));

@@ -106,7 +106,7 @@ public sealed class RosterTests
     private static MachineFacts Facts()
     {
         var settings = new MachineSettings { Cluster = "shop", Address = "10.0.0.1" };
-        ClusterGoal goal = Machines.Membership.GoalOf(settings, Three.Members.Select(static machine => machine.Address));
+        ClusterGoal goal = MachineSetup.GoalOf(settings, Three.Members.Select(static machine => machine.Address));
         return new MachineFacts(goal, Three, new Dictionary<string, string>());
     }
 

@@ -56,7 +56,7 @@ public abstract class SetupScene : IDisposable
         foreach (int port in first.Nodes.SelectMany(static node => new[] { node.Port, node.Port + MachineSettings.BusOffset }))
             Listeners[port] = Ambient.Listen(new Endpoint(Address(1), port));
         TlsFiles files = first.Certificates.Files;
-        var requests = new ServiceRequests(first, new Membership(first), new DutySupervisor());
+        var requests = new ServiceRequests(first, new MachineSetup(first), new DutySupervisor());
         Endpoint service = first.Settings.ServiceAt(Address(1));
         Listeners[service.Port] = new RequestListener(service, files, request =>
         {

@@ -86,7 +86,7 @@ public sealed class StatusReportTests
     [Fact]
     public void A_set_up_that_fails_shows_its_error_and_advises_no_wait()
     {
-        Finding found = StatusCommand.SetupFinding(new MembershipState(MembershipPhase.Failing, "No space left"), "m1", CommandText.Verbs);
+        Finding found = StatusCommand.SetupFinding(new SetupState(SetupPhase.Failing, "No space left"), "m1", CommandText.Verbs);
         Assert.Equal((FindingCode.SetupFailing, "No space left"), (found.Code, found.Reason));
         Assert.Empty(found.Remedy.Commands);
     }

@@ -118,7 +118,7 @@ internal sealed class ModelCluster
     public Decision Round()
     {
         NowMs += RoundMs;
-        Decision decision = _manager.Next(Goal, Observe(), new Fence("entry", "value"), NowMs);
+        Decision decision = _manager.Next(Goal, Observe(), new StepFence("entry", "value"), NowMs);
         if (decision is GoalChange change) Goal = change.Goal;
         if (decision is not Step step) return decision;
         Order? failed = step.Orders.FirstOrDefault(Fails);
@@ -128,10 +128,10 @@ internal sealed class ModelCluster
         return step;
     }
 
-    public Membership Observe()
+    public MemberSurvey Observe()
     {
         Dictionary<ModelNode, NodeView> views = Nodes.ToDictionary(static node => node, ViewOf);
-        return new Membership([.. Goal.Addresses], [.. Nodes.Where(static node => node.IsUp).Select(node => new ObservedNode(node.Address,
+        return new MemberSurvey([.. Goal.Addresses], [.. Nodes.Where(static node => node.IsUp).Select(node => new ObservedNode(node.Address,
             views[node], Nodes.Where(other => other != node && other.IsMember && node.IsMember).Select(other => views[other]), InfoOf(node))
         {
             SlotBytes = node.Info.Length == 0 ? null : [.. Enumerable.Range(0, Layout.SlotCount).Select(at => node.Slots.Has(at) ? 1L : 0)],

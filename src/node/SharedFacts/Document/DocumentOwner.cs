@@ -55,7 +55,7 @@ internal sealed class DocumentOwner(
 
     private HashSet<NodeId> Silent => [.. calls.Members().Where(static member => member.IsMissing).Select(static member => member.Id)];
 
-    private NodeId SingleVoter => node.Options.ClusterSingleVoter && cluster.Shards?.Leading?.Voters is [var only] ? only : default;
+    private NodeId SingleVoter => node.Options.ClusterStartsAlone && cluster.Shards?.Leading?.Voters is [var only] ? only : default;
 
     public void Upkeep()
     {

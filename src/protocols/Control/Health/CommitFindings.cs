@@ -19,7 +19,7 @@ public static class CommitFindings
 
     /// <summary>What an acknowledged write needs to survive, also in a shard that is about to switch to a majority.</summary>
     public static string SurvivorsOf(ObservedCluster cluster) =>
-        Survival.With(DurabilityStatus.FewestForMajority, cluster).SparesOne
+        Survival.With(DurabilityStatus.FewestForMajority, cluster).OmitsOne
             ? "its shard has two or more members in sync, and only one of them loses its data"
             : "one in-sync member of its shard keeps its data";
 
@@ -39,7 +39,7 @@ public static class CommitFindings
     {
         1 when survival.Floor > 1 => "none, until a second copy is in sync",
         1 => "on the only copy in sync, whose loss loses writes",
-        int count when survival.SparesOne => $"on {count - 1} of {count} copies, so a write survives while two keep their data",
+        int count when survival.OmitsOne => $"on {count - 1} of {count} copies, so a write survives while two keep their data",
         int count => $"on {count} of {count} copies, so a write survives while one keeps its data",
     };
 

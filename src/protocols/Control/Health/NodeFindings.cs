@@ -40,7 +40,7 @@ public static class NodeFindings
         ObservedNode[] owners =
             [.. cluster.Nodes.Skip(1).Where(static node => node.Serves && node.Info["cluster_known_nodes"] is not null)];
         if (owners.Sum(static node => node.Self.Slots.Count) < Layout.SlotCount) return null;
-        return owners.Any(owner => Membership.Knows(owner, cluster.Nodes[0])) ? null : Finding.Fault(FindingCode.NodeRemoved, cluster.Any,
+        return owners.Any(owner => MemberSurvey.Knows(owner, cluster.Nodes[0])) ? null : Finding.Fault(FindingCode.NodeRemoved, cluster.Any,
             $"Node {cluster.Any} is not a member of the cluster of {owners[0].Address}.",
             "It was removed while it was down, or has not finished joining. Its clients may read old data.",
             commands.IsOnMachine ? "Wait if its machine is joining. Otherwise, let that join again with 'hexad join'."

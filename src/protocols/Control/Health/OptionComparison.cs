@@ -34,7 +34,7 @@ public static class OptionComparison
         IEnumerable<string> names = nodes.SelectMany(static node => node.Options.Keys).Distinct();
 
         // The manager changes them node by node, and status reports its division.
-        if (nodes.Any(static node => Membership.IsConverting(node) && ManagerStatus.In(node.Info) is not null))
+        if (nodes.Any(static node => MemberSurvey.IsConverting(node) && ManagerStatus.In(node.Info) is not null))
             names = names.Except(OfShape);
         foreach (string name in names.Where(SharedOptions.Has).Order(StringComparer.Ordinal))
         {

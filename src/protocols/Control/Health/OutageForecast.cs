@@ -108,7 +108,7 @@ public sealed class OutageForecast
         PlacedShard[] gone = Array.FindAll(outage.WithoutCopy, shard => shard.Copies.All(outage.Domain.Has));
         PlacedShard[] alone = [.. outage.WithoutCopy.Except(gone)];
         if (gone.Length > 0) parts.Add($"no copy of {Name(gone)}");
-        string need = alone.All(static shard => shard.Record!.SparesOne) ? "majority commits need to keep the last writes" : "writes need";
+        string need = alone.All(static shard => shard.Record!.OmitsOne) ? "majority commits need to keep the last writes" : "writes need";
         if (alone.Length > 0) parts.Add($"no second copy of {Name(alone)}, which {need}");
         if (outage.WithoutMajority.Length > 0) parts.Add($"no majority of the voters of {Name(outage.WithoutMajority)}");
         return $"Outside {outage.Domain}, there is {string.Join(", and ", parts)}.".Replace(" of all shards", " of any shard",

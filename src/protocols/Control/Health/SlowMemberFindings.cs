@@ -83,7 +83,7 @@ internal sealed class SlowMemberFindings(ObservedNode primary, ObservedNode[] me
         if (!primary.Durability!.InSync.Contains(member.Id)) return (false, "Clients do not wait for it, since it is not in sync.");
         if (RecentLatency.OfCommits(primary) is not { } commits)
         {
-            return primary.Durability.SparesOne ? (false, "Clients do not wait for it, since a majority commits.")
+            return primary.Durability.OmitsOne ? (false, "Clients do not wait for it, since a majority commits.")
                 : (true, "Clients wait for it when they write.");
         }
 

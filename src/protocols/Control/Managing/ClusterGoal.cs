@@ -73,15 +73,15 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     /// <summary>The field of INFO with the copies that each shard is to have.</summary>
     public const string CopiesField = "facts_manager_copies";
 
-    /// <summary>For each shard. While the cluster <see cref="AwaitsMachines"/>, each of its first three machines has a copy.</summary>
+    /// <summary>For each shard. While the cluster <see cref="StartsAlone"/>, each of its first three machines has a copy.</summary>
     public int Replicas
     {
-        get => AwaitsMachines ? Math.Clamp(Machines.Count(static machine => machine.Stays), 1, FewestMachines) - 1 : field;
+        get => StartsAlone ? Math.Clamp(Machines.Count(static machine => machine.Stays), 1, FewestMachines) - 1 : field;
         init;
     } = 1;
 
     /// <summary>Whether the cluster was formed on one machine, and its shard has never had three voters.</summary>
-    public bool AwaitsMachines { get; init; }
+    public bool StartsAlone { get; init; }
 
     /// <summary>Whether the cluster grows only so far that the nodes of one machine are left over.</summary>
     public bool KeepsSpares { get; init; } = true;
@@ -159,7 +159,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
             $"replicas {Replicas}\nspares {(KeepsSpares ? "yes" : "no")}\ndelay {DelayMs}\npaused {PausedUntilUnixMs}"
             + $"\ntool-pause {ToolPauseUntilUnixMs}\nslots-held {string.Join(' ', SlotHolds.Select(static hold => hold.UntilUnixMs))}"
             + $"\nformer-shards {FormerShards}")
-        + (AwaitsMachines ? "\nawaits-machines yes" : "")
+        + (StartsAlone ? "\nawaits-machines yes" : "")
         + string.Concat(Machines.Select(static machine =>
             $"\nmachine {Uri.EscapeDataString(machine.Name)} {machine.StateName} {string.Join(' ', machine.Addresses)}"))
         + string.Concat(Machines.Where(static machine => machine.AllowsEviction)
@@ -238,7 +238,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
         ["slots-held", .. var ends] when ends is [""] || ends.All(static end => InfoFields.NumberIn(end) is not null) =>
             this with { SlotHolds = [.. ends.Select(InfoFields.NumberIn).OfType<long>().Select(SlotLease.Until)] },
         ["former-shards", var text] when InfoFields.NumberIn(text) is { } count => this with { FormerShards = count },
-        ["awaits-machines", "yes"] => this with { AwaitsMachines = true },
+        ["awaits-machines", "yes"] => this with { StartsAlone = true },
         ["machine", var name, var state, .. var addresses] => With(ParseMachine(Uri.UnescapeDataString(name), state, addresses)),
         [Division.Keyword, .. var words] when Division.Parse(words) is { } division => this with { Division = division },
         ["evict-for", var name] => Find(Uri.UnescapeDataString(name)) is { } drained ? With(drained with { AllowsEviction = true }) : this,

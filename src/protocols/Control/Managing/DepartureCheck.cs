@@ -29,7 +29,7 @@ public sealed class DepartureCheck(ObservedCluster cluster, ManagedMachine machi
         ManagedMachine[] others = [.. goal.Machines.Where(other => other.Stays && other.Name != machine.Name)];
         string[] silent = [.. others.Where(other => !cluster.Nodes.Any(node => other.Addresses.Contains(node.Address)))
             .Select(static other => other.Name)];
-        return silent.Length == 0 || goal.AwaitsMachines || others.Length - silent.Length >= ClusterGoal.FewestMachines ? WhyNeeded()
+        return silent.Length == 0 || goal.StartsAlone || others.Length - silent.Length >= ClusterGoal.FewestMachines ? WhyNeeded()
             : $"Without {machine.Name}, fewer than {ClusterGoal.FewestMachines} machines would run: "
                 + $"{string.Join(", ", silent)} does not respond.";
     }

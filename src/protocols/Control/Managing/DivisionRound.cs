@@ -26,7 +26,7 @@ internal sealed class DivisionRound(
 
     private ObservedNode Primary => _cluster.Nodes.First(static node => node.Serves);
 
-    private bool IsAnyConverting => _cluster.Nodes.Any(Membership.IsConverting);
+    private bool IsAnyConverting => _cluster.Nodes.Any(MemberSurvey.IsConverting);
 
     private bool RefusesWrites => StandbyStatus.Of(_cluster) is { IsWritable: false };
 
@@ -63,7 +63,7 @@ internal sealed class DivisionRound(
     };
 
     private static bool HasFinishedConversion(ObservedNode node) =>
-        node is { Serves: true, IsSingleShard: false, IsLoading: false } && !Membership.IsConverting(node);
+        node is { Serves: true, IsSingleShard: false, IsLoading: false } && !MemberSurvey.IsConverting(node);
 
     private static KeyGroups GroupsOf(ObservedNode node) => KeyGroupsField.Read(node.Info["cluster_key_groups"]);
 
@@ -88,7 +88,7 @@ internal sealed class DivisionRound(
     {
         // The nodes accept other groups until they are converting. A standby would wait for the planned ones for ever.
         if (division.Leads && !GroupsOf(Primary).Equals(division.Groups)) return CallOff(GroupsHaveChanged);
-        if (!_cluster.Nodes.All(Membership.IsConverting)) return Send(new Intent.BeginConversion(), "SINGLE-SHARD", "CONVERT", "FORCE");
+        if (!_cluster.Nodes.All(MemberSurvey.IsConverting)) return Send(new Intent.BeginConversion(), "SINGLE-SHARD", "CONVERT", "FORCE");
         if (division.Leads && division.Elsewhere < DivisionStage.Prepared) return AwaitRegion("the standby restarts its machines first");
         return _toRestart.Length > 1 ? RestartNext() : Advance("All machines but one have restarted");
     }
@@ -125,7 +125,7 @@ internal sealed class DivisionRound(
         if (Array.Find(_toRestart, node => node.Id == division.Turn) is { } restarting)
             return new Wait(WaitReason.Restart, $"the service of {restarting.Host} restarts its node");
         ObservedNode next = _toRestart[0];
-        if (!Membership.IsConverting(next)) return new Wait(WaitReason.NotInSync, $"{next.Address} has yet to hear of the resharding");
+        if (!MemberSurvey.IsConverting(next)) return new Wait(WaitReason.NotInSync, $"{next.Address} has yet to hear of the resharding");
         ObservedNode? successor = _cluster.Replicas[next.Id]
             .FirstOrDefault(static replica => replica.Durability?.State == "in-sync" && !replica.Self.Has("nofailover"));
         return successor is null

@@ -4,7 +4,7 @@ using System.Linq;
 namespace Hexad.Control;
 
 /// <summary>The manager's steps for the moves of a plan. A node refuses each of them once the cluster or the manager has changed.</summary>
-internal sealed class FencedSteps(ObservedCluster cluster, Fence fence, int shardSize, CommandText commands)
+internal sealed class FencedSteps(ObservedCluster cluster, StepFence fence, int shardSize, CommandText commands)
 {
     // A repair may be waiting for its turn.
     private const int PatienceMs = 3000;

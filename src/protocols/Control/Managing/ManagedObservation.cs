@@ -6,14 +6,14 @@ namespace Hexad.Control;
 /// <summary>Matches the nodes of an observation with the machines of the goal.</summary>
 internal sealed class ManagedObservation
 {
-    private readonly Membership _membership;
+    private readonly MemberSurvey _membership;
     private readonly Roster _roster;
 
-    public ManagedObservation(ClusterGoal goal, Membership membership, Roster roster)
+    public ManagedObservation(ClusterGoal goal, MemberSurvey membership, Roster roster)
     {
         (Goal, _membership, _roster) = (goal, membership, roster);
         HashSet<string> arriving = [.. Outsiders.Select(static node => node.Id)];
-        Silent = [.. Membership.BestViews(Cluster.Nodes, view => goal.MachineOf(view) is not null)
+        Silent = [.. MemberSurvey.BestViews(Cluster.Nodes, view => goal.MachineOf(view) is not null)
             .Where(view => !Cluster.Responds(view.Id) && !arriving.Contains(view.Id))];
         IsAccountedFor = goal.Machines.Where(static machine => machine.State == MachineState.Active)
             .SelectMany(static machine => machine.Addresses).All(address => Responds(address) || Silent.Any(view => view.IsAt(address)));

@@ -31,7 +31,7 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     public string Failure { get; private set; } = "";
 
     /// <summary>Never <see cref="Refused"/>. The caller commits the value of the fence before it takes a step.</summary>
-    public Decision Next(ClusterGoal goal, Membership membership, Fence fence, long nowMs, Roster? roster = null)
+    public Decision Next(ClusterGoal goal, MemberSurvey membership, StepFence fence, long nowMs, Roster? roster = null)
     {
         Failure = "";
         if (goal.WhyNotUnderstood is { } reason) return new Wait(WaitReason.UnknownGoal, reason);
@@ -41,7 +41,7 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     }
 
     /// <summary>Observes the nodes during a long step; true if a repair could begin.</summary>
-    public bool IsRepairDue(ClusterGoal goal, Membership membership, Fence fence, long nowMs, Roster? roster = null) =>
+    public bool IsRepairDue(ClusterGoal goal, MemberSurvey membership, StepFence fence, long nowMs, Roster? roster = null) =>
         goal.WhyNotUnderstood is null && Observe(goal, membership, fence, nowMs, roster).IsRepairDue();
 
     /// <summary>Notes an attempt. One that has succeeded backs off too, in case it has had no effect.</summary>
@@ -66,7 +66,7 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     private static bool TakesHistoryAway(Step step) =>
         step.Intent is Intent.Remove && step.Orders.Any(static order => order.Arguments is [_, "READERS", ..]);
 
-    private ManagerRound Observe(ClusterGoal goal, Membership membership, Fence fence, long nowMs, Roster? roster)
+    private ManagerRound Observe(ClusterGoal goal, MemberSurvey membership, StepFence fence, long nowMs, Roster? roster)
     {
         var observation = new ManagedObservation(goal, membership, roster ?? new Roster([]));
         _health.Observe(observation, nowMs);

@@ -28,15 +28,15 @@ public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, Observ
     public string? WhyStays(ManagedMachine machine, bool isLost, CommandText commands, bool allowsEviction = false)
     {
         ManagedMachine[] others = [.. Goal.Machines.Where(other => other.Stays && other.Name != machine.Name)];
-        if (others.Length < ClusterGoal.FewestMachines && !Goal.AwaitsMachines)
+        if (others.Length < ClusterGoal.FewestMachines && !Goal.StartsAlone)
             return $"Without {machine.Name}, fewer than {ClusterGoal.FewestMachines} machines would be left. Let another one join first.";
         if (isLost) return WhyNotLost(machine, commands);
-        if (Goal.AwaitsMachines && HasVote(machine))
+        if (Goal.StartsAlone && HasVote(machine))
             return $"{machine.Name} has a vote that the shard needs. It can leave once three other machines have joined.";
 
         if (others.Prepend(machine).FirstOrDefault(each => !IsWhole(each)) is { } silent)
             return $"Not all nodes of {silent.Name} respond. Bring them back, or drain {silent.Name} as lost.";
-        if (others.Sum(static other => other.Addresses.Count) <= Goal.Replicas && !Goal.AwaitsMachines)
+        if (others.Sum(static other => other.Addresses.Count) <= Goal.Replicas && !Goal.StartsAlone)
         {
             return $"Without {machine.Name}, too few nodes would be left for {Goal.Replicas} replicas. Let another machine join first."
                 + (commands.IsOnMachine ? $" Or keep fewer: {commands.ForMachine("scale", "--replicas", $"{Goal.Replicas - 1}")}" : "");
@@ -51,7 +51,7 @@ public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, Observ
         if (IsWhole(machine)) return $"{machine.Name} responds, so it is not lost. Drain it in the ordinary way.";
         NodeView[] views = [.. Cluster.Missing.Where(view => machine.Addresses.Any(view.IsAt))];
         string? need = views.Any(static view => view.Slots.Count > 0) ? "slots that no replica has taken over"
-            : Goal.AwaitsMachines && HasVote(machine) ? "a vote that the shard needs" : null;
+            : Goal.StartsAlone && HasVote(machine) ? "a vote that the shard needs" : null;
         return Cluster.WhoHears(views.Select(static view => view.Id)) ?? (need is null ? null
             : $"{machine.Name} has {need}. Start it again, or see what else helps: " + commands.Tool($"recover {Cluster.Any}"));
     }

@@ -14,7 +14,7 @@ using System.Linq;
 namespace Hexad.Control;
 
 internal sealed class ManagerRound(
-    ManagedObservation observation, NodeHealth health, Fence fence, Func<Step, Decision> unlessBackingOff, CommandText commands)
+    ManagedObservation observation, NodeHealth health, StepFence fence, Func<Step, Decision> unlessBackingOff, CommandText commands)
 {
     private const int SlotsAtOnce = 512;
 
@@ -88,10 +88,10 @@ internal sealed class ManagerRound(
 
     private IEnumerable<Decision> Members()
     {
-        if (_goal is { AwaitsMachines: true, IsResizing: false } && ShardSize == ClusterGoal.FewestMachines)
+        if (_goal is { StartsAlone: true, IsResizing: false } && ShardSize == ClusterGoal.FewestMachines)
         {
             yield return _placed.Any(static node => node is { Serves: true, Durability.Voters.Count: >= ClusterGoal.FewestMachines })
-                ? new GoalChange(_goal with { AwaitsMachines = false, Replicas = _goal.Replicas }, "Keep three copies from now on")
+                ? new GoalChange(_goal with { StartsAlone = false, Replicas = _goal.Replicas }, "Keep three copies from now on")
                 : new Wait(WaitReason.Voters, "the new machines get their votes once both have a copy");
         }
 
@@ -145,7 +145,7 @@ internal sealed class ManagerRound(
             return new Wait(WaitReason.Update, $"{one.Address} has version {one.Version}, and {other.Address} has {other.Version}");
         if (living.Any(static node => node.Serves && node.Info["cluster_key_groups_move"] is not null))
             return new Wait(WaitReason.Transfer, "keys are being moved to other key groups");
-        var members = new Membership([.. living.Select(static node => node.Address)], living);
+        var members = new MemberSurvey([.. living.Select(static node => node.Address)], living);
         if (members.Lag() is { } lag) return new Wait(WaitReason.NotInSync, lag);
         if (living.Except(_placed.Intersect(members.Members)).FirstOrDefault() is { } unsettled)
             return new Wait(WaitReason.Disagreement, $"{unsettled.Address} has yet to take its place");

@@ -27,7 +27,7 @@ public sealed record ManagerStatus(ManagerPhase Phase, string Code, string Text,
     public const string Entry = ClusterGoal.Prefix + "status";
     public const int RenewalMs = 60_000;
 
-    /// <summary>The entry of the <see cref="Fence"/>. Each step replaces it, and each change of the goal deletes it.</summary>
+    /// <summary>The entry of the <see cref="StepFence"/>. Each step replaces it, and each change of the goal deletes it.</summary>
     public const string StepEntry = ClusterGoal.Prefix + "step";
 
     /// <summary>The nodes that have been silent for the delay, and not healthy for as long since. A successor takes them over.</summary>

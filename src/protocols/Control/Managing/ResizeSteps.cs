@@ -11,7 +11,7 @@ using System.Linq;
 namespace Hexad.Control;
 
 internal sealed class ResizeSteps(
-    Resize resize, ManagedObservation observation, NodeHealth health, Fence fence, Func<Step, Decision> unlessBackingOff)
+    Resize resize, ManagedObservation observation, NodeHealth health, StepFence fence, Func<Step, Decision> unlessBackingOff)
 {
     private readonly ClusterGoal _goal = observation.Goal;
     private readonly ObservedCluster _cluster = observation.Cluster;
@@ -41,7 +41,7 @@ internal sealed class ResizeSteps(
 
         if (Shortage() is { } shortage) yield return shortage;
         if (WantedMemory.NodeRoomBytes > _present.NodeRoomBytes) yield return SetMemory();
-        if (!_goal.AwaitsMachines && resize.Target.Replicas < _goal.Replicas) yield return SetReplicas();
+        if (!_goal.StartsAlone && resize.Target.Replicas < _goal.Replicas) yield return SetReplicas();
     }
 
     /// <summary>What is left when no copy or slot has to move.</summary>

@@ -135,7 +135,7 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
     /// Null unless a node is seen at another address than its machine has in the goal. The manager must not act then: it would take the
     /// nodes whose address that was for gone.
     /// </summary>
-    public Wait? OpenMove(ClusterGoal goal, Membership observation)
+    public Wait? OpenMove(ClusterGoal goal, MemberSurvey observation)
     {
         IEnumerable<(string, string)> responding =
             observation.Listed.Union(observation.Members).Select(static node => (node.Id, node.Address));

@@ -86,7 +86,7 @@ public sealed class DurabilityStatus
     /// <summary>The ids of the other shards of its open moves; null if it does not say.</summary>
     public IReadOnlyList<string>? MoveShards => Has("move_shards") ? List("move_shards") : null;
 
-    /// <summary>The ids of the members that commit. Each has every acknowledged write, unless the shard <see cref="SparesOne"/>.</summary>
+    /// <summary>The ids of the members that commit. Each has every acknowledged write, unless the shard <see cref="OmitsOne"/>.</summary>
     public IReadOnlyList<string> InSync => List("in_sync");
 
     /// <summary>Those of them that still lack writes from before their entry. Such a replica has the state syncing.</summary>
@@ -104,7 +104,7 @@ public sealed class DurabilityStatus
     public bool StoresMajority => Number("majority_records") > 0;
 
     /// <summary>Whether any one member may lack an acknowledged write. Then only the further of two members surely has all.</summary>
-    public bool SparesOne => Survival.SparesOne;
+    public bool OmitsOne => Survival.OmitsOne;
 
     /// <summary>Which losses the shard of its record survives. Release 0.8.0 reports no floor, and has none.</summary>
     public Survival Survival => new(InSync.Count, CommitsByMajority) { Floor = (int)Math.Max(1, Number("floor")), Voters = Voters.Count };

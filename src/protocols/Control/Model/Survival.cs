@@ -38,10 +38,10 @@ public sealed record Survival(int Copies, bool CommitsByMajority)
     public int Voters { get; init; }
 
     /// <summary>Whether any one copy may lack an acknowledged write.</summary>
-    public bool SparesOne => CommitsByMajority && Copies >= DurabilityStatus.FewestForMajority;
+    public bool OmitsOne => CommitsByMajority && Copies >= DurabilityStatus.FewestForMajority;
 
     /// <summary>How many copies must keep their data.</summary>
-    public int NeededCopies => SparesOne ? 2 : 1;
+    public int NeededCopies => OmitsOne ? 2 : 1;
 
     /// <summary>How many copies may be lost at once.</summary>
     public int Losses => Math.Max(0, Copies - NeededCopies);

@@ -20,10 +20,10 @@ internal sealed class DataRanking(IReadOnlyList<ObservedNode> members, Durabilit
     public bool IsGuess => Finalists().Count > 1;
 
     /// <summary>Whether writes were committed without one member. The records of a term can differ, so one that says so counts.</summary>
-    public bool SparesOne => members.Any(member => member.Durability is { SparesOne: true } status && status.Term == newest.Term);
+    public bool OmitsOne => members.Any(member => member.Durability is { OmitsOne: true } status && status.Term == newest.Term);
 
     /// <summary>Whether a member has every write that was acknowledged under the newest record that is known.</summary>
-    public bool IsComplete(ObservedNode member) => IsIntact(member) && (!SparesOne || members.Any(other => VouchesFor(other, member)));
+    public bool IsComplete(ObservedNode member) => IsIntact(member) && (!OmitsOne || members.Any(other => VouchesFor(other, member)));
 
     /// <summary>Whether it has all that it has confirmed, but no second member shows that nothing was committed without it.</summary>
     public bool MayLag(ObservedNode member) => IsIntact(member) && !IsComplete(member);

@@ -209,7 +209,7 @@ internal sealed class DurableIncident
         List<WayOut> ways = [];
         if (away.Length > 0)
         {
-            string kept = ranking.SparesOne ? "two in-sync members have kept their data" : "an in-sync member has kept its data";
+            string kept = ranking.OmitsOne ? "two in-sync members have kept their data" : "an in-sync member has kept its data";
             ways.Add(new WayOut($"Start {_cluster.Names(away)}.", $"Nothing is lost if {kept}: the shard then goes on by itself."));
         }
 

@@ -44,14 +44,14 @@ public static class Joining
     /// <summary>Why a node cannot join in that way; null if it can. One that knows a member is halfway in.</summary>
     public static string? WhyNoSpare(ObservedNode node, ObservedCluster cluster) =>
         node is { Keys: 0, Self: { IsSlave: false, Slots.Count: 0 }, Durability: not null }
-            && (node.IsAlone || cluster.Nodes.Any(member => Membership.Knows(node, member)))
+            && (node.IsAlone || cluster.Nodes.Any(member => MemberSurvey.Knows(node, member)))
         ? WhyOtherShape(node, cluster) ?? NodeFit.OfNewMember(node, cluster.Nodes)
         : $"Node {node.Address} has keys or slots, is in another cluster, or cannot be durable. "
             + "Start Hexad there with an empty directory. Keep the old one.";
 
     // Until a conversion has ended, new nodes join as those of a single shard.
     private static string? WhyOtherShape(ObservedNode node, ObservedCluster cluster) =>
-        node.IsSingleShard && cluster.Nodes.Any(Membership.IsConverting) ? null
+        node.IsSingleShard && cluster.Nodes.Any(MemberSurvey.IsConverting) ? null
         : NodeFit.OfSingleShard([.. cluster.Reported.Take(1), node]);
 
     private static Step OfSeveral(ObservedNode[] nodes, ObservedNode member, Func<ObservedNode, Order[]> orders) => new(

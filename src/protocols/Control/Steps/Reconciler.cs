@@ -1,7 +1,7 @@
 // From a goal, an observation and the time to the next step. The caller takes that step, observes the cluster anew, and asks again.
 // To remove a machine, shrink lists all nodes but those of that machine:
 //
-//   Membership   finds the members that are not listed
+//   MemberSurvey   finds the members that are not listed
 //   Agree        waits until they respond, and all members agree
 //   Shape        waits until all are in sync, and takes the next move of ScalePlan: slots leave the shards that go, nodes that stay
 //                fill the other shards, and replicas replace the primaries that go
@@ -32,7 +32,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     public long ProgressMs { get; set; }
 
     /// <summary>Decides. <paramref name="obstacle"/> is the caller's own reason to wait or to end, such as a failed step.</summary>
-    public Decision Next(Membership survey, long nowMs, Decision? obstacle = null)
+    public Decision Next(MemberSurvey survey, long nowMs, Decision? obstacle = null)
     {
         Decision decision = obstacle ?? CheckRequirements(survey) ?? Judge(survey);
         // A node that stops while it is observed seems to have the defaults of its options, no keys and no durable shard.
@@ -46,7 +46,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     }
 
     /// <summary>Refuses a cluster that the goal was not meant for; null if it fits.</summary>
-    public Decision? CheckRequirements(Membership survey)
+    public Decision? CheckRequirements(MemberSurvey survey)
     {
         // Only before the first step: a primary that has given away its last slot may become a replica by itself.
         if (goal.Replicas is null && Target is null && survey.Reference is { IsSingleShard: false } member
@@ -56,7 +56,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
         return lack.IsCertain ? new Refused($"A requirement is not met: {lack.Text}.") : new Wait(WaitReason.Update, lack.Text);
     }
 
-    private Decision Judge(Membership survey)
+    private Decision Judge(MemberSurvey survey)
     {
         _hasWork |= survey.Unlisted.Count > 0 || (survey is { Silence: null, Reference: not null }
             && (goal.Reshapes || (goal.NodesBeforeUpdate is not null && survey.Replaced.Count > 0)));
@@ -66,7 +66,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
         int shards = CreationPlan.MasterCount(survey.Size - goal.SpareCount, replicas);
         if (WhyListIsInvalid(survey, shards) is { } fault)
         {
-            return survey.Listed.Find(static node => node.IsSingleShard && Membership.IsConverting(node)) is { } old
+            return survey.Listed.Find(static node => node.IsSingleShard && MemberSurvey.IsConverting(node)) is { } old
                 ? new Wait(WaitReason.Update, $"{survey.Listed.Count(static node => node.IsSingleShard)} nodes, such as {old.Address}, "
                     + "have yet to restart without cluster-single-shard") : new Refused(fault);
         }
@@ -77,7 +77,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     }
 
     /// <summary>What shrink does while it knows of no member that has to leave; null if too few nodes respond to know.</summary>
-    private Decision? WithoutLeavers(Membership survey)
+    private Decision? WithoutLeavers(MemberSurvey survey)
     {
         // Before a cluster grows, some of the listed nodes do not exist. An earlier run may have ended before all votes had moved.
         if (survey.Reference is not null)
@@ -93,7 +93,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
             ? new Done("No cluster was found: none of the listed nodes that respond is in one. Nothing was removed.") : null;
     }
 
-    private string? WhyListIsInvalid(Membership survey, int shards)
+    private string? WhyListIsInvalid(MemberSurvey survey, int shards)
     {
         if (survey.Listed.GroupBy(static node => node.Id).FirstOrDefault(static same => same.Count() > 1) is { } twice)
             return $"Node {twice.Last().Address} is specified twice.";
@@ -107,7 +107,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     }
 
     /// <summary>Makes all listed nodes members, and has the cluster forget those that they replace; null when that is done.</summary>
-    private Decision? Agree(Membership survey)
+    private Decision? Agree(MemberSurvey survey)
     {
         if (survey.SilentLeaver is { } silent)
         {
@@ -117,9 +117,9 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
 
         foreach (ObservedNode node in survey.Outsiders)
         {
-            if (!node.IsAlone && survey.Members.Exists(member => Membership.Knows(member, node)))
+            if (!node.IsAlone && survey.Members.Exists(member => MemberSurvey.Knows(member, node)))
                 return new Wait(WaitReason.Joining, $"{node.Address} is joining");
-            bool isForeign = node.IsAlone ? node.Serves : !survey.Members.Exists(member => Membership.Knows(node, member));
+            bool isForeign = node.IsAlone ? node.Serves : !survey.Members.Exists(member => MemberSurvey.Knows(node, member));
             // A primary with keys refuses a reset, also one that the cluster has removed while it was down.
             if (isForeign || node is { Self.IsSlave: false, Keys: > 0 })
             {
@@ -142,7 +142,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     }
 
     // Scripts parse the output of del-node within that of scale and shrink.
-    private static Decision AsDelNode(Decision removal, string id, string name, Membership survey) => removal is not Step step ? removal
+    private static Decision AsDelNode(Decision removal, string id, string name, MemberSurvey survey) => removal is not Step step ? removal
         : new Step(step.Action, $"Remove {name} from the cluster",
             Order.Say($">>> Removing node {id} from cluster {survey.Reference!.Address}"))
         {
@@ -150,7 +150,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
             Inner = step,
         };
 
-    private Decision Shape(Membership survey, int shards)
+    private Decision Shape(MemberSurvey survey, int shards)
     {
         ObservedCluster cluster = survey.Cluster;
         var plan = new ScalePlan([.. cluster.Nodes.Select(node => Copy.Of(node) with { Stays = survey.Listed.Contains(node) })], shards,
@@ -174,7 +174,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
             : new Done($"The cluster has {survey.Size} nodes in {Count(shards, "shard")}, and all are in sync.");
     }
 
-    private Decision StepFor(Move move, Membership survey)
+    private Decision StepFor(Move move, MemberSurvey survey)
     {
         ObservedCluster cluster = survey.Cluster;
         ObservedNode node = cluster.Find(move.Node!.Id)!;
@@ -202,7 +202,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     }
 
     /// <summary>Notes how much of its data each node has received or loaded; returns whether one has more than ever.</summary>
-    private bool CountData(Membership survey)
+    private bool CountData(MemberSurvey survey)
     {
         long before = _highest.Values.Sum();
         foreach (ObservedNode node in survey.Listed.Union(survey.Members))

@@ -1,6 +1,6 @@
 namespace Hexad.Control;
 
-/// <summary>The shape that a cluster is to have, and the conditions on the way. <see cref="Membership"/> has the nodes.</summary>
+/// <summary>The shape that a cluster is to have, and the conditions on the way. <see cref="MemberSurvey"/> has the nodes.</summary>
 /// <param name="Replicas">For each shard; null if the operator has named no number.</param>
 /// <param name="RemovesUnlisted">True for shrink. Scale refuses members that are not listed.</param>
 /// <param name="PatienceSeconds">The longest wait without progress.</param>

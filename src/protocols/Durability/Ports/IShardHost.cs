@@ -24,7 +24,7 @@ public interface IShardHost
     bool TryPrepareHandOver() => true;
 
     /// <summary>Whether the shard may begin with one voter, and keeps a single one until three members are in sync.</summary>
-    bool AllowsSingleVoter => false;
+    bool StartsAlone => false;
 
     /// <summary>The copies that the shard is to have; null if no manager has a goal for it.</summary>
     int? WantedCopies => null;

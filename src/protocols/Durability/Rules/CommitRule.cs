@@ -5,7 +5,7 @@ namespace Hexad.Durability;
 
 /// <summary>
 /// The commit offset of a term: the greatest offset that the decided and the proposed set both commit. A set commits what all its lives
-/// have confirmed in this term, or all but one if its record spares one. It never goes back. Confirmations allocate nothing.
+/// have confirmed in this term, or all but one if its record omits one. It never goes back. Confirmations allocate nothing.
 ///
 /// The read lease follows from it. A mark says that the stream ended at some offset at some time. Every confirmation beyond that offset
 /// was sent later, so once the commit offset is beyond it, every possible successor or its second has granted a lease that began
@@ -55,7 +55,7 @@ internal sealed class CommitRule(Term term, Rule without)
     public ShardRecord? Planned { get; set; }
 
     /// <summary>Whether the replicas can raise the commit offset without the primary.</summary>
-    public bool SparesPrimary { get => field && Planned is null or { SparesOne: true }; private set; }
+    public bool OmitsPrimary { get => field && Planned is null or { OmitsOne: true }; private set; }
 
     public bool HasBegun => Marker != None;
 
@@ -132,7 +132,7 @@ internal sealed class CommitRule(Term term, Rule without)
             : (without & Rule.WaitNew) != 0 ? [decided] : [decided, proposed];
         _isAlone = Array.TrueForAll(_required, static record => record.InSync.Length == 1);
         (_committedAtFloor, IsBelowFloor) = (Acknowledgeable, decided.IsBelowFloor && (without & Rule.Floor) == 0);
-        (SparesPrimary, Planned) = (decided.SparesOne && proposed.SparesOne, null);
+        (OmitsPrimary, Planned) = (decided.OmitsOne && proposed.OmitsOne, null);
         Advance();
     }
 
@@ -170,7 +170,7 @@ internal sealed class CommitRule(Term term, Rule without)
             if (offset > greatest) greatest = offset;
         }
 
-        if (record.SparesOne) return (without & Rule.AllButOne) == 0 ? next : greatest;
+        if (record.OmitsOne) return (without & Rule.AllButOne) == 0 ? next : greatest;
         return (without & Rule.ThreeOrMore) == 0 ? least : greatest;
     }
 

@@ -5,7 +5,7 @@ namespace Hexad.Durability;
 /// <summary>How sure it is that an in-sync member has every committed write.</summary>
 internal enum Support
 {
-    /// <summary>It may be the member that the last commits have spared.</summary>
+    /// <summary>It may be the member that the last commits have omitted.</summary>
     None,
 
     /// <summary>It has them, unless a disk has lost synced sectors.</summary>
@@ -14,7 +14,7 @@ internal enum Support
 }
 
 /// <summary>
-/// What a member says about its data in an election. If a commit spares one member, one of any two has each committed write, and so has
+/// What a member says about its data in an election. If a commit omits one member, one of any two has each committed write, and so has
 /// the later of the two. The other one is its second.
 /// </summary>
 /// <param name="Member">The member, in its present life.</param>
@@ -25,7 +25,7 @@ internal readonly record struct DataReport(Member Member, Position Position, boo
     /// <summary>What the reports of other nodes, one of each at most, show about this member.</summary>
     public Support SupportIn(ShardRecord record, IEnumerable<DataReport> reports, Rule without = Rule.None)
     {
-        if (!record.SparesOne || (without & Rule.Second) != 0) return Support.Sound;
+        if (!record.OmitsOne || (without & Rule.Second) != 0) return Support.Sound;
         (int seconds, bool isAnyCut) = (0, HasCutEnd);
         foreach (DataReport other in reports)
         {

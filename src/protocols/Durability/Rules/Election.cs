@@ -9,7 +9,7 @@ namespace Hexad.Durability;
 /// them has promised, no earlier term can decide a record that the candidate has not seen.
 ///
 /// The candidate must confirm nothing from before it stands until it gives up: that is what stops the old primary, which waits for it.
-/// If a commit spares one member, that takes a second, whose promise also shows that the candidate has all writes.
+/// If a commit omits one member, that takes a second, whose promise also shows that the candidate has all writes.
 /// </summary>
 internal sealed class Election(Term term, DataReport own, Rule without = Rule.None)
 {
@@ -57,7 +57,7 @@ internal sealed class Election(Term term, DataReport own, Rule without = Rule.No
         Invariant.That(IsWon);
         ShardRecord newest = Newest!;
         // In a smaller set, a second that lacks writes could be elected alone.
-        bool keepsAll = newest.SparesOne && (without & Rule.WholeClaim) == 0;
+        bool keepsAll = newest.OmitsOne && (without & Rule.WholeClaim) == 0;
         ImmutableArray<Member> others = newest.InSync.RemoveAll(member => member.Node == term.Node || !(keepsAll || keeps(member)));
         return new Tenure(newest with { Stamp = new Stamp(term, 1), InSync = others.Add(own.Member) }, without) { Claimed = newest.Term };
     }

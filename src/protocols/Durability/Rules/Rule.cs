@@ -3,7 +3,7 @@
 //
 //   Voter        what a node has promised and stored, in memory and on disk
 //   Election     a candidate collects promises, and claims the newest record
-//   DataReport   whether a candidate has all writes, if a commit spares one member
+//   DataReport   whether a candidate has all writes, if a commit omits one member
 //   Tenure       the primary of a term changes the record, one decided change at a time
 //   CommitRule   how far the stream is confirmed by enough members, how far on two copies, and the read lease
 //   MoveRule     slots pass between two shards
@@ -21,7 +21,7 @@
 //                 file with an offset that covers all its writes, and asserts that it is of the same term. Otherwise a reply could
 //                 leave before its commit.
 //   The disk      What IMemberData.Confirmable and Voter.Saved report is found after a restart, or the member has a new life.
-//   A torn end    What a member cuts off at its start was never confirmed. A disk that loses synced sectors breaks this, so Succession
+//   A torn end    What a member cuts off at its start was never confirmed. A disk that loses synced sectors breaks this, so Campaign
 //                 first waits for a member that may have more. Those waits end: see Waits.CutEndMs and Waits.ThirdPromiseMs.
 using System;
 
@@ -102,16 +102,16 @@ internal enum Rule : long
     /// <summary>A release is void for a replica that has data of a later term.</summary>
     ReleaseTerm = 1 << 22,
 
-    /// <summary>A commit spares at most one member.</summary>
+    /// <summary>A commit omits at most one member.</summary>
     AllButOne = 1L << 23,
 
-    /// <summary>A commit spares no member of a set of two.</summary>
+    /// <summary>A commit omits no member of a set of two.</summary>
     ThreeOrMore = 1L << 24,
 
     /// <summary>A member confirms nothing in a term below its promise.</summary>
     Fence = 1L << 25,
 
-    /// <summary>A candidate needs a second if a commit spares a member.</summary>
+    /// <summary>A candidate needs a second if a commit omits a member.</summary>
     Second = 1L << 26,
 
     /// <summary>A second has a life that the newest record names.</summary>
@@ -126,13 +126,13 @@ internal enum Rule : long
     /// <summary>If the candidate or its only second has cut off a torn end, a third member is awaited.</summary>
     CutEnd = 1L << 30,
 
-    /// <summary>A claim keeps the whole set if a commit spares a member.</summary>
+    /// <summary>A claim keeps the whole set if a commit omits a member.</summary>
     WholeClaim = 1L << 31,
 
     /// <summary>A new primary waits until the lease that its second has granted has run out.</summary>
     SecondsLease = 1L << 32,
 
-    /// <summary>A set that spares a member changes only to one that would commit the commit offset.</summary>
+    /// <summary>A set that omits a member changes only to one that would commit the commit offset.</summary>
     SetCommits = 1L << 33,
 
     /// <summary>Such a set returns to all, or is switched off, only when every member has the commit offset.</summary>
@@ -144,8 +144,8 @@ internal enum Rule : long
     /// <summary>A term claims no record from before its takeover.</summary>
     SameTakeover = 1L << 36,
 
-    /// <summary>The fence is lifted only in a term that spares no member, and never will.</summary>
-    UnfencedSparesNone = 1L << 37,
+    /// <summary>The fence is lifted only in a term that omits no member, and never will.</summary>
+    UnfencedOmitsNone = 1L << 37,
 
     /// <summary>The fence of a promise from before a restart is never lifted.</summary>
     RestartFence = 1L << 38,

@@ -10,7 +10,7 @@ namespace Hexad.Durability;
 ///   first record proposed ─▶ decided ─▶ the granted lease has run out, or is waived ─▶ marker ─▶ (change proposed ─▶ decided)*
 ///
 /// A later term may claim the decided record or the proposed one. So every life in either set has all that is committed, or every
-/// life but one if that record spares one.
+/// life but one if that record omits one.
 /// </summary>
 internal sealed class Tenure
 {
@@ -22,7 +22,7 @@ internal sealed class Tenure
         Invariant.That(first.IsWellFormed());
         (Proposed, _without) = (first, without);
         Commit = new CommitRule(first.Term, without);
-        SecondsLeaseEnd = first.SparesOne && (without & Rule.SecondsLease) == 0 ? null : default(MonotonicMs);
+        SecondsLeaseEnd = first.OmitsOne && (without & Rule.SecondsLease) == 0 ? null : default(MonotonicMs);
     }
 
     public Term Term => Proposed.Term;
@@ -73,8 +73,8 @@ internal sealed class Tenure
     /// <summary>Takes a time that was read after the claim, and so after the last confirmation of the second.</summary>
     public void TimeClaim(MonotonicMs now) => SecondsLeaseEnd ??= now + ReadLease.GrantedMs;
 
-    /// <summary>Lets members confirm although they have promised a later term, if neither set spares one.</summary>
-    public bool TryLiftFence() => IsUnfenced |= Decided is { SparesOne: false } && !Proposed.SparesOne;
+    /// <summary>Lets members confirm although they have promised a later term, if neither set omits one.</summary>
+    public bool TryLiftFence() => IsUnfenced |= Decided is { OmitsOne: false } && !Proposed.OmitsOne;
 
     /// <summary>Whether the primary may append its marker: no earlier primary still answers reads.</summary>
     public bool MayBegin(MonotonicMs now, MonotonicMs grantedUntil) => Decided is not null && !Commit.HasBegun
@@ -101,12 +101,12 @@ internal sealed class Tenure
     /// <summary>Whether the decided or the proposed set has this life.</summary>
     public bool Names(Member member) => Proposed.IsInSync(member) || Decided?.IsInSync(member) == true;
 
-    /// <summary>A replica need not have caught up if it can be the member that the new set spares.</summary>
+    /// <summary>A replica need not have caught up if it can be the member that the new set omits.</summary>
     public bool TryAdd(Member replica)
     {
         if (!Proposed.LifeOf(replica.Node).IsNone || (Bars(replica) && (_without & Rule.Barred) == 0)) return false;
         ShardRecord larger = Proposed with { InSync = Proposed.InSync.Add(replica) };
-        return (larger.SparesOne ? Commit.OffsetOf(replica) != CommitRule.None : Commit.HasCaughtUp(replica)) && TryPropose(larger);
+        return (larger.OmitsOne ? Commit.OffsetOf(replica) != CommitRule.None : Commit.HasCaughtUp(replica)) && TryPropose(larger);
     }
 
     public bool TryRemove(params ImmutableArray<Member> replicas) =>
@@ -174,15 +174,15 @@ internal sealed class Tenure
         return null;
     }
 
-    // Where no member is spared, each has all that is committed, and so has any part of the set.
+    // Where no member is omitted, each has all that is committed, and so has any part of the set.
     private bool KeepsCommits(ShardRecord changed) =>
-        !(Proposed.SparesOne || changed.SparesOne) || Commit.IsCoveredBy(changed)
+        !(Proposed.OmitsOne || changed.OmitsOne) || Commit.IsCoveredBy(changed)
         || (changed.Quorum != Proposed.Quorum ? (_without & Rule.QuorumCommits) != 0
             : changed.InSync.SequenceEqual(Proposed.InSync) || (_without & Rule.SetCommits) != 0);
 
     private bool TryPropose(ShardRecord changed)
     {
-        if (!CanChange || (IsUnfenced && changed.SparesOne && (_without & Rule.UnfencedSparesNone) == 0)) return false;
+        if (!CanChange || (IsUnfenced && changed.OmitsOne && (_without & Rule.UnfencedOmitsNone) == 0)) return false;
         if (!KeepsCommits(changed))
         {
             (Commit.Planned, Postponements) = (changed, Postponements + 1);

@@ -59,7 +59,7 @@ internal sealed class Heartbeats(Tenure tenure, Voter own, LocalNode local, ISha
     public IEnumerable<Peer> Replicas => routing.Peers().Where(peer => peer.Primary == local.Myself);
 
     /// <summary>The replicas of the set that have yet to confirm the marker, or the commit offset of their entry.</summary>
-    public IEnumerable<NodeId> CatchingUp => !tenure.Proposed.SparesOne ? [] : tenure.Proposed.InSync
+    public IEnumerable<NodeId> CatchingUp => !tenure.Proposed.OmitsOne ? [] : tenure.Proposed.InSync
         .Where(member => member.Node != local.Myself
             && tenure.Commit.OffsetOf(member) < _entries.GetValueOrDefault(member.Node, tenure.Commit.Marker))
         .Select(static member => member.Node);

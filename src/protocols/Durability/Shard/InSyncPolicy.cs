@@ -137,11 +137,11 @@ internal sealed class InSyncPolicy(
         tenure.Commit.Pace(node, advances ? Math.Min(host.BacklogBytes / 2, CommitRule.MaxLeadBytes) : long.MaxValue);
     }
 
-    // A set that spares a member can only shrink to one that has all commits, so those that lack them may have to leave together.
+    // A set that omits a member can only shrink to one that has all commits, so those that lack them may have to leave together.
     // A primary that hears too few voters must not propose that: they may still hear it, and would store a set without a successor.
     private void Remove(List<Removal> due)
     {
-        if (!tenure.Proposed.SparesOne) TryRemove(due[..1]);
+        if (!tenure.Proposed.OmitsOne) TryRemove(due[..1]);
         else if (!TryRemove([due.MinBy(removal => tenure.Commit.OffsetOf(removal.Member).Value)]) && beats.HearsMajority) TryRemove(due);
     }
 
@@ -190,7 +190,7 @@ internal sealed class InSyncPolicy(
         if (!progress.IsAwaited && (Math.Max(replica.Lag.LastMs, pendingMs) > host.Waits.EntryLagMs || !tenure.CanChange)) return;
         if (tenure.Proposed.Quorum == CommitQuorum.Majority && QuorumPolicy.WhyUnsuited(answer.Traits) is not null) return;
         IsUrgent = true;
-        tenure.Commit.Await(node, !tenure.TryAdd(progress.Member) && !tenure.Proposed.SparesOne);
+        tenure.Commit.Await(node, !tenure.TryAdd(progress.Member) && !tenure.Proposed.OmitsOne);
         if (!tenure.Proposed.IsInSync(progress.Member)) return;
         beats.Entered(node);
         // An answer that is on its way may be from before the snapshot with which this life began.

@@ -104,10 +104,10 @@ internal sealed class Leadership : ITermCommit
         IsFirst && Tenure.Proposed.Mode < ShardMode.On ? int.MaxValue : HasBegun ? Tenure.Decided!.InSync.Length - 1 : 0;
 
     // A commit needs both sets, so the stricter one counts.
-    int ITermCommit.InSyncReplicas => Tenure.Decided is not { SparesOne: true } ? InSyncReplicas
-        : Math.Clamp(Tenure.Proposed.InSync.Length - (Tenure.Proposed.SparesOne ? 2 : 1), InSyncReplicas - 1, InSyncReplicas);
+    int ITermCommit.InSyncReplicas => Tenure.Decided is not { OmitsOne: true } ? InSyncReplicas
+        : Math.Clamp(Tenure.Proposed.InSync.Length - (Tenure.Proposed.OmitsOne ? 2 : 1), InSyncReplicas - 1, InSyncReplicas);
 
-    public bool NeedsOwnSync => !Tenure.Commit.SparesPrimary;
+    public bool NeedsOwnSync => !Tenure.Commit.OmitsPrimary;
 
     public ReplicationOffset Committed => Tenure.Commit.Committed;
 
@@ -184,7 +184,7 @@ internal sealed class Leadership : ITermCommit
         Invariant.That(Tenure.Decided is not null);
         Invariant.That(Tenure.Proposed.IsInSync(new Member(_local.Myself, _data.Life)));
         // The rules assume that the lease of the second is measured from a time after the claim.
-        Invariant.That(!Tenure.Proposed.SparesOne || Tenure.HasWaiver || Tenure.SecondsLeaseEnd > _proposedAt + ReadLease.GrantedMs);
+        Invariant.That(!Tenure.Proposed.OmitsOne || Tenure.HasWaiver || Tenure.SecondsLeaseEnd > _proposedAt + ReadLease.GrantedMs);
         Tenure.Commit.Begin(_data.BeginTerm(Tenure.Term));
     }
 
@@ -354,7 +354,7 @@ internal sealed class Leadership : ITermCommit
     // A member that nobody reaches has been elected while the third restarts. Once it has removed both, neither can ever succeed it.
     private bool AwaitsSecondOfSuccessor()
     {
-        bool mayHelp = Tenure.Proposed.SparesOne && !Tenure.Commit.CoversMarker && !InSync.HasLostReplica;
+        bool mayHelp = Tenure.Proposed.OmitsOne && !Tenure.Commit.CoversMarker && !InSync.HasLostReplica;
         if (!mayHelp || _host.Now - _proposedAt >= _host.Waits.SecondOfSuccessorMs) return false;
         if (_hasAwaitedSecond || Successors.Tested is not { IsNone: false } cutOff) return _hasAwaitedSecond;
         _host.Warn($"{_local.Name(cutOff)} answers on the bus, but does not replicate this node: is this node's port blocked? " +
@@ -375,7 +375,7 @@ internal sealed class Leadership : ITermCommit
     {
         bool isPossible = then.Successor.IsNone || !Tenure.Proposed.LifeOf(then.Successor).IsNone;
         if (then.Successor == _local.Myself && IsFenced) return then;
-        // A successor that the last commit has spared would find no second.
+        // A successor that the last commit has omitted would find no second.
         bool isLevel = then.Successor.IsNone || then.Successor == _local.Myself || OffsetOf(then.Successor) == StreamEnd;
         if (isPossible && ((Committed == StreamEnd && isLevel) || (then.IsUnfit && _host.Now >= deadline))) return then;
         if (isPossible && _host.Now < deadline) return null;

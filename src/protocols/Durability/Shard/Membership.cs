@@ -35,13 +35,13 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     public Leadership? Leadership { get; private set; }
 
     /// <summary>Null unless the node is inquiring or a candidate.</summary>
-    public Succession? Succession { get; private set; }
+    public Campaign? Campaign { get; private set; }
 
     /// <summary>The leadership, once its marker is in the stream.</summary>
     public Leadership? Serving => Role == ShardRole.Serving ? Leadership : null;
 
     /// <summary>The newest record that this node knows.</summary>
-    public ShardRecord Record => Leadership?.Tenure.Decided ?? Succession?.Record ?? state.Record!;
+    public ShardRecord Record => Leadership?.Tenure.Decided ?? Campaign?.Record ?? state.Record!;
 
     /// <summary>Whether the node replicates a primary that it hears.</summary>
     public bool IsFollowing => !_followed.IsNone && state.Leader == _followed.Node && !witness.IsLeaderLost(state);
@@ -141,7 +141,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
                 _release = new Release(new Member(local.Myself, message.ReleasedLife), message.Stamp);
                 break;
             case MessageKind.Report or MessageKind.Promise:
-                Succession?.Answered(sender, message);
+                Campaign?.Answered(sender, message);
                 break;
             case MessageKind.Inquiry when message.Has(MessageTraits.Member) && sender != local.Myself:
                 Serving?.Beats.Send(sender);
@@ -160,11 +160,11 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     }
 
     /// <summary>Lets this node start an election although the primary of a term may be alive.</summary>
-    public Succession Force(Term against)
+    public Campaign Force(Term against)
     {
-        Succession succession = Succession ?? BeginInquiry();
-        (succession.ForcedUntil, succession.HoldsBackUntil, _forcedAgainst) = (_host.Now + _host.Waits.ForcedMs, default, against);
-        return succession;
+        Campaign campaign = Campaign ?? BeginInquiry();
+        (campaign.ForcedUntil, campaign.HoldsBackUntil, _forcedAgainst) = (_host.Now + _host.Waits.ForcedMs, default, against);
+        return campaign;
     }
 
     public void TakeOver() => _takesOver = IsDue = true;
@@ -261,7 +261,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     {
         if (_handedOver is not var (resignation, term, until, repeatAt) || _host.Now < repeatAt) return;
         _handedOver = _host.Now < until ? _handedOver with { RepeatAt = _host.Now + Waits.RepeatHandOverMs } : null;
-        bool holdsBack = Leadership?.GivenUp is not null || _host.Now < Succession?.HoldsBackUntil;
+        bool holdsBack = Leadership?.GivenUp is not null || _host.Now < Campaign?.HoldsBackUntil;
         if (resignation.Successor == local.Myself || !holdsBack) return;
         local.Send(resignation.Successor, new ShardMessage(MessageKind.HandOver, state.Shard)
         {
@@ -282,7 +282,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     // The step of a member that does not lead.
     private void Seek()
     {
-        if (_heartbeat is { } beat && beat.Term >= state.Record!.Term && (Succession?.IsForced != true || beat.Term > _forcedAgainst))
+        if (_heartbeat is { } beat && beat.Term >= state.Record!.Term && (Campaign?.IsForced != true || beat.Term > _forcedAgainst))
         {
             BecomeFollower(beat.Term);
             _lastBeat = beat.Traits;
@@ -296,37 +296,37 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
             if (_host.Now < state.SilentAt) _lostAt = _host.Now;
             BeginInquiry();
         }
-        else if (!isLost && Role == ShardRole.Inquiring && !Succession!.IsForced && _handedOver is null)
+        else if (!isLost && Role == ShardRole.Inquiring && !Campaign!.IsForced && _handedOver is null)
         {
             EndInquiry();
         }
 
-        if (Role.SeeksPrimary()) Succeed(Succession!);
+        if (Role.SeeksPrimary()) Succeed(Campaign!);
     }
 
     // The step of a member that is inquiring or a candidate.
-    private void Succeed(Succession succession)
+    private void Succeed(Campaign campaign)
     {
-        if (succession.Election is { IsWon: true } election)
+        if (campaign.Election is { IsWon: true } election)
         {
-            ClaimAfterElection(succession, election);
+            ClaimAfterElection(campaign, election);
             return;
         }
 
-        if (Role == ShardRole.Candidate && !succession.Campaign()) InquireAnew();
-        if (Role == ShardRole.Inquiring && succession.Inquire()) BecomeCandidate(succession);
-        if (succession.WhyStopped() is not var (reason, _) || reason == _stopReason) return;
+        if (Role == ShardRole.Candidate && !campaign.AskForPromises()) InquireAnew();
+        if (Role == ShardRole.Inquiring && campaign.Inquire()) BecomeCandidate(campaign);
+        if (campaign.WhyStopped() is not var (reason, _) || reason == _stopReason) return;
         _host.Warn($"The durable shard has stopped. {_stopReason = reason}.", EventKind.Trouble);
     }
 
-    private void ClaimAfterElection(Succession succession, Election election)
+    private void ClaimAfterElection(Campaign campaign, Election election)
     {
-        Leadership leadership = BecomeClaimant(election.Claim(succession.IsPresent), election.Newest);
-        leadership.FollowsUnfit = !succession.Unfit.IsNone;
-        if (!election.Newest!.SparesOne) return;
-        leadership.PassedOver = succession.PassedOver();
+        Leadership leadership = BecomeClaimant(election.Claim(campaign.IsPresent), election.Newest);
+        leadership.FollowsUnfit = !campaign.Unfit.IsNone;
+        if (!election.Newest!.OmitsOne) return;
+        leadership.PassedOver = campaign.PassedOver();
         foreach (Member member in election.Newest.InSync)
-            if (!succession.IsPresent(member)) leadership.InSync.WasAbsent(member);
+            if (!campaign.IsPresent(member)) leadership.InSync.WasAbsent(member);
     }
 
     // With this node as its only voter, the record is decided on its own disk. More voters follow one by one.
@@ -335,7 +335,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         if (!_data.IsLoaded) return;
         _takesOver = false;
         ShardRecord old = Leadership?.Tenure.Proposed ?? Record;
-        Term known = Succession?.Latest ?? old.Term;
+        Term known = Campaign?.Latest ?? old.Term;
         bool dropsMoves = Serving?.IsCurrent == true;
         if (Role.Leads()) Resign(new Resignation("an operator has asked for a takeover"));
         Detach();
@@ -380,30 +380,30 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     }
 
     // Waiting, Following ─▶ Inquiring
-    private Succession BeginInquiry()
+    private Campaign BeginInquiry()
     {
         Invariant.That(Role is ShardRole.Waiting or ShardRole.Following);
-        var succession = new Succession(state, local, _host, _routing, _data);
-        Become(ShardRole.Inquiring, succession);
-        return succession;
+        var campaign = new Campaign(state, local, _host, _routing, _data);
+        Become(ShardRole.Inquiring, campaign);
+        return campaign;
     }
 
     // Inquiring ─▶ Waiting, Following: a primary or another candidate has been heard.
     private void EndInquiry() => Become(_followed.IsNone ? ShardRole.Waiting : ShardRole.Following);
 
     // Inquiring ─▶ Candidate
-    private void BecomeCandidate(Succession succession)
+    private void BecomeCandidate(Campaign campaign)
     {
         Detach();
-        succession.StartElection();
-        Become(ShardRole.Candidate, succession);
+        campaign.StartElection();
+        Become(ShardRole.Candidate, campaign);
     }
 
     // Inquiring, Candidate ─▶ Inquiring: the answers so far no longer count.
     private void InquireAnew()
     {
-        Succession!.GiveUp();
-        Become(ShardRole.Inquiring, Succession);
+        Campaign!.GiveUp();
+        Become(ShardRole.Inquiring, Campaign);
     }
 
     // Candidate ─▶ Claiming; for a founder or a takeover, from any role that does not lead.
@@ -455,25 +455,25 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
         if (ended.HasBegun) ports.Gate.TermEnded();
         _waiver = ended.Tenure.WaiveLease();
         Detach();
-        Succession succession = BeginInquiry();
+        Campaign campaign = BeginInquiry();
         if (resignation.Successor.IsNone) return;
         AwaitSuccessor(resignation, ended.Tenure.Term);
         if (resignation.Successor == local.Myself) Force(ended.Tenure.Term);
-        else succession.HoldBack(resignation.IsUnfit);
+        else campaign.HoldBack(resignation.IsUnfit);
     }
 
-    private void Become(ShardRole next, Succession? succession = null, Leadership? leadership = null)
+    private void Become(ShardRole next, Campaign? campaign = null, Leadership? leadership = null)
     {
         Invariant.That(Role.MayBecome(next));
-        (Role, Succession, Leadership) = (next, succession, leadership);
+        (Role, Campaign, Leadership) = (next, campaign, leadership);
         CheckRole();
     }
 
     private void CheckRole()
     {
-        Invariant.That(Role.SeeksPrimary() == (Succession is not null));
+        Invariant.That(Role.SeeksPrimary() == (Campaign is not null));
         Invariant.That(Role.Leads() == (Leadership is not null));
-        Invariant.That((Role == ShardRole.Candidate) == (Succession?.Election is not null));
+        Invariant.That((Role == ShardRole.Candidate) == (Campaign?.Election is not null));
         Invariant.That((Role == ShardRole.Serving) == (Leadership?.HasBegun == true));
         // The rules assume that a member with a term of its own confirms nothing of another primary.
         Invariant.That(!Role.HasTerm() || _followed.IsNone);

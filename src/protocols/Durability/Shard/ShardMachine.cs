@@ -45,10 +45,10 @@ public sealed class ShardMachine : IShardDecisions
 
     public bool IsCurrent => _member?.Serving?.IsCurrent == true;
 
-    public string WhyNotServing => _member?.Succession?.WhyStopped() is var (reason, _)
+    public string WhyNotServing => _member?.Campaign?.WhyStopped() is var (reason, _)
         ? $"The durable shard has stopped. {reason}" : "The durable shard is electing a primary";
 
-    public bool HasStopped => _member is { IsFollowing: false, Succession: { } succession } && succession.WhyStopped() is not null;
+    public bool HasStopped => _member is { IsFollowing: false, Campaign: { } campaign } && campaign.WhyStopped() is not null;
 
     public bool IsServedWithoutThisNode => _member is { IsFollowing: true } && !IsInSync(_file.Node);
 
@@ -221,10 +221,10 @@ public sealed class ShardMachine : IShardDecisions
             return "This node is not in sync, and may lack acknowledged writes. CLUSTER FAILOVER TAKEOVER accepts their loss";
         if (_local.Health.CannotStore && member.IsFollowing) return $"This node cannot store: {_local.Health.Error}";
         if (kind == FailoverKind.Planned && !member.IsFollowing) return "Master is down or failed, please use CLUSTER FAILOVER FORCE";
-        if (HasStopped && !member.Succession!.HasSecond)
+        if (HasStopped && !member.Campaign!.HasSecond)
             return "No other in-sync member shows that this node has all acknowledged writes. CLUSTER FAILOVER TAKEOVER accepts their loss";
         // A primary that works commits on without a candidate that it can spare, which then finds no second. So it is asked first.
-        bool asksPrimary = kind == FailoverKind.Planned || member is { IsFollowing: true, Record.SparesOne: true };
+        bool asksPrimary = kind == FailoverKind.Planned || member is { IsFollowing: true, Record.OmitsOne: true };
         if (asksPrimary) _local.Send(member.State.Leader, new ShardMessage(MessageKind.StepAside, Shard));
         if (kind == FailoverKind.Force && !member.Role.Leads())
             member.Force(member.Record.Term).HoldsBackUntil = asksPrimary ? _host.Now + _host.Waits.StepAsideMs : default;
@@ -361,7 +361,7 @@ public sealed class ShardMachine : IShardDecisions
         var shard = new ShardId(_random.Id());
         ImmutableArray<NodeId> voters = VoterPolicy.Choose(shard, myself, peers, [],
             peer => peer.Id != myself && (!peer.IsReachable || peer.IsGone));
-        if (voters.Length < 3 && !(_host.AllowsSingleVoter && peers.Count == 1))
+        if (voters.Length < 3 && !(_host.StartsAlone && peers.Count == 1))
             return $"A durable shard needs three connected Hexad nodes as voters, and this cluster has {voters.Length}";
         ShardState state = _file.FindOrAdd(shard);
         _file.Membership = shard;
@@ -443,7 +443,7 @@ public sealed class ShardMachine : IShardDecisions
             return _routing.HoldsRecords || !_file.Membership.IsNone ? _host.Now + Waits.WitnessTickMs : new(long.MaxValue);
         if (member.Leadership is { IsHandingOver: true }) return _host.Now + Waits.PausedTickMs;
         bool isUrgent = member.IsHandingOver || !_requests.IsEmpty || member.Leadership?.IsUrgent == true
-            || member.Succession?.IsUrgent == true;
+            || member.Campaign?.IsUrgent == true;
         MonotonicMs next = _host.Now + (isUrgent ? Waits.UrgentTickMs : Waits.MemberTickMs), leaseEnd = _ports.Data.GrantedUntil;
         if (member.Leadership?.Tenure.SecondsLeaseEnd is { } later && later > leaseEnd) leaseEnd = later;
         return member.Leadership is { HasBegun: false } && leaseEnd > _host.Now && leaseEnd < next ? leaseEnd : next;

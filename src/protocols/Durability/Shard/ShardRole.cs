@@ -40,7 +40,7 @@ internal enum ShardRole
 /// <summary>The transitions that exist.</summary>
 internal static class ShardRoles
 {
-    /// <summary>Whether the role has a <see cref="Succession"/>.</summary>
+    /// <summary>Whether the role has a <see cref="Campaign"/>.</summary>
     public static bool SeeksPrimary(this ShardRole role) => role is ShardRole.Inquiring or ShardRole.Candidate;
 
     /// <summary>Whether the role has a <see cref="Leadership"/>.</summary>

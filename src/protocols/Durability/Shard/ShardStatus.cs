@@ -128,7 +128,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
     {
         ShardRecord record = member.Record;
         Leadership? serving = member.Serving;
-        (string Reason, NodeId[] WaitsFor)? stop = member.Succession?.WhyStopped();
+        (string Reason, NodeId[] WaitsFor)? stop = member.Campaign?.WhyStopped();
         MemberState state = serving is not null ? MemberState.Primary : member.IsInSync ? MemberState.InSync
             : member.IsFollowing ? MemberState.Syncing : stop is null ? MemberState.Electing : MemberState.Stopped;
         if (state != MemberState.Stopped) stop = null;

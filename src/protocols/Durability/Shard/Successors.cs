@@ -27,7 +27,7 @@ internal sealed class Successors(
         {
             ShardMessage[] answers =
                 [.. Answering().Where(static it => it.Answer.Life == it.Member.Life).Select(static it => it.Answer)];
-            if (answers.Length < (tenure.Proposed.SparesOne ? 2 : 1)) return default;
+            if (answers.Length < (tenure.Proposed.OmitsOne ? 2 : 1)) return default;
             Position furthest = answers.Max(static answer => answer.Position);
             return Preferred(answer => IsTested(answer) && answer.Position == furthest && answers.Contains(answer));
         }
@@ -41,7 +41,7 @@ internal sealed class Successors(
     {
         bool Votes(NodeId node) => node == local.Myself ? withMyVote : beats.Recent(node, host.Waits.RecentAnswerMs) is not null;
         ShardRecord record = tenure.Proposed;
-        return record.HasMajority(Votes) && (!record.SparesOne || record.InSync.Count(member => Votes(member.Node)) >= 2);
+        return record.HasMajority(Votes) && (!record.OmitsOne || record.InSync.Count(member => Votes(member.Node)) >= 2);
     }
 
     private static bool IsTested(ShardMessage answer) => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested);

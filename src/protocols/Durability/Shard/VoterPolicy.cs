@@ -61,7 +61,7 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, LocalNode loc
     // With two voters, the loss of either would stop the shard. So the second is added only when the third can follow at once.
     private bool KeepsSingleVoter(ShardRecord record)
     {
-        if (!host.AllowsSingleVoter || record.Voters.Length > 1) return false;
+        if (!host.StartsAlone || record.Voters.Length > 1) return false;
         int inSync = record.InSync.Count(it => it.Node == local.Myself || beats.Recent(it.Node, host.Waits.RecentAnswerMs) is not null);
         return routing.Peers().Count(peer => !IsLost(peer)) < 3 || inSync < Math.Min(3, host.WantedCopies ?? 3);
     }

@@ -18,7 +18,7 @@ public enum ShardMode
     /// <summary>The record decides roles and slots, but nothing is promised yet: any member may become the primary.</summary>
     Starting,
 
-    /// <summary>No acknowledged write is lost while an in-sync member keeps its data, or two if one is spared.</summary>
+    /// <summary>No acknowledged write is lost while an in-sync member keeps its data, or two if one is omitted.</summary>
     On,
 
     /// <summary>The last record of the shard. Where it is known to be decided, gossip decides again.</summary>
@@ -32,7 +32,7 @@ public enum ShardMode
 /// <param name="Shard">The shard.</param>
 /// <param name="Stamp">The term of the primary that proposed it, and a version that each change raises.</param>
 /// <param name="Mode">What is promised.</param>
-/// <param name="InSync">The members that commit, the primary among them. Each has every acknowledged write, unless one is spared.</param>
+/// <param name="InSync">The members that commit, the primary among them. Each has every acknowledged write, unless one is omitted.</param>
 /// <param name="Voters">The nodes that store the record.</param>
 /// <param name="Slots">The slots that the shard owns.</param>
 /// <param name="Moves">The moves that are open, to and from this shard.</param>
@@ -50,7 +50,7 @@ public sealed record ShardRecord(ShardId Shard, Stamp Stamp, ShardMode Mode, Imm
     public CommitQuorum Quorum { get; init; }
 
     /// <summary>Whether a write is committed without one member of the set, so that any one of them may lack it.</summary>
-    public bool SparesOne => Quorum == CommitQuorum.Majority && InSync.Length >= 3;
+    public bool OmitsOne => Quorum == CommitQuorum.Majority && InSync.Length >= 3;
 
     /// <summary>Whether no write is acknowledged on one copy. Release 0.8.0 cannot parse a record with a floor.</summary>
     public bool HasFloor { get; init; }

@@ -69,7 +69,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     private const int ShortestDumpBytes = 18;
     private const string ManifestName = "nodes.json", Draft = ".new", LockName = "backup.lock";
 
-    private static readonly Proof Replaced = new(Ownership.Command, Release.StoredElsewhere);
+    private static readonly Proof Replaced = new(Ownership.Command, DeletionReason.StoredElsewhere);
 
     private readonly BackupFiles _files = files ?? BackupFiles.OnDisk;
     private readonly bool _hasEarlier =

@@ -9,8 +9,8 @@ namespace Hexad.Backup;
 public static class HistoryDeletion
 {
     /// <summary>Deletes a segment, a snapshot or a draft, if it exists.</summary>
-    public static void Delete(this HistoryFolder folder, string part, Release release) =>
-        Deletion.Delete(new Proof(OwnershipOf(folder), release), part);
+    public static void Delete(this HistoryFolder folder, string part, DeletionReason reason) =>
+        Deletion.Delete(new Proof(OwnershipOf(folder), reason), part);
 
     /// <summary>Precedes the first index of a directory, beside which anything with the name of a draft would count as ours.</summary>
     internal static void RenameForeignDraft(this HistoryFolder folder, Action<string> warn)

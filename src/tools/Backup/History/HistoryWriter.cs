@@ -203,7 +203,7 @@ public sealed class HistoryWriter : IDisposable
 
         void Truncate()
         {
-            foreach (string part in Unneeded(number => number >= LastStoredSegment)) _folder.Delete(part, Release.RoomForNodes);
+            foreach (string part in Unneeded(number => number >= LastStoredSegment)) _folder.Delete(part, DeletionReason.RoomForNodes);
             if (Resume() is { } fault) throw new InvalidDataException(fault);
         }
     }
@@ -212,11 +212,11 @@ public sealed class HistoryWriter : IDisposable
     public string[] Garbage() => Unneeded(number => number < LastStoredSegment);
 
     /// <summary>Deletes one of <see cref="Garbage"/>.</summary>
-    public static void DeleteGarbage(string part) => Deletion.Delete(new Proof(Ownership.Index, Release.PastAge), part);
+    public static void DeleteGarbage(string part) => Deletion.Delete(new Proof(Ownership.Index, DeletionReason.PastAge), part);
 
     public void Dispose() => _segment?.Dispose();
 
-    private static void DeleteUncommitted(string part) => Deletion.Delete(new Proof(Ownership.Index, Release.Uncommitted), part);
+    private static void DeleteUncommitted(string part) => Deletion.Delete(new Proof(Ownership.Index, DeletionReason.Uncommitted), part);
 
     private void BeginSegment()
     {
@@ -246,7 +246,7 @@ public sealed class HistoryWriter : IDisposable
             Files.Sync(file);
         }
 
-        Deletion.Replace(new Proof(Ownership.Index, Release.StoredElsewhere), draft, _folder.IndexFile);
+        Deletion.Replace(new Proof(Ownership.Index, DeletionReason.StoredElsewhere), draft, _folder.IndexFile);
         Files.SyncFolder(_folder.Root);
         _stored = index;
     }

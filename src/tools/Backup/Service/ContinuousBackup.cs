@@ -99,7 +99,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             using Stream? folderLock = BackupFolder.TryLock(folder.Root);
             if (folderLock is null) return Fail($"Another backup is being written to {folder.Root}. Nothing was changed.");
             folder.RenameForeignDraft(log.Warn);
-            folder.Delete(folder.Draft, Release.Uncommitted);
+            folder.Delete(folder.Draft, DeletionReason.Uncommitted);
             using var history = new SharedWriter(folder, _log);
             if (history.Span is { } span) log.Line($"Going on behind position {span.End.Position}.");
             return Serve(history, ageMs, request.MinSnapshots ?? earlier.MinSnapshots, stopping);

@@ -23,7 +23,7 @@ public sealed class SpoolRest(string root, BucketOptions options, ClusterLog log
         using Stream? folderLock = BackupFolder.TryLock(folder.Root);
         if (folderLock is null) return null;
         // The half snapshot of a writer that was killed goes before any history.
-        folder.Delete(folder.Draft, Release.Uncommitted);
+        folder.Delete(folder.Draft, DeletionReason.Uncommitted);
         if (!IsExhausted() || HistoryEnds.Shortened(folder, folder.ReadIndex(), stored: null) is null) return null;
         using var writer = new HistoryWriter(folder);
         if (writer.Resume() is not null) return null;

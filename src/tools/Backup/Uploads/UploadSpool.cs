@@ -70,7 +70,7 @@ public sealed class UploadSpool(string root, Func<SpoolRoom> measure) : BackupFi
             if (!Files.FolderExists(part)) unneeded = number < published.Spans[^1].End.Segment && IsInBucket(part) ? [part] : [];
             else if (Files.ListFiles(part) is var files && !files.All(IsInBucket)) unneeded = [];
             else unneeded = number < continued ? [part] : [.. files.Except([new BackupFolder(part).Manifest])];
-            foreach (string path in unneeded) folder.Delete(path, Release.StoredElsewhere);
+            foreach (string path in unneeded) folder.Delete(path, DeletionReason.StoredElsewhere);
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class Formation(ClusterGoal goal, Credentials credentials, Cluster
 
     private int CopyCount => goal.ShardsFor(goal.Machines) * (goal.Replicas + 1);
 
-    private bool NeedsMoreVoters => CopyCount < FewestNodes && !goal.AwaitsMachines;
+    private bool NeedsMoreVoters => CopyCount < FewestNodes && !goal.StartsAlone;
 
     private Endpoint First => EndpointOf(goal.Addresses.First());
 
@@ -35,12 +35,12 @@ public sealed class Formation(ClusterGoal goal, Credentials credentials, Cluster
     /// <returns>Null, or the error. The next call continues with what the nodes have stored.</returns>
     public ClusterError? Run(bool logsChanges = true)
     {
-        if (goal.Machines.Count < ClusterGoal.FewestMachines && !goal.AwaitsMachines)
+        if (goal.Machines.Count < ClusterGoal.FewestMachines && !goal.StartsAlone)
             return new($"A cluster needs {ClusterGoal.FewestMachines} machines.");
         if (goal.Fault is { } fault) return new(fault);
         var store = new GoalStore(First, credentials, log.Commands);
         // A node without slots waits for seconds before it fails a committed read. One that is alone has all there is in its copy.
-        if (store.Read(out _, readsCopy: goal.AwaitsMachines) is not null) return JoinSpares();
+        if (store.Read(out _, readsCopy: goal.StartsAlone) is not null) return JoinSpares();
         return CreateShards(logsChanges) ?? store.Change((present, _) => present ?? Goal) ?? JoinSpares();
     }
 
@@ -54,7 +54,7 @@ public sealed class Formation(ClusterGoal goal, Credentials credentials, Cluster
             Replicas = replicas,
             PatienceSeconds = PatienceSeconds,
             Durable = true,
-            AllowsSingleNode = goal.AwaitsMachines,
+            StartsAlone = goal.StartsAlone,
             LogsChanges = logsChanges,
             KeyGroups = KeyGroups.KnownWord,
         };
@@ -72,7 +72,7 @@ public sealed class Formation(ClusterGoal goal, Credentials credentials, Cluster
 
     private string? MeetSpares(NodeWatch watch)
     {
-        Membership observation = watch.Observe(goal.Addresses);
+        MemberSurvey observation = watch.Observe(goal.Addresses);
         if (goal.Addresses.Except(observation.Listed.Select(static node => node.Address)).FirstOrDefault() is { } silent)
             return $"{silent} does not respond.";
         if (observation.Reference is not { } member) return "none of them is in a cluster.";

@@ -21,14 +21,14 @@ internal sealed class NodeWatch(Credentials credentials) : IDisposable
     public IReadOnlyList<ClusterNode> Nodes => [.. _open.Values];
 
     /// <summary>Observes the listed nodes, and the other members of their cluster.</summary>
-    public Membership Observe(IEnumerable<string> addresses)
+    public MemberSurvey Observe(IEnumerable<string> addresses)
     {
         string[] listed = [.. addresses];
         List<ObservedNode> nodes = ObserveNodes(listed);
-        var observation = new Membership(listed, nodes);
+        var observation = new MemberSurvey(listed, nodes);
         string[] others = [.. observation.Unlisted.Select(static view => view.Address).Distinct()];
         foreach (string address in _open.Keys.Concat(_dialing.Keys).Except(listed).Except(others).ToArray()) Close(address);
-        return others.Length == 0 ? observation : new Membership(listed, [.. nodes, .. ObserveNodes(others)]);
+        return others.Length == 0 ? observation : new MemberSurvey(listed, [.. nodes, .. ObserveNodes(others)]);
     }
 
     public void Dispose()

@@ -13,10 +13,10 @@ namespace Hexad.Machines;
 /// <see cref="SealedRequests"/> rest on the machines' own keys, and the <see cref="PeerProtocol"/> on the join key. All other requests
 /// have the service key as their first argument. So the secrets never pass through a node, and no user of the database can get them.
 /// </summary>
-internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, DutySupervisor duties)
+internal sealed class ServiceRequests(MachineDirectory machine, MachineSetup setup, DutySupervisor duties)
 {
     private readonly ToolLock _stopIntent = new(), _endedOrders = new(), _applying = new();
-    private readonly Enrollment _enrollment = new(machine, membership);
+    private readonly Enrollment _enrollment = new(machine, setup);
 
     /// <summary>The one of this process.</summary>
     public SecretStore Secrets { get; init; } = new(machine);
@@ -71,11 +71,11 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         (OldClientRequests.Request, [var action, var user]) => OldClientRequests.Answer(machine, action, user),
         ("CLUSTER", []) => [machine.Settings.Cluster],
         (BlueprintWriter.HostNamesRequest, []) => [.. machine.Settings.HostNames],
-        ("STATE", []) => membership.State.Encode(),
-        ("MACHINES", []) => [.. membership.Services().Select(static service => $"{service}")],
-        ("ANNOUNCE", [var address]) when JoinToken.IsAddress(address) => membership.Announce(address).Encode(),
+        ("STATE", []) => setup.State.Encode(),
+        ("MACHINES", []) => [.. setup.Services().Select(static service => $"{service}")],
+        ("ANNOUNCE", [var address]) when JoinToken.IsAddress(address) => setup.Announce(address).Encode(),
         ("PROBE", [var address]) when JoinToken.IsAddress(address) => MachinePorts.ClosedAt(machine.Settings, address),
-        ("REGION", [var cluster, var services]) => membership.State is { Phase: not MembershipPhase.Member } state
+        ("REGION", [var cluster, var services]) => setup.State is { Phase: not SetupPhase.Member } state
             ? throw new MachineException($"The other region is not set up: {state.Text}") : AnswerRegion(cluster, services),
         ("REPORT", []) => Report().Encode(),
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
@@ -109,7 +109,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 
     private string[] AnswerApply(string[] arguments)
     {
-        if (Apply is null || membership.State.Phase != MembershipPhase.Member) throw new MachineException(membership.State.Text);
+        if (Apply is null || setup.State.Phase != SetupPhase.Member) throw new MachineException(setup.State.Text);
         using (_applying.Enter())
         {
             (int exitCode, string output) = Apply(arguments);
@@ -143,9 +143,9 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     {
         token.Verify(machine, Ambient.UnixMs);
         DamagedSecrets.RequireNone(machine);
-        string services = string.Join(' ', membership.Services());
-        MachineSettings inherited = membership.SettingsToInherit();
-        string settings = membership.State.Phase == MembershipPhase.Member ? CurrentMemory.Format(inherited, machine) : inherited.Format();
+        string services = string.Join(' ', setup.Services());
+        MachineSettings inherited = setup.SettingsToInherit();
+        string settings = setup.State.Phase == SetupPhase.Member ? CurrentMemory.Format(inherited, machine) : inherited.Format();
         Dictionary<string, string> secrets;
         using (Secrets.Writing.Enter())
         {

@@ -100,7 +100,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
         return SetUp(line, join.SetUp, join.Report);
     }
 
-    private int SetUp(CommandLine line, Action write, Action<MembershipState> report)
+    private int SetUp(CommandLine line, Action write, Action<SetupState> report)
     {
         var control = new ServiceControl(line.Directory);
         line.ShowProgress("Setting up this machine");

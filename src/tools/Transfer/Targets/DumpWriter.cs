@@ -46,7 +46,7 @@ internal sealed class DumpWriter : ITransferTarget, IDisposable
     {
         _joiner.End();
         Files.Sync(_file);
-        if (_replaces) Deletion.Replace(new Proof(Ownership.Command, Release.StoredElsewhere), _draft, _path);
+        if (_replaces) Deletion.Replace(new Proof(Ownership.Command, DeletionReason.StoredElsewhere), _draft, _path);
         else Files.Move(_draft, _path);
         Files.SyncFolder(_folder);
     }

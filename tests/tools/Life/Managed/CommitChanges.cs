@@ -17,7 +17,7 @@ internal static class CommitChanges
     public static void CommitOnAll(ManagedLife life)
     {
         life.Operator.Achieve(life.Source, $"cli -e config set {CommitFindings.Option} all");
-        ManagedLife.AwaitRepair(() => SparesOne(life.Source) ? $"{life.Source} does not commit on all" : null);
+        ManagedLife.AwaitRepair(() => OmitsOne(life.Source) ? $"{life.Source} does not commit on all" : null);
     }
 
     /// <summary>Each option gets that value or the server's default, several times, in all regions.</summary>
@@ -43,7 +43,7 @@ internal static class CommitChanges
         Region region = life.Source;
         (Server lagging, Server destroyed) = (life.Dice.Of(region.Members), life.Dice.Of(region.Members));
         (string key, string last) = ($"{Contents.Sessions}last", "");
-        if (SparesOne(region)) life.Count(ManagedEvent.DiskLostUnderMajority);
+        if (OmitsOne(region)) life.Count(ManagedEvent.DiskLostUnderMajority);
         life.Tell($"{lagging} lags, and {destroyed} will lose its files");
         life.Outages.Allow(Impact.Outage, region);
         if (life.Episode.Faults.Any(static fault => fault.Harm == Harm.History)) life.Episode.Note(Events.HistoryEnded);
@@ -68,20 +68,20 @@ internal static class CommitChanges
     public static void AwaitCommitsOnAll(ManagedLife life, Region region)
     {
         if (!life.MayCommitByMajority) return;
-        ManagedLife.AwaitRepair(() => RecordsOf(region).All(static record => record("state") == "primary" && !SparesOne(record))
+        ManagedLife.AwaitRepair(() => RecordsOf(region).All(static record => record("state") == "primary" && !OmitsOne(record))
             ? null : "a shard still counts the lost member");
     }
 
     private static string? WhyNotAsSet(ManagedLife life, Region region)
     {
         string wanted = life.Insist(region.Balancer, "CONFIG", "GET", CommitFindings.Option).Find(CommitFindings.Option)!.Text;
-        bool isSpared = wanted == "majority" && region.Copies >= DurabilityStatus.FewestForMajority;
-        return RecordsOf(region).All(record => SparesOne(record) == isSpared) ? null : $"{region} does not commit on {wanted}";
+        bool omitsOne = wanted == "majority" && region.Copies >= DurabilityStatus.FewestForMajority;
+        return RecordsOf(region).All(record => OmitsOne(record) == omitsOne) ? null : $"{region} does not commit on {wanted}";
     }
 
-    private static bool SparesOne(Region region) => RecordsOf(region).Any(SparesOne);
+    private static bool OmitsOne(Region region) => RecordsOf(region).Any(OmitsOne);
 
-    private static bool SparesOne(Func<string, string> record) =>
+    private static bool OmitsOne(Func<string, string> record) =>
         record("commit") == "majority" && record("in_sync").Split(',').Length >= DurabilityStatus.FewestForMajority;
 
     private static Func<string, string>[] RecordsOf(Region region) =>

@@ -142,7 +142,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         string moves = record.Moves.IsEmpty && before.Moves.IsEmpty ? ""
             : $", {record.Slots.ToSet().Count} slots, {record.Moves.Length} moves";
         story.Add($"{process.Name} has decided: {record.ModeName}, in sync {Names(record.InSync.Select(static each => each.Node))}, " +
-            $"voters {Names(record.Voters)}{moves}{(record.SparesOne ? ", a majority commits" : "")}{(record.HasFloor ? ", floor" : "")}");
+            $"voters {Names(record.Voters)}{moves}{(record.OmitsOne ? ", a majority commits" : "")}{(record.HasFloor ? ", floor" : "")}");
     }
 
     private void TermBegan(Shard shard, Position primary)
@@ -155,7 +155,7 @@ public sealed class DurableWatch(World world, Verdict verdict, Story story, Prom
         counters.Count(Counter.Terms);
         if (record.Primary == before.Primary) counters.Count(Counter.TermsOfTheSameNode);
         if (record.Mode == ShardMode.Starting) counters.Count(Counter.TermsBeforeThePromise);
-        if (record.SparesOne) counters.Count(Counter.TermsWithMajority);
+        if (record.OmitsOne) counters.Count(Counter.TermsWithMajority);
         if (!record.Moves.IsEmpty) counters.Count(Counter.TermsWithOpenMoves);
         long takeoverGap = record.Term.TakeoverTime - before.Term.TakeoverTime;
         if (takeoverGap > 0 && _takeoverOrders == 0) verdict.Violated($"{primary} has taken over without an operator");

@@ -13,7 +13,7 @@ public sealed class MajorityFaults(VirtualCluster cluster, SeededRandom random) 
     /// <summary>A member falls behind. Mostly before the timeout removes it, its shard loses a member, its power, or both.</summary>
     public async Task<Mend?> Lag()
     {
-        if (AnySeat(static seat => seat.Shards is { Leading.SparesOne: true }) is not { } primary) return null;
+        if (AnySeat(static seat => seat.Shards is { Leading.OmitsOne: true }) is not { } primary) return null;
         List<NodeSeat> shard = ShardOf(primary);
         Mend cure = HoldBack(AnyOf(shard));
         Cluster.Load.Hurry(NodeTimeoutUs);

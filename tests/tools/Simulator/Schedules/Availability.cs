@@ -76,7 +76,7 @@ public sealed class Availability(VirtualCluster cluster)
             && cluster.World.Network.IsCalm(seat.Machine, voter.Machine, _sinceUs)
             && !cluster.World.Network.Rejects.Any(rule => rule.From == seat.Machine || rule.To == seat.Machine));
 
-    private bool HasSecond(NodeSeat seat) => seat.Shards!.Status.Record is not { SparesOne: true } record || cluster.Seats.Exists(other =>
+    private bool HasSecond(NodeSeat seat) => seat.Shards!.Status.Record is not { OmitsOne: true } record || cluster.Seats.Exists(other =>
         other != seat && Works(other) && CanLead(other) && record.IsInSync(new Member(other.View!.Myself.Id, other.Occupant.Member.Life))
         && CanFind(seat, other) && cluster.World.Network.IsCalm(seat.Machine, other.Machine, _sinceUs));
 

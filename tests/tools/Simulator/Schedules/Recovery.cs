@@ -70,7 +70,7 @@ public sealed class Recovery(VirtualCluster cluster, DurableOperator durable)
     private static bool MayRun(NodeSeat seat) => seat.IsAlive || seat.ShouldRun;
 
     private bool HasKeptAllWrites(ShardRecord record) =>
-        record.InSync.Count(member => !cluster.Inspector.Durable!.MayBeLost(member)) >= (record.SparesOne ? 2 : 1);
+        record.InSync.Count(member => !cluster.Inspector.Durable!.MayBeLost(member)) >= (record.OmitsOne ? 2 : 1);
 
     private void Send(NodeSeat heir, Order order, List<NodeSeat> reached)
     {

@@ -145,11 +145,11 @@ internal sealed class SpoolFolder(MachineDirectory machine, string root)
     }
 
     /// <summary>Deletes it. The new name is the marker, so that half of it is never taken for history after a crash.</summary>
-    public void Delete(Release release)
+    public void Delete(DeletionReason reason)
     {
         string released = IsReleased ? root : $"{root}-{Ambient.UnixMs}{ReleasedSuffix}";
         if (!IsReleased) Rename(released);
-        Deletion.Delete(new Proof(Ownership.Marker, release), released);
+        Deletion.Delete(new Proof(Ownership.Marker, reason), released);
     }
 
     private IEnumerable<string> Logins() =>

@@ -30,7 +30,7 @@ internal sealed class FormerSpools(MachineDirectory machine)
         Work work = _work;
         foreach (SpoolFolder spool in work.Ended.Where(static it => Files.FolderExists(it.Root)))
         {
-            if (spool.IsSpent) spool.Delete(Release.StoredElsewhere);
+            if (spool.IsSpent) spool.Delete(DeletionReason.StoredElsewhere);
             else if (spool.Destination is not null) Finish(spool, work.HorizonUnixMs, context);
             else if (spool.HasRest) PutAside(spool);
         }
@@ -54,17 +54,17 @@ internal sealed class FormerSpools(MachineDirectory machine)
 
         if (!index.Covering.Any())
         {
-            spool.Delete(Release.Uncommitted);
+            spool.Delete(DeletionReason.Uncommitted);
         }
         else if (spool.TryUpload(new ClusterLog(context.Console, CommandText.Verbs)) is not { } failure)
         {
             context.Log($"The rest of {spool.Root} is uploaded.");
-            spool.Delete(Release.StoredElsewhere);
+            spool.Delete(DeletionReason.StoredElsewhere);
         }
         else if (index.Covering.Max(static span => span.Last) < horizonUnixMs)
         {
             context.Log($"The rest of {spool.Root} was never uploaded, and is now past its age.");
-            spool.Delete(Release.PastAge);
+            spool.Delete(DeletionReason.PastAge);
         }
         else
         {

@@ -22,7 +22,7 @@ internal sealed class ContainerDuty(MachineDirectory machine, ContainerSettings 
         bool awaitsPeers = SetupMarks.AwaitsPeers(machine);
         if ((!awaitsPeers && Ambient.NowMs < _nextSecretsMs) || SetupMarks.IsPending(machine) || Retirement.HasRetired(machine)) return;
         if (MachineFacts.TryRead(_node.Facts.ReadCopy)?.Goal is not { } goal) return;
-        if (awaitsPeers && (!goal.AwaitsMachines || container.Peers.Length < ClusterGoal.FewestMachines))
+        if (awaitsPeers && (!goal.StartsAlone || container.Peers.Length < ClusterGoal.FewestMachines))
         {
             ContainerFolder.SetMark(new ContainerFolder(machine).AwaitsPeersMark, exists: false);
             context.Log("This machine admits clients now.");

@@ -7,7 +7,7 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>A member's side of the <see cref="PeerProtocol"/>: it decides whether an empty container may join now.</summary>
-internal sealed class Enrollment(MachineDirectory machine, Membership membership)
+internal sealed class Enrollment(MachineDirectory machine, MachineSetup setup)
 {
     private const int TokenLifetimeMs = 300_000;
 
@@ -32,9 +32,9 @@ internal sealed class Enrollment(MachineDirectory machine, Membership membership
     /// <summary>Returns a token, or throws the reason to wait.</summary>
     public string[] Admit(string name, string address)
     {
-        if (membership.State.Phase == MembershipPhase.Member) RequirePlace(name, address);
+        if (setup.State.Phase == SetupPhase.Member) RequirePlace(name, address);
         else if (SetupMarks.IsFounding(machine) && !machine.Settings.StartsAlone) RequireListed(name);
-        else throw new MachineException(membership.State.Text);
+        else throw new MachineException(setup.State.Text);
         Endpoint own = machine.Settings.ServiceAt(machine.Settings.Address);
         return [$"{AuditLog.Issued(machine, JoinToken.Issue(machine, [own], Ambient.UnixMs + TokenLifetimeMs))}"];
     }

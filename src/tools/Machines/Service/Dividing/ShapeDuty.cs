@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// Gives the node of this machine the shape that a <see cref="Division"/> wants. A member waits for its turn. A node that is new, or does
 /// not start, gets the shape with which the others admit it.
 /// </summary>
-internal sealed class ShapeDuty(MachineDirectory machine, Membership membership, Action restartNodes) : IDisposable
+internal sealed class ShapeDuty(MachineDirectory machine, MachineSetup setup, Action restartNodes) : IDisposable
 {
     private const int PauseMs = 2000, AnswerMs = 3000;
 
@@ -75,7 +75,7 @@ internal sealed class ShapeDuty(MachineDirectory machine, Membership membership,
     private IEnumerable<Endpoint> OtherNodes()
     {
         IEnumerable<Endpoint> nodes = SetupMarks.IsPending(machine)
-            ? membership.Services().SelectMany(service => machine.Settings.NodesAt(service.Host))
+            ? setup.Services().SelectMany(service => machine.Settings.NodesAt(service.Host))
             : NodeSession.AllNodesOf(machine);
         return nodes.Except([Node]);
     }

@@ -24,7 +24,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private const int FailurePauseMs = DutySupervisor.FailurePauseMs, EndMs = 5000, PollEveryMs = 50;
 
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Membership _membership = new(machine);
+    private readonly MachineSetup _setup = new(machine);
     private readonly DutySupervisor _supervisor = new();
     private readonly SecretStore _secrets = new(machine);
 
@@ -54,7 +54,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     public void Dispose()
     {
         _stopping.Cancel();
-        _membership.Dispose();
+        _setup.Dispose();
     }
 
     private static ClusterLog LogTo(ToolConsole console) => new(console, ClusterLog.CommandsFor(CommandLineForm.Verbs));
@@ -98,11 +98,11 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             .. ContainerSettings.Of(machine) is { } container ? DutiesOf(container) : [],
             new NoticeDuty(machine).Duty,
             new ClientPortsDuty(machine).Duty,
-            new DefaultsDuty(machine, () => manager.IsActive && _membership.State.Phase == MembershipPhase.Member).Duty,
-            new ShapeDuty(machine, _membership, restartNodes: () => _exit.TrySetResult(MachineService.ReshapeCode)).Duty,
+            new DefaultsDuty(machine, () => manager.IsActive && _setup.State.Phase == SetupPhase.Member).Duty,
+            new ShapeDuty(machine, _setup, restartNodes: () => _exit.TrySetResult(MachineService.ReshapeCode)).Duty,
             new("regions", 5000, context =>
             {
-                if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) regions.Maintain(LogTo(context.Console));
+                if (manager.IsActive && _setup.State.Phase == SetupPhase.Member) regions.Maintain(LogTo(context.Console));
             })
             {
                 Resources = regions,
@@ -129,7 +129,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private void AnswerMachines(DutyContext context, BackupRequests ofBackup, OperationRunner runner)
     {
-        var requests = new ServiceRequests(machine, _membership, _supervisor)
+        var requests = new ServiceRequests(machine, _setup, _supervisor)
         {
             Secrets = _secrets,
             Backup = ofBackup,
@@ -146,33 +146,33 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private void EnterCluster(DutyContext context)
     {
         using var nodes = new LocalNodes(machine);
-        while (_membership.State is { Phase: not MembershipPhase.Member } before && !context.Stopping.IsCancellationRequested)
+        while (_setup.State is { Phase: not SetupPhase.Member } before && !context.Stopping.IsCancellationRequested)
         {
-            if (before.Phase != MembershipPhase.Starting || machine.Nodes.All(nodes.Answers)) _membership.Advance(LogTo(context.Console));
-            if (_membership.State.Text != before.Text) context.Log(_membership.State.Text);
-            Ambient.SleepUnlessCanceled(_membership.State.Phase == MembershipPhase.Starting ? 50 : 300, context.Stopping);
+            if (before.Phase != SetupPhase.Starting || machine.Nodes.All(nodes.Answers)) _setup.Advance(LogTo(context.Console));
+            if (_setup.State.Text != before.Text) context.Log(_setup.State.Text);
+            Ambient.SleepUnlessCanceled(_setup.State.Phase == SetupPhase.Starting ? 50 : 300, context.Stopping);
         }
     }
 
     // The nodes listen on the port for clients only in a cluster.
     private void AnswerEarlyClients(DutyContext context)
     {
-        bool Lasts(Func<MembershipPhase, bool> holds)
+        bool Lasts(Func<SetupPhase, bool> holds)
         {
-            if (!holds(_membership.State.Phase)) return false;
+            if (!holds(_setup.State.Phase)) return false;
             Ambient.SleepUnlessCanceled(PollEveryMs, context.Stopping);
             return !context.Stopping.IsCancellationRequested;
         }
 
-        Reply Refuse(string[] request) => Reply.Scalar(ReplyKind.Error, $"CLUSTERDOWN {_membership.State.Text}");
+        Reply Refuse(string[] request) => Reply.Scalar(ReplyKind.Error, $"CLUSTERDOWN {_setup.State.Text}");
 
-        while (Lasts(static phase => phase != MembershipPhase.Member))
+        while (Lasts(static phase => phase != SetupPhase.Member))
         {
-            if (_membership.State.Phase != MembershipPhase.Waiting) continue;
+            if (_setup.State.Phase != SetupPhase.Waiting) continue;
             TlsFiles? tls = machine.Settings.RequiresClientTls ? machine.Certificates.NodeFiles : null;
             var place = new Endpoint(machine.Settings.Address, machine.Settings.Port);
             using var listener = new RequestListener(place, tls, Refuse) { ReportBug = LogBug };
-            while (Lasts(static phase => phase == MembershipPhase.Waiting)) continue;
+            while (Lasts(static phase => phase == SetupPhase.Waiting)) continue;
         }
     }
 }

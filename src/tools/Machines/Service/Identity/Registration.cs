@@ -164,7 +164,7 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
         string former = (known ?? facts.Roster.Members.FirstOrDefault(it => nodeIds.Length > 0 && it.NodeIds.SequenceEqual(nodeIds)))
             ?.Address ?? Address;
         // The first machine may have moved between storing the goal and its first registration.
-        if (SetupMarks.IsFounding(machine) && facts.Goal is { AwaitsMachines: true, Machines: [var founder] }) former = founder.Name;
+        if (SetupMarks.IsFounding(machine) && facts.Goal is { StartsAlone: true, Machines: [var founder] }) former = founder.Name;
         if (former != Address && facts.Goal.Find(former) is not null) facts = facts.Move(former, Address);
         if (facts.Goal.Find(Address) is null) return facts;
         var own = new KnownMachine(id, RosterState.Registered, Address, known?.NoticeKey ?? RemovalNotice.KeyFor(machine, id), nodeIds);

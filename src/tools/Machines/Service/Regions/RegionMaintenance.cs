@@ -238,7 +238,7 @@ internal sealed class RegionMaintenance(MachineDirectory machine, Regions region
     private void ExchangeMachines(Round round, RegionView view)
     {
         if (view.HasForgotten(OwnId)) return;
-        List<Endpoint> own = Membership.ServicesIn(machine, round.Node.Facts.ReadCopy(ClusterGoal.Entry));
+        List<Endpoint> own = MachineSetup.ServicesIn(machine, round.Node.Facts.ReadCopy(ClusterGoal.Entry));
         KnownRegion? listed = KnownRegion.AllIn(view.Entries).Find(region => region.Id == OwnId);
         // A rotation with --forget-other-regions gets the time to finish.
         if (listed is not null || !_knownAtMs.ContainsKey(view.Region.Id)) _knownAtMs[view.Region.Id] = Ambient.NowMs;

@@ -176,5 +176,5 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         _nodes.Facts.Update(KnownRegion.Prefix + cluster, _ => sorted);
     }
 
-    private List<Endpoint> OwnServices() => Membership.ServicesIn(machine, _nodes.Facts.Read(ClusterGoal.Entry));
+    private List<Endpoint> OwnServices() => MachineSetup.ServicesIn(machine, _nodes.Facts.Read(ClusterGoal.Entry));
 }

@@ -66,7 +66,7 @@ internal static class Succession
                 + $"'hexad drain {silent.Name} --lost'.";
         }
 
-        if (state.Goal.AwaitsMachines)
+        if (state.Goal.StartsAlone)
             return $"The cluster needs three machines first. Join without {AdvisedFlags.SuccessorOf}, and drain {name} afterwards.";
         if (state.Cluster.Nodes.DistinctBy(static node => node.Version).Count() > 1) return "Finish the upgrade of all machines first.";
         bool isBusy = Conflicts.Refusing(ClusterOperations.InGoal(state.Goal, Ambient.UnixMs), OperationKind.Succession) is not null;

@@ -39,7 +39,7 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
 
     /// <summary>For secrets that only this cluster has, such as the login of its bucket.</summary>
     public static SecretChange ForRegion(MachineDirectory machine, NodeSession node) =>
-        new(machine, () => Membership.ServicesIn(machine, node.Facts.Read(MachineFacts.Prefix)), machine.Settings.Cluster);
+        new(machine, () => MachineSetup.ServicesIn(machine, node.Facts.Read(MachineFacts.Prefix)), machine.Settings.Cluster);
 
     /// <summary>Brings this machine's files up to date, and claims the next versions. It changes no secret.</summary>
     public void Begin()

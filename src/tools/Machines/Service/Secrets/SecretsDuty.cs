@@ -21,7 +21,7 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
     /// <summary>The services of all regions, without lost machines, from a node's copy of the facts.</summary>
     public static List<Endpoint> Listed(MachineDirectory machine, NodeSession node) =>
     [
-        .. Membership.ServicesIn(machine, node.Facts.ReadCopy(ClusterGoal.Entry)),
+        .. MachineSetup.ServicesIn(machine, node.Facts.ReadCopy(ClusterGoal.Entry)),
         .. KnownRegion.AllIn(node.Facts).SelectMany(static region => region.Services),
     ];
 

@@ -120,7 +120,7 @@ internal static class ApplyCommand
             && !line.Has(KeepOthers.Name) && facts.Goal.Find(member.Address) is { State: not MachineState.Lost })
             .OrderByDescending(static member => member.Name, StringComparer.Ordinal)];
         int stayingCount = facts.Goal.Machines.Count(it => it.Stays && !Array.Exists(leaving, member => member.Address == it.Name));
-        if (leaving.Length > 0 && stayingCount < ClusterGoal.FewestMachines && !facts.Goal.AwaitsMachines)
+        if (leaving.Length > 0 && stayingCount < ClusterGoal.FewestMachines && !facts.Goal.StartsAlone)
         {
             throw new MachineException($"Too few machines would stay: a cluster that has had {ClusterGoal.FewestMachines} "
                 + "keeps at least as many. Nothing was changed.");

@@ -64,7 +64,7 @@ internal static class ContainerFindings
         }
         else if (absent.Length > 0)
         {
-            yield return new Finding(goal.AwaitsMachines ? Severity.Risk : Severity.Note, FindingCode.AwaitsMachines, "",
+            yield return new Finding(goal.StartsAlone ? Severity.Risk : Severity.Note, FindingCode.AwaitsMachines, "",
                 $"These peers are not in the cluster: {string.Join(", ", absent)}.", "",
                 "If you have drained them, take them off this container's list. Otherwise start them: their logs say what they wait for.");
         }

@@ -22,7 +22,7 @@ internal static class DivisionStatus
         if (state.Goal.Division is not { } division) yield break;
 
         // The last steps back wait for the return of all machines.
-        bool hasStepsLeft = state.Cluster.Missing.Count == 0 && state.Cluster.Nodes.Any(Control.Membership.IsConverting);
+        bool hasStepsLeft = state.Cluster.Missing.Count == 0 && state.Cluster.Nodes.Any(MemberSurvey.IsConverting);
         if (division.HasEnded && !hasStepsLeft) yield break;
         Remedy remedy = "To wait for the manager: " + commands.ForMachine("status", "--wait");
         if (division.CanBeCalledOff) remedy += ". To call it off: " + commands.ForMachine("scale", "--cancel").If(Precondition.Chosen);

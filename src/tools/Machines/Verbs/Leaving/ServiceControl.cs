@@ -89,35 +89,35 @@ internal sealed class ServiceControl(MachineDirectory machine)
     }
 
     /// <summary>Waits until the machine is a member of its cluster, or only other machines are missing.</summary>
-    public MembershipState AwaitMembership(Action<string> print, ProgressLine? progress = null)
+    public SetupState AwaitMembership(Action<string> print, ProgressLine? progress = null)
     {
         using var nodes = new LocalNodes(machine);
-        (MembershipState? before, long waitedMs) = (null, 0);
+        (SetupState? before, long waitedMs) = (null, 0);
         while (true)
         {
             long start = Ambient.NowMs;
-            MembershipState state = State();
+            SetupState state = State();
             // The cluster may have closed its port without TLS.
-            int port = state.Phase == MembershipPhase.Member ? machine.Settings.TlsPort : machine.Settings.Port;
-            if (state.Phase is MembershipPhase.Waiting or MembershipPhase.Member
+            int port = state.Phase == SetupPhase.Member ? machine.Settings.TlsPort : machine.Settings.Port;
+            if (state.Phase is SetupPhase.Waiting or SetupPhase.Member
                 && MachinePorts.IsOpen(new Endpoint(machine.Settings.Address, port))
                 && (waitedMs > NodesMs || nodes.HaveAllStarted))
                 return state;
-            if (state.Phase == MembershipPhase.Member && nodes.AreIsolated && !machine.Nodes.Any(nodes.IsLoading))
+            if (state.Phase == SetupPhase.Member && nodes.AreIsolated && !machine.Nodes.Any(nodes.IsLoading))
             {
                 print("The port for clients stays closed until this machine reaches a shard that serves.");
                 return state;
             }
 
             if (waitedMs > NodesMs) DamagedSecrets.RequireNone(machine);
-            if (state.Phase == MembershipPhase.Forming && state.Text != before?.Text) print((before = state).Text);
-            progress?.Show(state.Phase is MembershipPhase.Starting or MembershipPhase.Member ? Starting : state.Text.TrimEnd('.'));
+            if (state.Phase == SetupPhase.Forming && state.Text != before?.Text) print((before = state).Text);
+            progress?.Show(state.Phase is SetupPhase.Starting or SetupPhase.Member ? Starting : state.Text.TrimEnd('.'));
             progress?.ShowFigures(state.Figures);
             if (waitedMs > JoinMs && !machine.Nodes.Any(nodes.IsLoading))
                 throw new MachineException($"This machine does not serve yet. {state.Text}\nIts service keeps trying: see {Log}.");
             Pause();
             // The first copy of a standby can take hours.
-            if (state.Phase != MembershipPhase.Forming) waitedMs += Ambient.NowMs - start;
+            if (state.Phase != SetupPhase.Forming) waitedMs += Ambient.NowMs - start;
         }
     }
 
@@ -128,15 +128,15 @@ internal sealed class ServiceControl(MachineDirectory machine)
         if (Execute(program, arguments) != 0) throw new MachineException($"'{program} {string.Join(' ', arguments)}' has failed.");
     }
 
-    private MembershipState State()
+    private SetupState State()
     {
         try
         {
-            return MembershipState.Of(machine);
+            return SetupState.Of(machine);
         }
         catch (MachineException e)
         {
-            return new MembershipState(MembershipPhase.Starting, e.Message);
+            return new SetupState(SetupPhase.Starting, e.Message);
         }
     }
 

@@ -178,7 +178,7 @@ internal sealed class RebuildSource
 
     private static long CapacityOf(MachineSettings settings, int machineCount)
     {
-        ClusterGoal goal = Membership.GoalOf(settings, Enumerable.Repeat(settings.Address, machineCount));
+        ClusterGoal goal = MachineSetup.GoalOf(settings, Enumerable.Repeat(settings.Address, machineCount));
         return ClusterGoal.BytesThatFit(goal.ShardsFor(goal.Machines), settings.NodeMemoryBytes);
     }
 

@@ -19,7 +19,7 @@ internal sealed class RegionObservation
         string id = machine.Settings.Cluster;
         Dictionary<string, string> entries = node.KnownEntries(KnownRegion.AllEntries), goal = node.KnownEntries(ClusterGoal.Entry);
         var profile = RegionProfile.Parse(entries.GetValueOrDefault(RegionProfile.Entry), id);
-        List<Endpoint> services = goal.ContainsKey(ClusterGoal.Entry) ? Membership.ServicesIn(machine, goal)
+        List<Endpoint> services = goal.ContainsKey(ClusterGoal.Entry) ? MachineSetup.ServicesIn(machine, goal)
             : [.. NodeSession.AllNodesOf(machine).Select(at => machine.Settings.ServiceAt(at.Host)).Distinct()];
         Own = new KnownRegion(id, profile.Name, services) { Reader = profile.Reader };
         Others = KnownRegion.AllIn(entries);

@@ -143,7 +143,7 @@ internal static class MendCommand
             .ToDictionary(static it => it.Key, static it => new InfoFields(it.Value[0].Text));
         if (!members.Remove(mended, out InfoFields? own) || DurabilityStatus.Of(own)?.Shard is not { } shard) return default;
         Endpoint? good = members
-            .Where(it => DurabilityStatus.Of(it.Value) is { SparesOne: true, IsLifeInSync: true } other && other.Shard == shard)
+            .Where(it => DurabilityStatus.Of(it.Value) is { OmitsOne: true, IsLifeInSync: true } other && other.Shard == shard)
             .OrderBy(static it => DurabilityStatus.Of(it.Value)!.Data).Select(static it => it.Key).LastOrDefault();
         if (good is null) return default;
         // A majority commits without one member, so that one can be in sync and still lack acknowledged writes.

@@ -51,7 +51,7 @@ internal sealed record ScaleObservation(
     public ClusterSize Size => ClusterSize.Of(State.Goal, State.Cluster);
 
     /// <summary>The replicas of each shard, or those that a cluster will have once it has grown to three machines.</summary>
-    public int LastingReplicas => State.Goal.AwaitsMachines ? ClusterGoal.FewestMachines - 1 : State.Goal.Replicas;
+    public int LastingReplicas => State.Goal.StartsAlone ? ClusterGoal.FewestMachines - 1 : State.Goal.Replicas;
 
     public ManagedMachine[] Staying => [.. State.Goal.Machines.Where(static machine => machine.Stays)];
 
@@ -112,7 +112,7 @@ internal sealed record ScaleObservation(
     /// </summary>
     public bool DropsCopiesInOutage(ClusterSize wanted) => wanted.Replicas < Size.Replicas
         && wanted with { Replicas = Size.Replicas } == Size && Primaries.Count(HasMajority) >= Size.Shards
-        && State.Goal is { IsResizing: false, IsDividing: false, AwaitsMachines: false, WhyNotUnderstood: null }
+        && State.Goal is { IsResizing: false, IsDividing: false, StartsAlone: false, WhyNotUnderstood: null }
         && !Staying.All(IsWhollyUp);
 
     /// <summary>False for a machine that has not reported its memory.</summary>

@@ -100,7 +100,7 @@ internal sealed class SizeRefusals(ScaleObservation observation, ClusterSize wan
             }
         }
 
-        if (State.Goal.AwaitsMachines && wanted.Replicas != _present.Replicas)
+        if (State.Goal.StartsAlone && wanted.Replicas != _present.Replicas)
         {
             yield return Finding.Risk(FindingCode.TooFewMachines, "", "The replicas can be chosen once the cluster has three machines.",
                 "Until then, each machine has a copy.", "Let another machine join. To print a token for that: "

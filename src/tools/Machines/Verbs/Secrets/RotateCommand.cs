@@ -37,7 +37,7 @@ internal static class RotateCommand
         OldClients.CheckOption(line);
         MachineDirectory machine = line.Machine;
         DamagedSecrets.RequireNone(machine);
-        if (MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
+        if (SetupState.Of(machine) is { Phase: not SetupPhase.Member } state) throw new MachineException(state.Text);
         line.ShowProgress($"Replacing the {name}");
         using var regions = new Regions(machine);
         using var node = NodeSession.ToCluster(machine);

@@ -102,11 +102,11 @@ internal sealed class InitCommand(CommandLine line)
     }
 
     /// <summary>What the operator needs next, once the service runs.</summary>
-    public void Report(MembershipState state)
+    public void Report(SetupState state)
     {
         MachineSettings settings = Machine.Settings;
         line.Print($"{settings.Address} runs {NewMachine.Nodes(settings)}. {state.Text}");
-        if (_isRestart && state.Phase == MembershipPhase.Member) return;
+        if (_isRestart && state.Phase == SetupPhase.Member) return;
         bool isAlone = settings.StartsAlone && !_wasSetUp;
         if ((RebuildPlan.Of(Machine) ?? _rebuild) is { } plan)
         {
@@ -119,18 +119,18 @@ internal sealed class InitCommand(CommandLine line)
             line.Print($"It has room for {SizeText.Of(bytes)} of data.");
             if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
         }
-        else if (state.Phase == MembershipPhase.Waiting)
+        else if (state.Phase == SetupPhase.Waiting)
         {
-            ClusterGoal goal = Membership.GoalOf(settings, Enumerable.Repeat(settings.Address, ClusterGoal.FewestMachines));
+            ClusterGoal goal = MachineSetup.GoalOf(settings, Enumerable.Repeat(settings.Address, ClusterGoal.FewestMachines));
             long bytes = ClusterGoal.BytesThatFit(goal.ShardsFor(goal.Machines), settings.NodeMemoryBytes);
             line.Print($"Three machines will hold {SizeText.Of(bytes)} of data, in {settings.ReplicaCount + 1} copies.");
             if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
         }
 
         if (isAlone) line.Print(OneCopyNotice());
-        if (state.Phase == MembershipPhase.Waiting && settings.ReplicaCount == 1)
+        if (state.Phase == SetupPhase.Waiting && settings.ReplicaCount == 1)
             line.Print($"{ResizePlan.CostOfTwoCopies} For three copies, run this after the joins: {line.Typed("scale --replicas 2")}");
-        if (state.Phase == MembershipPhase.Waiting || (isAlone && _rebuild is null)) ReportOptions(Preset.PendingOptionsOf(Machine));
+        if (state.Phase == SetupPhase.Waiting || (isAlone && _rebuild is null)) ReportOptions(Preset.PendingOptionsOf(Machine));
         ClientPorts ports = ClientPorts.Of(Machine);
         string forClients = ports.HasSentinel ? $"{ports.PreferredPort} and {ports.SentinelPort}" : $"{ports.PreferredPort}";
         line.Print($"""
@@ -155,7 +155,7 @@ internal sealed class InitCommand(CommandLine line)
     }
 
     // The nodes of a member that has just restarted answer only once they reach the others, so its files supply the addresses.
-    private List<Endpoint> KnownServices(MembershipState state) => state.Phase != MembershipPhase.Member ? Peers.Of(Machine)
+    private List<Endpoint> KnownServices(SetupState state) => state.Phase != SetupPhase.Member ? Peers.Of(Machine)
         : [.. NodeSession.AllNodesOf(Machine).Select(node => Machine.Settings.ServiceAt(node.Host)).Distinct()];
 
     private string StepsWithSecrets(List<Endpoint> services) => $"""

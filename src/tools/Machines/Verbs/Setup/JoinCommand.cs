@@ -4,7 +4,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad join</c> sets a further machine up. Its service then enters the cluster (<see cref="Membership"/>).</summary>
+/// <summary><c>hexad join</c> sets a further machine up. Its service then enters the cluster (<see cref="MachineSetup"/>).</summary>
 internal sealed class JoinCommand(CommandLine line)
 {
     private const int RetirementMs = 30_000;
@@ -76,9 +76,9 @@ internal sealed class JoinCommand(CommandLine line)
         });
     }
 
-    public void Report(MembershipState state)
+    public void Report(SetupState state)
     {
-        bool isMember = state.Phase == MembershipPhase.Member;
+        bool isMember = state.Phase == SetupPhase.Member;
         if (isMember && _wasSetUp) Readmission.AwaitAdmission(Machine, line.Commands);
         int machineCount = isMember && Machine.IsSingleShard ? Peers.Of(Machine).Count : 0;
         line.Print($"{Machine.Settings.Address} has joined. {state.Text}"

@@ -70,7 +70,7 @@ internal static class StatusCommand
         bool runs = ServiceHealth.Of(machine, address).Answers;
         try
         {
-            if (runs && MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state)
+            if (runs && SetupState.Of(machine) is { Phase: not SetupPhase.Member } state)
                 return new([], [SetupFinding(state, address, commands)]);
             using NodeSession node = NodeSession.ToCluster(machine);
             if (node.KnownGoal() is not { } goal)
@@ -146,11 +146,11 @@ internal static class StatusCommand
     }
 
     /// <summary>For a machine that is no member yet.</summary>
-    internal static Finding SetupFinding(MembershipState state, string address, CommandText commands) => state.Phase switch
+    internal static Finding SetupFinding(SetupState state, string address, CommandText commands) => state.Phase switch
     {
-        MembershipPhase.Waiting =>
+        SetupPhase.Waiting =>
             Finding.Fault(FindingCode.AwaitsMachines, "", state.Text, "", "To print a token for that: " + commands.ForMachine("token")),
-        MembershipPhase.Failing => Finding.Fault(FindingCode.SetupFailing, address, "A step of the set-up has failed.", state.Text,
+        SetupPhase.Failing => Finding.Fault(FindingCode.SetupFailing, address, "A step of the set-up has failed.", state.Text,
             "Fix that cause. The service repeats the step, and its log has the details."),
         _ => Finding.Fault(FindingCode.SetupUnfinished, address, state.Text, "", "To wait: " + commands.ForMachine("status", "--wait")),
     };
@@ -170,7 +170,7 @@ internal static class StatusCommand
         return new StatusReport(new ManagedState(goal, status, cluster), findings,
             services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)), backup, line.Commands)
         {
-            BackupSharesDisk = goal.AwaitsMachines && backup is { IsOn: true, IsBucket: false }
+            BackupSharesDisk = goal.StartsAlone && backup is { IsOn: true, IsBucket: false }
                 && system.DeviceOf(backup.Target) == system.DeviceOf(machine.DataFolder(0)),
             IsCache = machine.Settings.IsCache,
             Defaults = TakenDefaults.Parse(node.Known(TakenDefaults.Entry)) is { IsDone: true } taken ? taken : null,

@@ -84,7 +84,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         .. GoalProblems().Concat(State.Goal.Machines.SelectMany(ProblemsOf)).Concat(ShardProblems()).Concat(BackupProblems())
             .Concat(Findings.Where(found => !IsSaidOtherwise(found)).Select(ProblemOf))
             .Concat(new CapacityFindings(State, Services, Commands).All()).Concat(new WriteFindings(State, Findings, Commands).All())
-            .Concat(DivisionStatus.Findings(State, Commands)).Concat(SmallClusterProblems())
+            .Concat(DivisionStatus.Findings(State, Commands)).Concat(StartsAloneProblems())
             .Concat(RedeliveredLists.Findings(State, Defaults, IsStandby, Commands))
             .Concat(WeakSettings.Of(State, IsCache, Commands)).Select(WithStrictness)
             .OrderByDescending(static problem => problem.Severity),
@@ -127,7 +127,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             yield return [("kind", "shard"), ("primary", node?.Address ?? primary.Address),
                 ("replicas", Cluster.Replicas[primary.Id].Select(static it => it.Address)), ("slots", primary.Slots.Count),
                 ("keys", node?.Keys), ("used", node?.UsedBytes),
-                ("commit", node?.Durability is { IsOn: true } record ? record.SparesOne ? "majority" : "all" : null)];
+                ("commit", node?.Durability is { IsOn: true } record ? record.OmitsOne ? "majority" : "all" : null)];
         }
 
         if (State.Goal.Division is { HasEnded: false } division)
@@ -254,7 +254,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private bool IsSaidOtherwise(Finding found) => found.Code switch
     {
         FindingCode.NoBackup => true,
-        FindingCode.OneCopy => State.Goal is { AwaitsMachines: true, Replicas: 0 },
+        FindingCode.OneCopy => State.Goal is { StartsAlone: true, Replicas: 0 },
         FindingCode.ManagerWaits => State.Status.Reason == WaitReason.FailedStep && ManagerFails,
         FindingCode.BackupBehind or FindingCode.BackupIdle or FindingCode.BackupNotUploaded =>
             BackupProblems().Any(static own => own.Code is not (FindingCode.BackupShortens or FindingCode.BackupCheckFailed)),
@@ -262,8 +262,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         _ => false,
     };
 
-    private IEnumerable<Finding> SmallClusterProblems() => !State.Goal.AwaitsMachines ? []
-        : new SmallClusterFindings(State, Commands).All(Backup, BackupSharesDisk, isExpendable: IsCache || IsStandby);
+    private IEnumerable<Finding> StartsAloneProblems() => !State.Goal.StartsAlone ? []
+        : new StartsAloneFindings(State, Commands).All(Backup, BackupSharesDisk, isExpendable: IsCache || IsStandby);
 
     private IEnumerable<Finding> GoalProblems()
     {
@@ -289,7 +289,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         }
         else if (machine.State != MachineState.Lost && IsDown(machine))
         {
-            bool needsOther = !State.Goal.AwaitsMachines
+            bool needsOther = !State.Goal.StartsAlone
                 && State.Goal.Machines.Count(other => other.Stays && other != machine) < ClusterGoal.FewestMachines;
             // A join and a drain wait for a shard that has stopped.
             string before = (HasStoppedShard ? ", recover the stopped shards" : "") + (needsOther ? ", let another machine join" : "");

@@ -71,7 +71,7 @@ internal sealed class TheftCommand(CommandLine line)
             throw MachineException.Usage($"{Stolen} replaces all secrets, and goes only with {Strike} and {Confirm}.");
         if (_stolen.Contains(_machine.Settings.Address)) throw new MachineException("Run this on a machine that has not been stolen.");
         DamagedSecrets.RequireNone(_machine);
-        if (MembershipState.Of(_machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
+        if (SetupState.Of(_machine) is { Phase: not SetupPhase.Member } state) throw new MachineException(state.Text);
     }
 
     // The saved list counts, so later changes with the stolen secrets can neither add to it nor hold the command up.

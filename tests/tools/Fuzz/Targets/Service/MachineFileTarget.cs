@@ -42,7 +42,7 @@ internal sealed class MachineFileTarget : ServiceTarget
         Accepts(() => BackupTarget.FirstOf(machine));
         Accepts(() => KeyRing.Read(BackupTarget.StoredOptions(machine)!.KeyFile!));
         Accepts(() => NodeSession.ToCluster(machine).Dispose());
-        using var membership = new Machines.Membership(machine);
+        using var membership = new MachineSetup(machine);
         Accepts(() => membership.Advance(ClusterLog.Quiet()));
 
         foreach (Duty duty in (Duty[])[new NoticeDuty(machine).Duty, new PeerSearch(machine).Duty, Registration.DutyOf(machine)])

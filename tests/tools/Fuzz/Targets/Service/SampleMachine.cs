@@ -29,7 +29,7 @@ internal sealed class SampleMachine : IDisposable
         Ambient.Host = new ClosedHost(new MemoryFiles(RecordedFiles), Now,
             (to, request) => to.Port == Peer.Port ? PeerReply(request) : NodeReply(request));
         var intact = new MachineDirectory(Root);
-        Facts[ClusterGoal.Entry] = Machines.Membership.GoalOf(intact.Settings, ["127.0.0.1", "127.0.0.2", "127.0.0.3"]).Encode();
+        Facts[ClusterGoal.Entry] = MachineSetup.GoalOf(intact.Settings, ["127.0.0.1", "127.0.0.2", "127.0.0.3"]).Encode();
         Facts["region:west"] = $"{Peer}";
     }
 
@@ -53,7 +53,7 @@ internal sealed class SampleMachine : IDisposable
     /// <summary>The reply of this machine's service.</summary>
     public Reply Answer(params string[] request)
     {
-        using var membership = new Machines.Membership(Machine);
+        using var membership = new MachineSetup(Machine);
         return new ServiceRequests(Machine, membership, new DutySupervisor()).Answer(request);
     }
 

@@ -50,7 +50,7 @@ internal sealed class ServiceReplyTarget : ServiceTarget
                 Must(Invitation.Fetch(sample.Token).Secrets.ContainsKey(MachineSecrets.ServiceKey), "an invitation has the service key");
                 break;
             case "STATE":
-                Must(Enum.IsDefined(MembershipState.Of(machine).Phase), "a phase has a name");
+                Must(Enum.IsDefined(SetupState.Of(machine).Phase), "a phase has a name");
                 break;
             case "MACHINES":
                 foreach (Endpoint service in Peers.Of(machine)) Peers.Call(machine, service, "PING");
@@ -67,7 +67,7 @@ internal sealed class ServiceReplyTarget : ServiceTarget
                 break;
             case "ANNOUNCE":
                 Machines.SetupMarks.MarkJoining(machine, [SampleMachine.Peer]);
-                using (var membership = new Machines.Membership(machine)) membership.Advance(ClusterLog.Quiet());
+                using (var membership = new MachineSetup(machine)) membership.Advance(ClusterLog.Quiet());
                 break;
             case "REGION":
                 regions.AllServices();

@@ -5,9 +5,9 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>What a cluster of one or two machines does not survive.</summary>
-/// <param name="state">A cluster that <see cref="ClusterGoal.AwaitsMachines"/>.</param>
+/// <param name="state">A cluster that <see cref="ClusterGoal.StartsAlone"/>.</param>
 /// <param name="commands">Makes the commands of remedies.</param>
-internal sealed class SmallClusterFindings(ManagedState state, CommandText commands)
+internal sealed class StartsAloneFindings(ManagedState state, CommandText commands)
 {
     private Remedy Join => "To print a token for that: " + commands.ForMachine("token").If(Precondition.Chosen);
 

@@ -17,7 +17,7 @@ using Hexad.Control;
 namespace Hexad.Machines;
 
 /// <summary>Takes a machine into its cluster. One thread calls <see cref="Advance"/>; all other members are for any thread.</summary>
-internal sealed class Membership(MachineDirectory machine) : IDisposable
+internal sealed class MachineSetup(MachineDirectory machine) : IDisposable
 {
     private const int AnnouncementMs = 3000;
 
@@ -25,16 +25,16 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     private readonly ConcurrentDictionary<Endpoint, long> _announcedAtMs = new();
     private readonly SetupFailures _failures = new();
     private readonly Rebuilder _rebuilder = new(machine);
-    private volatile MembershipState _state =
-        SetupMarks.IsPending(machine) ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
+    private volatile SetupState _state =
+        SetupMarks.IsPending(machine) ? new(SetupPhase.Starting, "The machine is starting.") : SetupState.Member;
 
     // The cluster that has accepted this machine.
     private GoalStore? _cluster;
 
     private volatile ClusterLog? _foundingLog;
 
-    public MembershipState State =>
-        _state is { Phase: MembershipPhase.Forming } forming && _foundingLog is { } log ? forming with { Figures = log.Figures } : _state;
+    public SetupState State =>
+        _state is { Phase: SetupPhase.Forming } forming && _foundingLog is { } log ? forming with { Figures = log.Figures } : _state;
 
     private Endpoint Self => machine.Settings.ServiceAt(machine.Settings.Address);
 
@@ -62,14 +62,14 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     }
 
     /// <summary>The services of all machines that this one knows, with its own first.</summary>
-    public List<Endpoint> Services() => State.Phase == MembershipPhase.Member
+    public List<Endpoint> Services() => State.Phase == SetupPhase.Member
         ? ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry))
         : [.. JoiningMachines.Prepend(Self).Union(Read(SetupMarks.JoiningFile))];
 
     /// <summary>The settings that a new machine inherits.</summary>
     public MachineSettings SettingsToInherit()
     {
-        ClusterGoal? goal = State.Phase != MembershipPhase.Member ? null
+        ClusterGoal? goal = State.Phase != SetupPhase.Member ? null
             : ClusterGoal.Parse(_nodes.Facts.ReadCopy(ClusterGoal.Entry).GetValueOrDefault(ClusterGoal.Entry));
         MachineSettings settings = DividedSettings.Of(machine, goal);
         return settings with
@@ -81,17 +81,17 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     }
 
     /// <summary>Notes a joining machine, and returns the state of the cluster.</summary>
-    public MembershipState Announce(string address)
+    public SetupState Announce(string address)
     {
         if (Files.Exists(machine.PathOf(SetupMarks.JoiningFile))) throw new MachineException($"{Self.Host} is still joining too.");
-        if (State.Phase != MembershipPhase.Member) _announcedAtMs[machine.Settings.ServiceAt(address)] = Ambient.NowMs;
-        return State.Phase == MembershipPhase.Waiting ? StateWith(1 + JoiningMachines.Count()) : State;
+        if (State.Phase != SetupPhase.Member) _announcedAtMs[machine.Settings.ServiceAt(address)] = Ambient.NowMs;
+        return State.Phase == SetupPhase.Waiting ? StateWith(1 + JoiningMachines.Count()) : State;
     }
 
     /// <summary>Takes the next step, if there is one.</summary>
     public void Advance(ClusterLog log)
     {
-        if (State.Phase == MembershipPhase.Member || _rebuilder.IsPausing) return;
+        if (State.Phase == SetupPhase.Member || _rebuilder.IsPausing) return;
         try
         {
             if (SetupMarks.IsFounding(machine)) Found(log);
@@ -110,11 +110,11 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     private static ManagedMachine MachineAt(MachineSettings settings, string address) =>
         new(address, [.. settings.NodesAt(address).Select(static node => $"{node.Host}:{node.Port}")]);
 
-    private MembershipState StateWith(int machineCount) => (FounderCount - machineCount) switch
+    private SetupState StateWith(int machineCount) => (FounderCount - machineCount) switch
     {
-        <= 0 => new(MembershipPhase.Forming, "The cluster is being formed."),
-        1 => new(MembershipPhase.Waiting, "The cluster waits for 'hexad join' on 1 more machine."),
-        int missing => new(MembershipPhase.Waiting, $"The cluster waits for 'hexad join' on {missing} more machines."),
+        <= 0 => new(SetupPhase.Forming, "The cluster is being formed."),
+        1 => new(SetupPhase.Waiting, "The cluster waits for 'hexad join' on 1 more machine."),
+        int missing => new(SetupPhase.Waiting, $"The cluster waits for 'hexad join' on {missing} more machines."),
     };
 
     private void Found(ClusterLog log)
@@ -134,7 +134,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         MachineSettings settings = machine.Settings;
         ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal)) with
         {
-            AwaitsMachines = settings.StartsAlone,
+            StartsAlone = settings.StartsAlone,
         };
         List<Endpoint> source = Read(SetupMarks.SourceFile);
         DividedSettings.RequireShapeOfSource(machine, source);
@@ -145,7 +145,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         Enter(Self.Host, nodes: null);
         if (source.Count > 0)
         {
-            var copying = new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source.");
+            var copying = new SetupState(SetupPhase.Forming, "The standby copies the data of its source.");
             _state = _failures.Begin(copying);
             using var regions = new Regions(machine);
             Require(regions.BecomeStandby(source, log, whileCopying: () => _state = copying));
@@ -155,7 +155,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             machine.Nodes.Union(founders.SelectMany(service => settings.NodesAt(service.Host)).Where(_nodes.Answers));
         if (RebuildPlan.Of(machine) is { } plan)
         {
-            _state = new MembershipState(MembershipPhase.Forming, $"The service of {Self.Host} restores the backup.");
+            _state = new SetupState(SetupPhase.Forming, $"The service of {Self.Host} restores the backup.");
             _failures.Begin(_state);
             _rebuilder.Run(plan, log);
             if (plan.Ports.Length > 0) ApplyPorts(new ClientPorts(settings, plan.Ports), RunningNodes());
@@ -164,7 +164,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         // The others would open theirs soon, but all must serve when the last "hexad join" returns.
         OpenClientPort(RunningNodes());
         MachineDirectory.Delete(machine.PathOf(SetupMarks.FoundingFile));
-        _state = MembershipState.Member;
+        _state = SetupState.Member;
         MachineDirectory.Delete(machine.PathOf(SetupMarks.SourceFile));
     }
 
@@ -175,7 +175,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             IEnumerable<Endpoint> contacts =
                 PeerSearch.Named(machine).Select(machine.Settings.ServiceAt).Union(Read(SetupMarks.JoiningFile));
             (Endpoint contact, string[] reply) = Peers.CallAny(machine, contacts.Except([Self]), "ANNOUNCE", Self.Host);
-            if (MembershipState.Parse(reply) is { Phase: not MembershipPhase.Member } unformed)
+            if (SetupState.Parse(reply) is { Phase: not SetupPhase.Member } unformed)
             {
                 _state = unformed;
                 return;
@@ -189,7 +189,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         if (!_nodes.KnowSlots || _nodes.Facts.ReadCopy(ClusterGoal.Entry).Count == 0)
         {
             if (_failures.OfManager(_cluster.WhyManagerFails) is { } error) throw new MachineException(error);
-            _state = new MembershipState(MembershipPhase.Joining, "The cluster's manager has yet to add the nodes of this machine.");
+            _state = new SetupState(SetupPhase.Joining, "The cluster's manager has yet to add the nodes of this machine.");
             return;
         }
 
@@ -198,7 +198,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         exchange.Spread(ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry)));
         OpenClientPort(machine.Nodes);
         MachineDirectory.Delete(machine.PathOf(SetupMarks.JoiningFile));
-        _state = MembershipState.Member;
+        _state = SetupState.Member;
     }
 
     // Returns the node that has answered.

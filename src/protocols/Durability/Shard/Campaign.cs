@@ -12,9 +12,9 @@ namespace Hexad.Durability;
 ///       ▲                                                                │
 ///       └───────────── a later term, or no majority in time ─────────────┘
 ///
-/// If a commit spares one member, only a member with a second can win. Health and priority choose among those.
+/// If a commit omits one member, only a member with a second can win. Health and priority choose among those.
 /// </summary>
-internal sealed class Succession(ShardState state, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
+internal sealed class Campaign(ShardState state, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
 {
     private const int MostCountedFailures = 4;
 
@@ -67,7 +67,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     // is of use: the term passes on the writes that the others lack, and then hands over.
     private bool IsUseless => local.Health.IsBlocked && !IsForced && ClaimDropsOthers && AnotherMayHaveData;
 
-    private bool ClaimDropsOthers => Record.Mode >= ShardMode.On && !Record.SparesOne;
+    private bool ClaimDropsOthers => Record.Mode >= ShardMode.On && !Record.OmitsOne;
 
     private bool AnotherMayHaveData => Record.InSync.Any(member => member.Node != local.Myself && MayHaveData(member));
 
@@ -96,7 +96,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     }
 
     /// <summary>The step of a candidate: asks for the promises that are missing. False if it cannot win, and is to give up.</summary>
-    public bool Campaign()
+    public bool AskForPromises()
     {
         Election election = Election!;
         if (host.Now - _stoodAt >= host.Waits.ThirdPromiseMs && !IsOvertaken(election)) election.AcceptDoubt();
@@ -169,7 +169,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         Member[] possible = [.. Record.InSync.Where(MayHaveData)];
         if (possible.Length == 0 && Record.Mode >= ShardMode.On)
             return ("Every in-sync member has restarted without data that it had confirmed, or has left the shard. " + Remedy, []);
-        if (possible is [var last] && Record.SparesOne)
+        if (possible is [var last] && Record.OmitsOne)
         {
             return ($"Every in-sync member but {local.Name(last.Node)} has lost its data or has left the shard. A majority commits, so " +
                 $"that one may lack the last acknowledged writes. {Remedy}", Recent(last.Node) is null ? [last.Node] : []);
@@ -187,7 +187,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         NodeId[] absent = [.. possible.Where(member => Recent(member.Node) is null).Select(static member => member.Node)];
         if (absent.Length == possible.Length && Record.Mode >= ShardMode.On)
             return ($"Only {local.Names(absent)} may have all acknowledged writes. {Remedy}", absent);
-        if (Record.SparesOne && possible.Length - absent.Length == 1)
+        if (Record.OmitsOne && possible.Length - absent.Length == 1)
         {
             return ("A majority commits, so the only in-sync member that answers may lack the last acknowledged writes: waiting for " +
                 $"{local.Names(absent)}. {Remedy}", absent);
@@ -224,7 +224,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         || (election.HasMajority && !election.IsNamed) || (host.Now - _stoodAt >= Waits.SiblingsMs && IsOvertaken(election));
 
     // A member has received more since its report, so that it is the one to stand.
-    private bool IsOvertaken(Election election) => Record.SparesOne
+    private bool IsOvertaken(Election election) => Record.OmitsOne
         && election.Reports.Any(report => Record.IsInSync(report.Member) && report.Position > data.Position)
         && OwnData.SupportIn(Record, election.Reports.Concat(UnansweredIn(election))) < election.Needs;
 
@@ -234,7 +234,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
 
     private DataReport? DataOf(NodeId node) => node == local.Myself && data.IsLoaded ? OwnData : Recent(node)?.DataOf(node);
 
-    private Support SupportOf(NodeId node) => !Record.SparesOne ? Support.Sound
+    private Support SupportOf(NodeId node) => !Record.OmitsOne ? Support.Sound
         : DataOf(node)?.SupportIn(Record, Record.InSync.Select(member => DataOf(member.Node)).OfType<DataReport>()) ?? Support.None;
 
     private bool IsEligible() =>
@@ -250,7 +250,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     private bool DefersTo(Member sibling, long waitedMs)
     {
         Support support = SupportOf(local.Myself);
-        bool isInDoubt = Record.SparesOne ? support == Support.Doubtful : data.HasCutEnd;
+        bool isInDoubt = Record.OmitsOne ? support == Support.Doubtful : data.HasCutEnd;
         if (isInDoubt && !IsForced && MayHaveWhatWasCut(sibling, waitedMs)) return true;
         if (Recent(sibling.Node) is not { } report)
         {

@@ -4,7 +4,7 @@ using Hexad.Client;
 
 namespace Hexad.Machines;
 
-internal enum MembershipPhase
+internal enum SetupPhase
 {
     Starting,
 
@@ -21,19 +21,19 @@ internal enum MembershipPhase
 }
 
 /// <summary>A phase, with a sentence for operators and clients.</summary>
-internal sealed record MembershipState(MembershipPhase Phase, string Text)
+internal sealed record SetupState(SetupPhase Phase, string Text)
 {
-    public static readonly MembershipState Member = new(MembershipPhase.Member, "The cluster is set up.");
+    public static readonly SetupState Member = new(SetupPhase.Member, "The cluster is set up.");
 
     /// <summary>How far the copy of a backup or of a source has come; null if that is unknown.</summary>
     public string? Figures { get; init; }
 
     /// <summary>Asks the service of this machine.</summary>
-    public static MembershipState Of(MachineDirectory machine) => Parse(Peers.CallOwn(machine, "STATE"));
+    public static SetupState Of(MachineDirectory machine) => Parse(Peers.CallOwn(machine, "STATE"));
 
-    public static MembershipState Parse(string[] reply) =>
-        reply is [var word, var text, ..] && Enum.TryParse(word, out MembershipPhase phase) && Enum.IsDefined(phase)
-            ? new MembershipState(phase, text) { Figures = reply.ElementAtOrDefault(2) }
+    public static SetupState Parse(string[] reply) =>
+        reply is [var word, var text, ..] && Enum.TryParse(word, out SetupPhase phase) && Enum.IsDefined(phase)
+            ? new SetupState(phase, text) { Figures = reply.ElementAtOrDefault(2) }
             : throw new MachineException("A machine of another version has an unknown state.");
 
     public string[] Encode() => Figures is null ? [$"{Phase}", Text] : [$"{Phase}", Text, Figures];

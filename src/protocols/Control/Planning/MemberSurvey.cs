@@ -5,7 +5,7 @@ using System.Linq;
 namespace Hexad.Control;
 
 /// <summary>Compares the nodes that a cluster is to have, which an operator has listed, with the members that it has.</summary>
-public sealed class Membership
+public sealed class MemberSurvey
 {
     /// <summary>From this number of asynchronous shards on, the primaries vote. Below it, a list of nodes does.</summary>
     private const int FewestPrimaries = 3;
@@ -16,7 +16,7 @@ public sealed class Membership
     private readonly IReadOnlyList<string> _addresses;
 
     /// <summary>Takes the listed addresses, and the nodes that respond there or at those of <see cref="Unlisted"/>.</summary>
-    public Membership(IReadOnlyList<string> addresses, IReadOnlyList<ObservedNode> nodes)
+    public MemberSurvey(IReadOnlyList<string> addresses, IReadOnlyList<ObservedNode> nodes)
     {
         (_addresses, Listed) = (addresses, [.. nodes.Where(node => addresses.Contains(node.Address))]);
         // A node that was removed while it was down still knows the cluster, but the cluster does not know it.

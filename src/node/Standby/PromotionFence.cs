@@ -7,7 +7,7 @@ using Hexad.Serving.Seam;
 namespace Hexad.Standby;
 
 /// <summary>A promoted primary asks its former source to refuse writes, again and again until that has agreed.</summary>
-internal sealed class Fence(NodeState node, ServingModule serving, ShardStore store)
+internal sealed class PromotionFence(NodeState node, ServingModule serving, ShardStore store)
 {
     private Transition? _askedFor;
     private SourceLink? _link;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Hexad.Tools.Tests;
 
-public sealed class MembershipTests
+public sealed class MemberSurveyTests
 {
     private const string Primary = "primary 10.0.0.2:6379@16379,pod-1 master - 0 0 1 connected 0-16383";
     private const string Successor = "successor 10.0.0.3:6379@16379,pod-0 slave primary 0 0 1 connected";
@@ -20,7 +20,7 @@ public sealed class MembershipTests
             Node(Successor, Primary, "former 10.0.0.1:6379@16379 slave,fail - 0 0 0 disconnected"),
         ];
 
-        var membership = new Membership(["pod-0:6379", "pod-1:6379"], isSuccessorFirst ? [nodes[1], nodes[0]] : nodes);
+        var membership = new MemberSurvey(["pod-0:6379", "pod-1:6379"], isSuccessorFirst ? [nodes[1], nodes[0]] : nodes);
 
         Assert.Empty(membership.Unlisted);
         Assert.Equal("former", Assert.Single(membership.Replaced).Id);
