@@ -1,7 +1,4 @@
 using System;
-using System.Buffers.Binary;
-using System.Linq;
-using Hexad.Core;
 using Xunit;
 
 namespace Hexad.Commands.Tests;
@@ -9,8 +6,6 @@ namespace Hexad.Commands.Tests;
 /// <summary>Mistakes of Redis 8.8.0 and Valkey 9.1.0, which a comparison with those servers cannot find.</summary>
 public sealed class CorrectionTests
 {
-    private const string Mixed = "ZADD z 1 a 2 d 3 b 4 c 5 e";
-
     private readonly TestNode _node = new();
     private readonly TestClient _client;
 
