@@ -12,7 +12,7 @@ from redis.retry import Retry
 
 SETTINGS: dict[str, Any] = json.loads(os.environ["SETTINGS"])
 Enqueue = Callable[[int], object]
-# The advice of docs/by-hand/cluster.md: leave a sentinel that does not answer at once, and keep RQ from using BLMOVE.
+# The advice of the manual: leave a sentinel that does not answer at once, and keep RQ from using BLMOVE.
 SENTINEL_KWARGS = {"retry": Retry(NoBackoff(), 0), "socket_timeout": 0.5} if SETTINGS["advised"] else {}
 RQ_QUEUES = ["default", "spare"] if SETTINGS["advised"] else ["default"]
 
