@@ -223,7 +223,7 @@ public sealed class ShardMachine : IShardDecisions
         if (kind == FailoverKind.Planned && !member.IsFollowing) return "Master is down or failed, please use CLUSTER FAILOVER FORCE";
         if (HasStopped && !member.Campaign!.HasSecond)
             return "No other in-sync member shows that this node has all acknowledged writes. CLUSTER FAILOVER TAKEOVER accepts their loss";
-        // A primary that works commits on without a candidate that it can spare, which then finds no second. So it is asked first.
+        // A primary that works commits on without a candidate that it can omit, which then finds no second. So it is asked first.
         bool asksPrimary = kind == FailoverKind.Planned || member is { IsFollowing: true, Record.OmitsOne: true };
         if (asksPrimary) _local.Send(member.State.Leader, new ShardMessage(MessageKind.StepAside, Shard));
         if (kind == FailoverKind.Force && !member.Role.Leads())
