@@ -66,7 +66,7 @@ public sealed partial class LinkTests
     [Fact]
     public void Only_the_page_on_upgrades_speaks_of_earlier_releases() => Assert.All(
         AllPages().Where(static page => page.Split('/')
-            is ["docs", "start" or "operations" or "emergencies" or "applications" or "by-hand", not "upgrades.md"]),
+            is ["docs", .., not ("upgrades.md" or "performance.md" or "configuration.md")]),
         page => Assert.DoesNotMatch(@"\b0\.\d+\.0\b", Prose(SourceTree.PathTo(page))));
 
     /// <summary>The generated pages quote the names and help of Redis's options.</summary>
